@@ -72,6 +72,7 @@ export const testGroups: readonly TestGroup[] = [
       'tests/system/{failover,two-disks}.test.ts',
     ],
     ...cluster,
+    testTimeoutMinutes: 30,
     environment: { HOLDFAST_ROUNDS: '10' },
   },
   { ...crash, name: 'crash-every', environment: { ...crash.environment, HOLDFAST_CRASH: 'every' } },

@@ -77,8 +77,9 @@ events.on('test:pass', ({ name, skip, details }) => {
 events.on('test:fail', ({ name, details: { error } }) => {
   send({ kind: 'failed', name, detail: inspect(error.cause ?? error) });
 });
-events.on('test:diagnostic', ({ message }) => {
+events.on('test:diagnostic', ({ message, file }) => {
   if (message.startsWith('Error:')) send({ kind: 'failed', name: 'uncaught error', detail: message });
+  else if (file !== undefined) console.log(message);
 });
 events.on('test:summary', () => send({ kind: 'finished' }));
 events.resume();

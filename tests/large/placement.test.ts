@@ -9,8 +9,6 @@ import { after, test } from 'node:test';
 import { Demo, STORAGE_GROUP } from '../support/demo.ts';
 import { BASE_DN, baseEntries, DirectoryServer, personEntry, READER } from '../support/directory-server.ts';
 import { withoutEtcd } from '../support/etcd.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
@@ -114,7 +112,5 @@ test('placement: a node dies and is evicted under load: its copies are made else
   await demo.kill(SECOND);
   await waitFor('the new copy serves', async () => (await groupOf(STORAGE_GROUP))['ActiveCopy'] === THIRD || undefined);
   await someMail();
-  await load.hold();
-  assert.deepEqual(faultsOf(await fullCheck(load.imap, load.users, load.history)).slice(0, 20), []);
-  assert.deepEqual(load.violations, []);
+  await load.assertNothingLost();
 });

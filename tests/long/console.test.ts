@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { hostFiles } from '../../src/host/config/cluster-files.ts';
 import { barriers, openBrowser, withPageText } from '../support/console-page.ts';
 import { Demo, HUB, otherNode, STORAGE_GROUP } from '../support/demo.ts';
@@ -20,7 +21,6 @@ import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const STEP_MS = 60_000;
 const NEW = 'mbx01-node3';
 const [GROUP] = STORAGE_GROUP.split('\\').slice(1);
 /** A seed of this takes some seconds at this rate. */
@@ -129,7 +129,7 @@ test('console: of real hosts, in Chromium: a death, a mailbox, a new machine, a 
   const browser = await openBrowser();
   t.after(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(STEP_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
   const token = readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim();

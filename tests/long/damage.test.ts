@@ -7,8 +7,6 @@ import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Demo, otherNode } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -50,10 +48,7 @@ for (const role of ['passive', 'active'] as const) {
 
       await demo.kill(otherNode(host));
       assert.equal(await demo.waitForActive(), host, 'the mended copy took over');
-      await load.hold();
-      const verdict = await fullCheck(load.imap, load.users, load.history);
-      assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-      assert.deepEqual(load.violations, []);
+      const verdict = await load.assertNothingLost();
       assert.ok(verdict.acknowledged >= MESSAGES_BEFORE);
       console.log(`# ${verdict.acknowledged} acknowledged messages are on the mended copy`);
     });

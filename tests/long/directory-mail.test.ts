@@ -44,7 +44,7 @@ test('directory: mail to a person, an alias and a group; logins; the directory h
 }, async (t) => {
   const directory = await DirectoryServer.start(entries);
   t.after(() => directory.stop());
-  const demo = await Demo.start({ users: 1 });
+  const demo = await Demo.start({ users: 1, takeover: 'long' });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   const { ports, address } = demo.description;

@@ -7,19 +7,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parametersOf } from '../../src/admin/cluster/etcd.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { EtcdVote } from '../../src/cluster/etcd/etcd-vote.ts';
 import { NO_BALLOT } from '../../src/cluster/votes/acceptor.ts';
 import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { SEED } from '../support/seed.ts';
 import { waitFor } from '../support/wait.ts';
 
 const QUOTA_BYTES = 32 * 1024 * 1024;
-const LONG_MS = 20_000;
 
 interface World {
   readonly demo: Demo;
@@ -30,7 +28,7 @@ interface World {
 /** Longer than any lease: so what is seen was served after the fault, and not on the strength of the time before. */
 async function untilServed({ load }: World): Promise<void> {
   const fromMs = performance.now() + 2_000;
-  await waitFor('clients are served', () => Promise.resolve(load.session.firstServedAfter(fromMs)));
+  await load.session.waitUntilServed(fromMs);
   await load.progress(3);
 }
 
@@ -146,13 +144,13 @@ const stories: Record<string, (world: World) => Promise<void>> = {
     const other = new EtcdGateway({ ...etcd.settings, prefix: '/other/' });
     const nothing = { expected: [], writes: [], reads: [], otherwise: [] };
     await waitFor('etcd is full', () =>
-      other.transact({ ...nothing, writes: [['large', 'x'.repeat(1_000_000)]] }, LONG_MS).then(
+      other.transact({ ...nothing, writes: [['large', 'x'.repeat(1_000_000)]] }, HANG_LIMIT_MS).then(
         () => undefined,
         (error: Error) => /quota/.test(error.message) || undefined,
       ),
     );
     await untilEtcdCheck(world, /quota/);
-    const { revision } = await other.transact(nothing, LONG_MS);
+    const { revision } = await other.transact(nothing, HANG_LIMIT_MS);
     other.close();
     await etcd.control(['compact', '--physical', String(revision)]);
     for (const member of etcd.members) await etcd.control(['defrag'], member);
@@ -228,10 +226,7 @@ const stories: Record<string, (world: World) => Promise<void>> = {
   },
 
   'at the end nothing that was acknowledged is missing': async ({ load }) => {
-    await load.hold();
-    const verdict = await fullCheck(load.imap, load.users, load.history);
-    assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-    assert.deepEqual(load.violations, []);
+    const verdict = await load.assertNothingLost();
     assert.ok(verdict.acknowledged > 0);
   },
 };

@@ -70,7 +70,7 @@ async function fillAndFree(t: TestContext, demo: Demo, disk: string): Promise<vo
   );
   await demo.waitUntilHealthy();
   const healedMs = performance.now();
-  await waitFor('clients are served again', () => Promise.resolve(load.session.firstServedAfter(healedMs)));
+  await load.session.waitUntilServed(healedMs);
   await load.end();
   const verdict = await fullCheck(load.imap, load.users, load.history);
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);

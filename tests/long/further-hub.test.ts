@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
 import { Caller, problemOf } from '../support/caller.ts';
 import { Demo, HUB } from '../support/demo.ts';
@@ -48,9 +48,10 @@ async function sendBy(demo: Demo, address: string): Promise<void> {
   client.close();
 }
 
+const demo = await Demo.start({ users: 1, takeover: 'long' });
+after(() => demo.stop());
+
 test('further hub: it comes, takes mail, goes by one command each, and is nobody afterwards', async (t) => {
-  const demo = await Demo.start({ users: 1 });
-  t.after(() => demo.stop());
   const network = ['--network', `Public=${ADDRESS}`];
   const line = await initHost(demo, NEW, HUB, '--address', ADDRESS, ...network, '--roles', 'hub,access');
   startHost(t, demo.hostFolder(NEW));
@@ -65,8 +66,6 @@ test('further hub: it comes, takes mail, goes by one command each, and is nobody
 });
 
 test('further hub: the folder of one that is there is recreated: it is known again after one command', async (t) => {
-  const demo = await Demo.start({ users: 1 });
-  t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
   await demo.stopHost(HUB);
   renameSync(demo.hostFolder(HUB), `${demo.hostFolder(HUB)}.lost`);

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { AUTHORITY_BYTES, parseJoinToken, printJoinToken } from '../../src/cluster/joining/join-token.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { Joining } from '../support/joining.ts';
@@ -20,9 +20,40 @@ async function newToken(demo: Demo, parameters: Record<string, unknown> = {}): P
   return String(row?.['Command']).replace('holdfast join ', '');
 }
 
+const demo = await Demo.start();
+after(() => demo.stop());
+
+test('join: a token that is cut off, removed, or of another cluster, and a machine that cannot be a node: one sentence, and nothing is left', async () => {
+  const dataFolder = demo.hostFolder(NEW);
+  const token = await newToken(demo);
+  const refused = async (expected: RegExp, ...words: readonly string[]): Promise<void> => {
+    const { code, stderr } = await runHoldfast(['join', '--data', dataFolder, ...words]);
+    assert.match(stderr, expected);
+    assert.deepEqual([code, stderr.trimEnd().split('\n').length, existsSync(dataFolder)], [1, 1, false], stderr);
+  };
+  await refused(/cut off after 40 of \d+ characters\. Copy the whole line again/, token.slice(0, 40), ...PLACE);
+  await refused(/a host of this name is at 127.0.0.3\. Give another name/, token, '--name', 'mbx01-node2', ...PLACE);
+  await refused(/hub1 has the address 127.0.0.1\. Give its own/, token, '--name', NEW);
+  const elsewhere = ['--address', '192.0.2.9', '--network', 'public=127.0.0.5', '--network', 'private=127.0.1.5'];
+  await refused(/this machine does not have that address/, token, ...elsewhere, '--name', NEW);
+  const foreign = printJoinToken({ ...parseJoinToken(token), authority: Buffer.alloc(AUTHORITY_BYTES) });
+  await refused(/is not the cluster that this token is for\. Create a new token there/, foreign, ...PLACE);
+  await refused(/is not a valid host name\. Give one with --name/, token, ...PLACE, '--name', 'localhost');
+  const inUse = await runHoldfast(['join', token, '--data', demo.hostFolder(HUB), ...PLACE]);
+  assert.match(inUse.stderr, /hub1 of the cluster demo has its data there\. Give another folder/);
+  assert.deepEqual(
+    (await demo.cmdlet('Get-ClusterToken')).map((row) => row['State']),
+    ['Unused'],
+    'it is still good',
+  );
+
+  const [made] = await demo.cmdlet('Get-ClusterToken');
+  await demo.cmdlet('Remove-ClusterToken', { Identity: made?.['Identity'] });
+  await refused(/it has expired, or was removed\. Make a new one/, token, ...PLACE);
+  assert.equal((await demo.cmdlet('Get-ClusterNode')).length, NODES.length);
+});
+
 test('join: one line on a new machine: interrupted it goes on, it gets a copy, and stays when the active one dies', async (t) => {
-  const demo = await Demo.start();
-  t.after(() => demo.stop());
   const dataFolder = demo.hostFolder(NEW);
   const token = await newToken(demo, { Identity: NEW });
   const words = [token, '--data', dataFolder, ...PLACE];
@@ -53,36 +84,4 @@ test('join: one line on a new machine: interrupted it goes on, it gets a copy, a
     nodes.map((row) => [row['Name'], row['State'], row['Vote']]),
     [...NODES, NEW].map((name) => [name, 'Up', 'Counts']),
   );
-});
-
-test('join: a token that is cut off, removed, or of another cluster, and a machine that cannot be a node: one sentence, and nothing is left', async (t) => {
-  const demo = await Demo.start();
-  t.after(() => demo.stop());
-  const dataFolder = demo.hostFolder(NEW);
-  const token = await newToken(demo);
-  const refused = async (expected: RegExp, ...words: readonly string[]): Promise<void> => {
-    const { code, stderr } = await runHoldfast(['join', '--data', dataFolder, ...words]);
-    assert.match(stderr, expected);
-    assert.deepEqual([code, stderr.trimEnd().split('\n').length, existsSync(dataFolder)], [1, 1, false], stderr);
-  };
-  await refused(/cut off after 40 of \d+ characters\. Copy the whole line again/, token.slice(0, 40), ...PLACE);
-  await refused(/a host of this name is at 127.0.0.3\. Give another name/, token, '--name', 'mbx01-node2', ...PLACE);
-  await refused(/hub1 has the address 127.0.0.1\. Give its own/, token, '--name', NEW);
-  const elsewhere = ['--address', '192.0.2.9', '--network', 'public=127.0.0.5', '--network', 'private=127.0.1.5'];
-  await refused(/this machine does not have that address/, token, ...elsewhere, '--name', NEW);
-  const foreign = printJoinToken({ ...parseJoinToken(token), authority: Buffer.alloc(AUTHORITY_BYTES) });
-  await refused(/is not the cluster that this token is for\. Create a new token there/, foreign, ...PLACE);
-  await refused(/is not a valid host name\. Give one with --name/, token, ...PLACE, '--name', 'localhost');
-  const inUse = await runHoldfast(['join', token, '--data', demo.hostFolder(HUB), ...PLACE]);
-  assert.match(inUse.stderr, /hub1 of the cluster demo has its data there\. Give another folder/);
-  assert.deepEqual(
-    (await demo.cmdlet('Get-ClusterToken')).map((row) => row['State']),
-    ['Unused'],
-    'it is still good',
-  );
-
-  const [made] = await demo.cmdlet('Get-ClusterToken');
-  await demo.cmdlet('Remove-ClusterToken', { Identity: made?.['Identity'] });
-  await refused(/it has expired, or was removed\. Make a new one/, token, ...PLACE);
-  assert.equal((await demo.cmdlet('Get-ClusterNode')).length, NODES.length);
 });

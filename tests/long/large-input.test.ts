@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { encodeModifiedUtf7 } from '../../src/mail/mailbox-name.ts';
 import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { MAX_MESSAGE_BYTES } from '../../src/store/limits.ts';
@@ -15,13 +16,12 @@ import { LineSocket } from '../support/line-socket.ts';
 import { signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const ANSWER_TIMEOUT_MS = 60_000;
 /** Of each process of the host that serves, at its highest: a few times the message, not many. */
 const MAX_MEMORY_BYTES = 900 * 1024 * 1024;
 
 let demo: Demo;
 before(async () => {
-  demo = await Demo.start({ users: 1 });
+  demo = await Demo.start({ users: 1, takeover: 'long' });
 });
 after(() => demo?.stop());
 
@@ -41,7 +41,7 @@ function messageOf(sizeBytes: number): Buffer {
  */
 async function send(protocol: 'smtp' | 'lmtp', message: Buffer, mailParameters = ''): Promise<readonly string[]> {
   const { address, ports, users } = demo.description;
-  const socket = await LineSocket.open(address, ports[protocol], ANSWER_TIMEOUT_MS);
+  const socket = await LineSocket.open(address, ports[protocol], HANG_LIMIT_MS);
   const replies: string[] = [];
   const say = async (words: string | Buffer): Promise<string> => {
     if (words.length > 0) socket.write(words);

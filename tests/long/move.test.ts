@@ -7,8 +7,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isProblem } from '../../src/base/problem.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { signIn } from '../support/numbered-mail.ts';
 import { summarise } from '../support/probe.ts';
@@ -83,6 +81,8 @@ test('move: the machine of the copy is dead: refused', async () => {
 });
 
 test('move: the copy is Failed, then Seeding: refused until the seed has ended', async () => {
+  // Otherwise Failed would last only until the copy has reseeded itself.
+  await demo.cmdlet('Set-StorageGroup', { Identity: STORAGE_GROUP, AutomaticSeedingEnabled: false });
   const passive = otherNode(await demo.waitUntilHealthy());
   await demo.kill(passive);
   const database = join(demo.hostFolder(passive), 'copies', 'First Storage Group', 'database.sqlite');
@@ -100,10 +100,7 @@ test('move: the copy is Failed, then Seeding: refused until the seed has ended',
 });
 
 test('move: after all of it: nothing acknowledged is lost', async () => {
-  await load.hold();
-  const verdict = await fullCheck(load.imap, load.users, load.history);
-  assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-  assert.deepEqual(load.violations, []);
+  const verdict = await load.assertNothingLost();
   console.log(`# ${verdict.acknowledged} acknowledged messages, ${verdict.acknowledgedFlags} flag changes`);
 });
 

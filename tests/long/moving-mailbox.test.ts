@@ -4,8 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Demo, NODES } from '../support/demo.ts';
+import { NODES } from '../support/demo.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -13,9 +14,7 @@ const BODY_BYTES = 10_000;
 const SECOND = 'Second Storage Group';
 
 test('moving a mailbox: while mail comes: programs reconnect, UIDs stay, nothing is lost or doubled, and its group goes', async (t) => {
-  const demo = await Demo.start({ users: 2 });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
+  const demo = await sharedDemo(t);
   await demo.cmdlet('New-StorageGroup', { Identity: SECOND, Machines: [NODES[1], NODES[0]] });
   await waitFor('it is served', () => demo.cmdlet('Get-Mailbox', { StorageGroup: SECOND }));
   const { address: host, ports, users } = demo.description;
@@ -48,7 +47,7 @@ test('moving a mailbox: while mail comes: programs reconnect, UIDs stay, nothing
   assert.equal(await validityOf(after), validity);
   await waitFor('everything is delivered', async () => {
     const counts = (await demo.cmdlet('Get-Mailbox')).map((row) => row['ItemCount']);
-    return JSON.stringify(counts) === JSON.stringify([sent, sent + 40]) ? true : undefined;
+    return JSON.stringify(counts) === JSON.stringify([...users.slice(1).map(() => sent), sent + 40]) ? true : undefined;
   });
   await after.ok('SELECT INBOX');
   await after.ok('UID STORE 41:* +FLAGS (\\Deleted)');

@@ -76,15 +76,15 @@ test('network: the preferred one of two is cut under load: no failover, clients 
   const load = new Load(demo, SEED);
   t.after(() => load.end());
   load.start();
+  await load.untilServed();
 
   const cutAtMs = performance.now();
   for (const proxy of proxies) proxy.cut();
   await untilState(demo, 'Private', 'Down');
-  await waitFor('it has been cut for a while', () =>
-    Promise.resolve(performance.now() - cutAtMs > CUT_MS ? true : undefined),
-  );
+  await load.untilServed(cutAtMs + CUT_MS);
   assert.equal((await networkRow(demo, 'Public'))['State'], 'Up');
   assert.equal(await demo.waitUntilHealthy(), active, 'nobody took over');
+  await load.assertUndisturbed(cutAtMs);
   const healedAtMs = performance.now();
   const passedOn = connectionsOf(proxies);
   for (const proxy of proxies) proxy.heal();
@@ -100,9 +100,7 @@ test('network: the preferred one of two is cut under load: no failover, clients 
   assert.equal(after?.['Epoch'], before?.['Epoch'], 'the same activation all the time');
   for (const probe of [load.delivery, load.session]) {
     const waitedMs = Math.round(probe.longestGap(cutAtMs, healedAtMs));
-    console.log(`# ${probe.name}: ${probe.failedBetween(cutAtMs, healedAtMs)} failed, longest wait ${waitedMs} ms`);
-    assert.equal(probe.failedBetween(cutAtMs, healedAtMs), 0);
-    assert.ok(probe.servedBetween(cutAtMs, healedAtMs) > 0, `${probe.name}: clients are served`);
+    console.log(`# ${probe.name}: longest wait ${waitedMs} ms`);
   }
   const verdict = await fullCheck(load.imap, load.users, load.history);
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);

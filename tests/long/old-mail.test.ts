@@ -72,7 +72,7 @@ function filledFolders(users: readonly string[]): readonly FilledFolder[] {
 test('old mail: 20,000 messages from Dovecot: equal in bytes, flags, dates and folders; again: nothing comes', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-dovecot-'));
   after(() => rmSync(folder, { recursive: true, force: true }));
-  const demo = await Demo.start({ users: PEOPLE });
+  const demo = await Demo.start({ users: PEOPLE, takeover: 'long' });
   t.after(() => demo.stop());
   const { users, ports } = demo.description;
   const dovecot = await startDovecot(folder, filledFolders(users.map(({ address }) => address)));

@@ -7,7 +7,7 @@ import { hostFiles } from '../../src/host/config/cluster-files.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 
-const demo = await Demo.start({ users: 1 });
+const demo = await Demo.start({ users: 1, takeover: 'long' });
 after(() => demo.stop());
 await demo.waitUntilHealthy();
 

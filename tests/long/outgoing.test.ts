@@ -9,8 +9,9 @@ import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
-import { Demo, HUB, otherNode } from '../support/demo.ts';
+import { type Demo, HUB, otherNode } from '../support/demo.ts';
 import { SEED } from '../support/seed.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -63,14 +64,13 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
   const port = await sink.start();
   t.after(() => sink.stop());
   sink.slowAnswers(() => random.below(LONGEST_ANSWER_MS));
-  const demo = await Demo.start({ users: SENDERS });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
-  await demo.cmdlet('Set-TransportConfig', { ExternalRecipientsPerHour: 1e9, ExternalRecipientsPerDay: 1e9 });
+  const demo = await sharedDemo(t, 'default');
+  const limits = { ExternalRecipientsPerHour: '1000000', ExternalRecipientsPerDay: '1000000' };
+  for (const { address } of demo.description.users) await demo.cmdlet('Set-Mailbox', { Identity: address, ...limits });
   await demo.cmdlet('New-SendConnector', { Name: 'out', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${port}`] });
   const senders = new Senders(demo);
   t.after(() => senders.end());
-  const hubDeathsMs: number[] = [];
+  const hubOutages: { fromMs: number; toMs: number }[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     await pause(random.below(2_000));
     const host = victim(random, await demo.waitUntilHealthy());
@@ -78,11 +78,12 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
     const answer = sink.hold();
     await waitFor('a message has left', async () => (sink.arrived > sink.accepted.length ? true : undefined));
     await pause(random.below(200));
-    if (host === HUB) hubDeathsMs.push(performance.now());
+    const fromMs = performance.now();
     await demo.kill(host);
     answer();
     await pause(random.below(1_500));
     await demo.startHost(host);
+    if (host === HUB) hubOutages.push({ fromMs, toMs: performance.now() });
   }
   await demo.waitUntilHealthy();
   await senders.end();
@@ -96,11 +97,10 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
     'lost',
   );
   const doubled = [...times].filter(([, copies]) =>
-    copies.some(({ arrivedMs, atMs }, index) => {
+    copies.some(({ arrivedMs }, index) => {
       const nextMs = copies[index + 1]?.atMs;
       // It may have had the answer, and died before a copy had heard of it.
-      const isLost = (deathMs: number) => deathMs > Math.min(arrivedMs, atMs - 1_000) && deathMs < (nextMs ?? 0);
-      return nextMs !== undefined && !hubDeathsMs.some(isLost);
+      return nextMs !== undefined && !hubOutages.some(({ fromMs, toMs }) => toMs > arrivedMs && fromMs < nextMs);
     }),
   );
   assert.deepEqual(

@@ -20,7 +20,7 @@ const SMALL_MESSAGES = 30;
 const LARGE_BYTES = 10_000_000;
 
 test('queued mail: no copy serves, the hub that answered for it is lost with its disk: everything arrives, once', async (t) => {
-  const demo = await Demo.start({ users: 1, frontEnds: 'all' });
+  const demo = await Demo.start({ users: 1, takeover: 'long', frontEnds: 'all' });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   const { address, ports, users } = demo.description;

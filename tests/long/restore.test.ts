@@ -11,6 +11,7 @@ import { Demo, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
+import { keepLogForBackups } from '../support/numbered-mail.ts';
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -39,7 +40,7 @@ test('restore: both copies are destroyed: a backup is put in place and serves', 
   const active = await demo.waitUntilHealthy();
   const load = new Load(demo, SEED);
   t.after(() => load.end());
-  await demo.cmdlet('Set-StorageGroup', { Identity: STORAGE_GROUP, CircularLoggingEnabled: false });
+  await keepLogForBackups(demo);
   const path = join(demo.folder, 'backup');
   load.start();
   await moreMail(load);

@@ -5,8 +5,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Demo, otherNode } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { signIn } from '../support/numbered-mail.ts';
 
@@ -36,8 +34,5 @@ test('a host comes back three times after up to 75 log files, under load: it cat
 
   await demo.kill(active);
   assert.equal(await demo.waitForActive(), passive, 'the copy that was away takes over');
-  await load.hold();
-  const verdict = await fullCheck(load.imap, load.users, load.history);
-  assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-  assert.deepEqual(load.violations, []);
+  await load.assertNothingLost();
 });

@@ -8,11 +8,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
 import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
-import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
+import { type Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { Load } from '../support/load.ts';
 import { makeMessage } from '../support/make-message.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -49,8 +48,7 @@ async function withoutFiles(demo: Demo, host: string): Promise<string> {
 }
 
 test('seed: the files of the passive copy are destroyed: a seed makes it whole', async (t) => {
-  const demo = await Demo.start({ users: 4 });
-  t.after(() => demo.stop());
+  const demo = await sharedDemo(t, 'default');
   const active = await demo.waitUntilHealthy();
   const passive = otherNode(active);
   const load = new Load(demo, SEED);
@@ -69,17 +67,13 @@ test('seed: the files of the passive copy are destroyed: a seed makes it whole',
 
   await demo.kill(active);
   assert.equal(await demo.waitForActive(), passive, 'the seeded copy took over');
-  await load.hold();
-  const verdict = await fullCheck(load.imap, load.users, load.history);
-  assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-  assert.deepEqual(load.violations, []);
+  const verdict = await load.assertNothingLost();
   assert.ok(verdict.acknowledged >= MESSAGES_BEFORE);
   console.log(`# ${verdict.acknowledged} acknowledged messages are on the seeded copy`);
 });
 
 test('seed: its target is killed in the middle, under load: ordered again over the other network it goes on from there', async (t) => {
-  const demo = await Demo.start({ users: 4 });
-  t.after(() => demo.stop());
+  const demo = await sharedDemo(t, 'default');
   const active = await demo.waitUntilHealthy();
   const passive = otherNode(active);
   const load = new Load(demo, SEED);

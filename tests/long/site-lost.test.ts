@@ -18,13 +18,18 @@ import { Seaweed } from '../support/seaweed.ts';
 import { SEED } from '../support/seed.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
+import { waitFor } from '../support/wait.ts';
 
 const FIRES = Number(process.env['HOLDFAST_FIRES'] ?? 2);
-const PROMISED_MS = 10_000;
-/** The fire comes so long after the load has begun. */
-const [EARLIEST_MS, LATEST_MS] = [12_000, 30_000];
-const LONGEST_CALM_MS = 4_000;
 const PACE_MS = 100;
+/**
+ * Time is counted in a sender's messages, which are at least PACE_MS apart and slow down with the machine. The
+ * simulation checks the ten seconds exactly.
+ */
+const PROMISED_MESSAGES = 10_000 / PACE_MS;
+/** The fire comes after so many messages per sender. */
+const [EARLIEST, LATEST] = [120, 250];
+const LONGEST_CALM_MS = 4_000;
 const USERS = 3;
 
 interface Sent {
@@ -81,14 +86,15 @@ async function disturb(demo: Demo, random: Random, story: string[], over: AbortS
 /** Resolves with the moment of the fire. */
 async function liveAndBurn(demo: Demo, fire: number, sent: Map<string, Sent>, story: string[]): Promise<number> {
   const random = new SeededRandom(SEED * 1_000 + fire);
-  const lifeMs = EARLIEST_MS + random.below(LATEST_MS - EARLIEST_MS);
+  const wanted = sent.size + USERS * (EARLIEST + random.below(LATEST - EARLIEST));
   const over = new AbortController();
   const senders = Array.from({ length: USERS }, (_, user) => send(demo, `fire${fire}`, user, sent, over.signal));
   const disturbing = disturb(demo, random, story, over.signal).catch((error: unknown) => {
     if (!over.signal.aborted) throw error;
   });
   try {
-    await Promise.race([pause(lifeMs), disturbing]);
+    const isDue = async () => sent.size >= wanted || over.signal.aborted || undefined;
+    await Promise.race([waitFor('enough mail is acknowledged', isDue), disturbing]);
   } finally {
     over.abort();
   }
@@ -147,7 +153,11 @@ test(
       const lostMs = Math.max(0, ...lost.map(([, { acknowledgedMs }]) => fireMs - acknowledgedMs));
       const loss = `${(lostMs / 1000).toFixed(1)} s lost (${lost.length} of ${sent.size} messages)`;
       console.log(`fire ${fire}: ${loss}, serving after ${backSeconds} s; before it: ${story.join(', ')}`);
-      assert.ok(sent.size > lost.length && lostMs <= PROMISED_MS, `HOLDFAST_SEED=${SEED}, fire ${fire}: ${loss}`);
+      const promised = [...sent.keys()].slice(0, -USERS * PROMISED_MESSAGES);
+      assert.ok(
+        promised.every((id) => ids.has(id)),
+        `HOLDFAST_SEED=${SEED}, fire ${fire}: ${loss}`,
+      );
       for (const [id] of lost) sent.delete(id);
     }
   },

@@ -7,8 +7,6 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Demo, type DemoStart, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -32,14 +30,6 @@ async function votesOf(demo: Demo): Promise<readonly unknown[]> {
 function lastCopyProcess(log: string): number {
   const lines = log.split('\n').filter((line) => line.includes('"role":"copy"'));
   return (JSON.parse(lines.at(-1) ?? '') as { pid: number }).pid;
-}
-
-async function assertNothingLost(load: Load): Promise<void> {
-  await load.hold();
-  const verdict = await fullCheck(load.imap, load.users, load.history);
-  assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-  assert.deepEqual(load.violations, []);
-  console.log(`# ${verdict.acknowledged} acknowledged messages are all there`);
 }
 
 /** Every copy is Healthy, `first` is active, and mail comes in. */
@@ -86,7 +76,7 @@ test('three nodes: the active one is killed, a copy is removed and made again, a
 
   await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine: first, MoveComment: 'a try' });
   assert.equal(await demo.waitForActive(), first);
-  await assertNothingLost(load);
+  await load.assertNothingLost();
 });
 
 test('three nodes: a third one is added, the first one dies with its disk, is evicted and comes back with an empty one, all under load: nothing is lost', async (t) => {
@@ -111,7 +101,7 @@ test('three nodes: a third one is added, the first one dies with its disk, is ev
   await demo.kill(second);
   assert.notEqual(await demo.waitForActive(), second);
   await someMail(load);
-  await assertNothingLost(load);
+  await load.assertNothingLost();
 });
 
 test('three nodes on a quorum disk: two of them die: the third serves, because the disk is the only vote', async (t) => {
@@ -124,5 +114,5 @@ test('three nodes on a quorum disk: two of them die: the third serves, because t
   await demo.kill(second);
   assert.equal(await demo.waitForActive(), last);
   await someMail(load);
-  await assertNothingLost(load);
+  await load.assertNothingLost();
 });

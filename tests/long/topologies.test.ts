@@ -11,6 +11,7 @@ import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -119,9 +120,7 @@ test('shared storage: hosts are killed one after the other under load: each time
 });
 
 test('storage groups: a second one is made under load, the other node serves it; its mailbox gets mail, and it goes again', async (t) => {
-  const demo = await Demo.start({ users: 4 });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
+  const demo = await sharedDemo(t);
   const load = new Load(demo, 7);
   t.after(() => load.end());
   load.start();
@@ -150,9 +149,7 @@ test('storage groups: a second one is made under load, the other node serves it;
 });
 
 test('two servers: each is active on its node, moves by itself, and both are served by one node when the other dies', async (t) => {
-  const demo = await Demo.start({ users: 1 });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
+  const demo = await sharedDemo(t, 'default');
   const StorageGroup = 'Sales';
   await demo.cmdlet('New-ClusteredMailboxServer', { Identity: 'mbx02', StorageGroup, Machines: [STANDBY, FIRST] });
   const activeOf = async (Identity: string): Promise<string | undefined> => {

@@ -87,7 +87,7 @@ test('machines: in async, where all mail passes the queue, the queue or the copy
 });
 
 function startHanging(t: TestContext): Promise<Machines> {
-  return startMachines(t, { ...hangingShape(t), reachedAt: ['192.0.2.20'], moving: ['192.0.2.20/24'] });
+  return startMachines(t, { ...hangingShape(), reachedAt: ['192.0.2.20'], moving: ['192.0.2.20/24'] });
 }
 
 /** `story` returns for how long nobody was served. */

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { threadsOf } from '../../src/host/process/thread-effort.ts';
 import { compileC } from '../support/compile-c.ts';
 import { freezeDisk } from '../support/own-disk.ts';
@@ -23,7 +22,7 @@ const DISKS = ['copies', 'queues', 'log'];
 let holdProgram = '';
 
 /** Of machines on which all of these can be brought about. */
-export function hangingShape(t: TestContext): Partial<Shape> {
+export function hangingShape(): Partial<Shape> {
   const [hold, slow] = [compileC('hangs.c', 'program'), compileC('hangs.c', 'library')];
   holdProgram = hold;
   return {

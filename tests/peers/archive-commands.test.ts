@@ -16,7 +16,7 @@ test('archive in a bucket: wrong credentials are refused, right ones restore, an
   skip,
 }, async (t) => {
   const { to, endpoint, accessKeyId, secretAccessKey } = (await Seaweed.started(t)).address();
-  const demo = await Demo.start({ users: 1 });
+  const demo = await Demo.start({ users: 1, takeover: 'long' });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   const client = await signIn(demo);

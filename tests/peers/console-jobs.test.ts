@@ -29,7 +29,7 @@ const remote = createServer((socket) => socket.on('error', () => socket.destroy(
 
 before(async () => {
   if (skip !== false) return;
-  [demo, browser] = [await Demo.start({ users: 2 }), await openBrowser()];
+  [demo, browser] = [await Demo.start({ users: 2, takeover: 'long' }), await openBrowser()];
   await demo.waitUntilHealthy();
   await new Promise<void>((done) => remote.listen(0, '127.0.0.1', done));
   await demo.cmdlet('Set-InternetConfig', { DnsServers: [await dns.start()], SendingAddresses: ['127.0.0.1'] });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
-import { Demo } from '../support/demo.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { submitMail } from '../support/submit-mail.ts';
@@ -25,9 +25,7 @@ test('dkimpy: mail of a login, of a named neighbour and our reports pass; that o
   const sink = new MailSink({ hide8BITMIME: true });
   const port = await sink.start();
   t.after(() => sink.stop());
-  const demo = await Demo.start({ users: 2 });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
+  const demo = await sharedDemo(t);
   await demo.cmdlet('New-SendConnector', { Name: 'out', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${port}`] });
   await demo.cmdlet('Set-Mailbox', { Identity: FORWARDER, ForwardingAddress: HOME });
   const texts: Record<string, unknown> = {};
@@ -76,4 +74,5 @@ test('dkimpy: mail of a login, of a named neighbour and our reports pass; that o
     return mail.verdicts.length > 0 ? mail.verdicts : undefined;
   });
   assert.deepEqual(verdicts, [true, true]);
+  await demo.cmdlet('Set-TransportConfig', { SignedAddresses: [] });
 });

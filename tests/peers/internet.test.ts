@@ -37,7 +37,7 @@ test('internet', { skip: skipWithout(['nsd', 'pebble', 'haproxy', 'curl']) }, as
   const ports = { acme: await freePort(), management: await freePort() };
   const pebble = new Pebble(t, { place: LOOPBACK, ports, dnsServer: dns.address });
   await dns.serve({});
-  const demo = await Demo.start({ users: 1, env: { NODE_EXTRA_CA_CERTS: pebble.ownCertificate } });
+  const demo = await Demo.start({ users: 1, takeover: 'long', env: { NODE_EXTRA_CA_CERTS: pebble.ownCertificate } });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   await demo.cmdlet('Set-InternetConfig', { Fqdn: 'MAIL.example.test.', DnsServers: [dns.address] });

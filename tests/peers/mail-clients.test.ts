@@ -26,7 +26,7 @@ let demo: Demo;
 let sent: ReadonlyMap<string, readonly Buffer[]>;
 
 before(async () => {
-  demo = await Demo.start({ users: USERS, mail: SHARE === 1 });
+  demo = await Demo.start({ users: USERS, takeover: 'long', mail: SHARE === 1 });
   const { address, ports, users } = demo.description;
   const recipients = users.map((user) => user.address);
   sent = sentMail(recipients, SHARE);

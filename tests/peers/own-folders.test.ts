@@ -2,23 +2,18 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { Demo } from '../support/demo.ts';
+import { test } from 'node:test';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { inFolder, readMaildir, runMbsync } from './reading-clients.ts';
-
-let demo: Demo;
-before(async () => {
-  demo = await Demo.start({ users: 2 });
-});
-after(() => demo?.stop());
 
 /** `Entw\u00fcrfe` as a Mac writes it, with the dots as a letter of their own, and as others do; in modified UTF-7. */
 const spellings = ['Entwu&Awg-rfe', 'Entw&APw-rfe'];
 
 for (const [index, name] of spellings.entries()) {
   const title = `peers: mbsync makes the folder ${name} and comes again: it finds its own folder, and no second one`;
-  test(title, { skip: skipWithout(['mbsync']) }, async () => {
+  test(title, { skip: skipWithout(['mbsync']) }, async (t) => {
+    const demo = await sharedDemo(t);
     const account = demo.description.users[index];
     assert.ok(account !== undefined);
     await inFolder(async (folder) => {

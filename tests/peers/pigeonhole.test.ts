@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { REQUIRE_ALL, ScriptMaker } from '../../src/mail/sieve/testing/made-scripts.ts';
 import { actionLines, RECIPIENT, SENDER, tryScript } from '../../src/mail/sieve/testing/try-script.ts';
 import { MESSAGE, MISTAKES, SCRIPTS, TESTS } from '../../src/mail/sieve/testing/written-scripts.ts';
@@ -46,7 +47,11 @@ function pigeonhole(script: string, message: Buffer): readonly string[] | number
   writeFileSync(join(folder, 'message.eml'), message);
   const envelope = ['-f', SENDER, '-r', RECIPIENT, '-a', RECIPIENT];
   const words = ['-C', '-c', 'dovecot.conf', ...envelope, join(folder, 'script.sieve'), join(folder, 'message.eml')];
-  const { stdout, stderr, status } = spawnSync('sieve-test', words, { cwd: folder, encoding: 'utf8', timeout: 30_000 });
+  const { stdout, stderr, status } = spawnSync('sieve-test', words, {
+    cwd: folder,
+    encoding: 'utf8',
+    timeout: HANG_LIMIT_MS,
+  });
   if (status !== 0) return Number(/line (\d+): error/.exec(stderr)?.[1] ?? assert.fail(stderr));
   const actions = stdout.split('\n * ').slice(1);
   return actions.flatMap(lineOf).sort();

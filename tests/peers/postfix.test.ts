@@ -7,12 +7,13 @@ import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, test } from 'node:test';
 import { decodeQuotedPrintable } from '../../src/mail/message/transfer-encoding.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
-import { Demo } from '../support/demo.ts';
+import type { Demo } from '../support/demo.ts';
 import { freePort } from '../support/free-ports.ts';
 import { startPostfix } from '../support/postfix.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { submitMail } from '../support/submit-mail.ts';
@@ -25,15 +26,7 @@ const skip = process.getuid?.() === 0 ? skipWithout(['postfix', 'smtp-sink']) : 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-postfix-'));
 // Its processes are another user's.
 chmodSync(folder, 0o755);
-let demo: Demo;
-
-before(async () => {
-  if (skip === false) demo = await Demo.start({ users: 2 });
-});
-after(async () => {
-  await demo?.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+after(() => rmSync(folder, { recursive: true, force: true }));
 
 function placeFor(name: string): string {
   const place = join(folder, name);
@@ -41,7 +34,7 @@ function placeFor(name: string): string {
   return place;
 }
 
-async function itemsOf(alias: string): Promise<unknown> {
+async function itemsOf(demo: Demo, alias: string): Promise<unknown> {
   const mailboxes = await demo.cmdlet('Get-Mailbox');
   return mailboxes.find((row) => row['Alias'] === alias)?.['ItemCount'];
 }
@@ -49,6 +42,7 @@ async function itemsOf(alias: string): Promise<unknown> {
 test('postfix: the next server: takes what people send, and hands it on; a server that refuses: they hear why', {
   skip,
 }, async (t) => {
+  const demo = await sharedDemo(t);
   const world = new MailSink();
   const worldPort = await world.start();
   t.after(() => world.stop());
@@ -68,10 +62,11 @@ test('postfix: the next server: takes what people send, and hands it on; a serve
   await waitFor('it is with the world', async () => (world.accepted.length > 0 ? true : undefined));
   assert.deepEqual(world.accepted[0]?.recipients, [BO]);
   assert.match(world.accepted[0]?.text ?? '', /^Received: [\s\S]*\r\nSubject: by way of Postfix\r\n\r\nhello\r\n$/);
-  await waitFor('the sender has a report', async () => ((await itemsOf('user1')) === 1 ? true : undefined));
+  await waitFor('the sender has a report', async () => ((await itemsOf(demo, 'user1')) === 1 ? true : undefined));
 });
 
 test('postfix: brings mail from outside: with the recipient, once', { skip }, async (t) => {
+  const demo = await sharedDemo(t);
   const { ports } = demo.description;
   const postfix = await startPostfix(placeFor('sender'), ports.smtp);
   assert.ok(postfix !== undefined);
@@ -81,12 +76,13 @@ test('postfix: brings mail from outside: with the recipient, once', { skip }, as
   const message = Buffer.from(`From: ${BO}\r\nSubject: from outside\r\n\r\n.hello\r\n`);
   assert.deepEqual(await client.send(envelope, message), ['acknowledged']);
   client.close();
-  await waitFor('it is there', async () => ((await itemsOf('user2')) === 1 ? true : undefined));
+  await waitFor('it is there', async () => ((await itemsOf(demo, 'user2')) === 1 ? true : undefined));
 });
 
 test('postfix: the old server of a shared domain, without 8BITMIME, behind one that answers 4xx: it gets what it can take', {
   skip,
 }, async (t) => {
+  const demo = await sharedDemo(t);
   const world = new MailSink();
   const worldPort = await world.start();
   t.after(() => world.stop());
@@ -107,4 +103,5 @@ test('postfix: the old server of a shared domain, without 8BITMIME, behind one t
   assert.doesNotMatch(mail.text, /[^\r\n]{999}|[\x80-\xff]/);
   const body = Buffer.from(mail.text.slice(mail.text.indexOf('\r\n\r\n') + 4));
   assert.equal(decodeQuotedPrintable(body).toString(), `${text}\r\n`);
+  await demo.cmdlet('Set-AcceptedDomain', { Identity: 'example.test', DomainType: 'Authoritative' });
 });

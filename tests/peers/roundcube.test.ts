@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { openBrowser } from '../support/console-page.ts';
-import { Demo } from '../support/demo.ts';
+import type { Demo } from '../support/demo.ts';
 import { startRoundcube } from '../support/roundcube.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
@@ -34,9 +36,7 @@ async function listBy(page: Page, options: Readonly<Record<string, string>>): Pr
 }
 
 test('Roundcube: sorts, shows threads, and sets a filter and an absence note that work', { skip }, async (t) => {
-  const demo = await Demo.start({ users: 2 });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
+  const demo = await sharedDemo(t);
   await send(demo, 'Pears', 'Message-ID: <1@x>\r\n');
   await send(demo, 'Apples');
   await send(demo, 'Zucchini');
@@ -46,6 +46,7 @@ test('Roundcube: sorts, shows threads, and sets a filter and an absence note tha
   const browser = await openBrowser();
   t.after(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 1400, height: 900 }, locale: 'en-US' });
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   await page.goto(roundcube.url);
   await page.fill('#rcmloginuser', ANNA);
   await page.fill('#rcmloginpwd', 'demo');

@@ -150,7 +150,7 @@ function areTracked(demo: Demo, events: readonly RegExp[]) {
 }
 
 test('rspamd: beside a cluster', { skip }, async (t) => {
-  const demo = await Demo.start({ users: 1 });
+  const demo = await Demo.start({ users: 1, takeover: 'long' });
   t.after(() => demo.stop());
   const { address, ports, users } = demo.description;
   const apiToken = readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim();

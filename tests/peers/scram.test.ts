@@ -5,25 +5,19 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { Demo } from '../support/demo.ts';
+import { test } from 'node:test';
+import type { Demo } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { runProgram } from '../support/program.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 import { authorityOf, inFolder, readMaildir, runMbsync } from './reading-clients.ts';
 
 const SUBJECT = 'no password was sent';
 
-let demo: Demo;
-
-before(async () => {
-  demo = await Demo.start({ users: 2 });
-});
-after(() => demo?.stop());
-
 /** What the IMAP port announces. */
-async function capabilities(): Promise<string> {
+async function capabilities(demo: Demo): Promise<string> {
   const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
   const answer = await client.ok('CAPABILITY');
   client.close();
@@ -32,9 +26,10 @@ async function capabilities(): Promise<string> {
 
 test('scram: offered when everybody has logged in once: mutt submits by it, and mbsync reads', {
   skip: skipWithout(['mbsync', 'mutt']),
-}, async () => {
+}, async (t) => {
+  const demo = await sharedDemo(t);
   await demo.cmdlet('Set-ImapSettings', { ScramLogin: true });
-  assert.doesNotMatch(await capabilities(), /SCRAM/);
+  assert.doesNotMatch(await capabilities(demo), /SCRAM/);
   const { users, address, ports } = demo.description;
   // The front ends hear of it within a few seconds; only logins from then on count.
   await waitFor('SCRAM is offered', async () => {
@@ -43,7 +38,7 @@ test('scram: offered when everybody has logged in once: mutt submits by it, and 
       await client.login(user.address, user.password);
       client.close();
     }
-    return /AUTH=SCRAM-SHA-256/.test(await capabilities()) ? true : undefined;
+    return /AUTH=SCRAM-SHA-256/.test(await capabilities(demo)) ? true : undefined;
   });
   const [from, to] = users;
   assert.ok(from !== undefined && to !== undefined);
@@ -61,4 +56,5 @@ test('scram: offered when everybody has logged in once: mutt submits by it, and 
     await runMbsync(demo, to, folder, ['Patterns INBOX', 'Create Near', 'Sync Pull'], ['AuthMechs SCRAM-SHA-256']);
     assert.match(readMaildir(join(folder, 'INBOX')).join('\n'), new RegExp(`^Subject: ${SUBJECT}$`, 'm'));
   });
+  await demo.cmdlet('Set-ImapSettings', { ScramLogin: false });
 });

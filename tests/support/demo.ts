@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { usualTimes } from '../../src/cluster/timing.ts';
 import { runningGroup } from '../../src/tools/demo/processes.ts';
 import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { endDemo, hostGroups } from './end-demo.ts';
@@ -22,7 +23,13 @@ export const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
 export const HUB = 'hub1';
 export const STORAGE_GROUP = 'mbx01\\First Storage Group';
 
+/** The long time keeps a stalled machine from causing a failover. Beyond it, a host's watchdogs would act anyway. */
+const TAKEOVER_TIMES = { default: `${usualTimes.graceMs / 1000}s`, long: '6s' };
+export type Takeover = keyof typeof TAKEOVER_TIMES;
+
 export interface DemoStart {
+  /** `long` wherever failover is not the subject of the test. */
+  readonly takeover?: Takeover;
   readonly users?: number;
   readonly mail?: boolean;
   readonly mode?: 'sync' | 'sync-strict' | 'async';
@@ -68,6 +75,7 @@ export class Demo {
   readonly #process: ChildProcess;
   readonly #reaper: ChildProcess;
   #output = '';
+  #takeover: Takeover = 'default';
 
   private constructor(folder: string, basePort: number, start: DemoStart) {
     this.folder = folder;
@@ -103,6 +111,7 @@ export class Demo {
     const demo = new Demo(home, await freePortBase(), start);
     try {
       await waitFor('the demo is ready', () => Promise.resolve(demo.#isReady() ? true : undefined));
+      await demo.setTakeover(start.takeover ?? 'default');
       return demo;
     } catch (error) {
       const output = demo.#output;
@@ -128,6 +137,19 @@ export class Demo {
   async cmdlet(command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
     const client = new AdminClient(findCluster(this.folder));
     return (await client.run({ command, parameters })).rows;
+  }
+
+  async setTakeover(takeover: Takeover): Promise<void> {
+    if (takeover === this.#takeover) return;
+    await this.cmdlet('Set-Cluster', { TakeoverTime: TAKEOVER_TIMES[takeover] });
+    this.#takeover = takeover;
+  }
+
+  /** Moves the server to the other one of two nodes. The cluster is healthy before and afterwards. */
+  async switchOver(): Promise<void> {
+    const TargetMachine = otherNode(await this.waitUntilHealthy());
+    await this.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine, MoveComment: 'test' });
+    await this.waitUntilHealthy();
   }
 
   /** The node that is named active, when one is. */
@@ -170,10 +192,11 @@ export class Demo {
   async waitUntilHealthy(copies = 2): Promise<string> {
     return await this.#waitFor('the cluster is Healthy', async () => {
       const rows = await this.cmdlet('Get-StorageGroupCopyStatus');
-      const active = await this.activeNode();
       const areWell = rows.every((row) => row['SummaryCopyStatus'] === 'Healthy' && row['InSync'] === true);
-      if (areWell && rows.length >= copies - 1 && active !== undefined) return active;
-      throw new Error(`active: ${String(active)}, copies: ${JSON.stringify(rows)}`);
+      if (!areWell || rows.length < copies - 1) throw new Error(`copies: ${JSON.stringify(rows)}`);
+      const active = await this.activeNode();
+      if (active !== undefined) return active;
+      throw new Error('no node is active');
     });
   }
 

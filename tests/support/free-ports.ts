@@ -1,13 +1,13 @@
 /** Ports that nobody listens on, and that every client may connect to. */
 import { createServer } from 'node:net';
-import { configurationsOf } from '../../src/node/forming/cluster-specification.ts';
+import { configurationsOf, HIGHEST_PORT_OFFSET } from '../../src/node/forming/cluster-specification.ts';
 import { etcdPortFrom, etcdPorts } from '../../src/tools/demo/demo-etcd.ts';
 import { portsOf, withAllPorts } from '../../src/tools/demo/ports.ts';
 import { demoSpecification } from '../../src/tools/demo/specification.ts';
 import { randomFirstPort } from './port-ranges.ts';
 
-/** A demo's ports lie within this distance from its base. */
-const DEMO_SPAN = 4_400;
+/** A demo's ports lie within this distance from its base. Copies of earlier releases listen above the cluster port. */
+const DEMO_SPAN = HIGHEST_PORT_OFFSET + 100;
 const MAX_TRIES = 50;
 /** Browsers and `fetch` refuse to connect to these (the Fetch standard, "port blocking"; those from 4,000 up). */
 const BLOCKED_PORTS = new Set([4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080]);

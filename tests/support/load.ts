@@ -1,8 +1,12 @@
 /** All clients of a system test together: senders, mail programs and probes, held and let go as one. */
+import assert from 'node:assert/strict';
 import { SeededRandom } from '../../src/base/random.ts';
+import { usualTimes } from '../../src/cluster/timing.ts';
 import type { Demo } from './demo.ts';
+import { fullCheck } from './full-check.ts';
 import { Gate } from './gate.ts';
 import { History, sha256Of } from './history.ts';
+import { faultsOf, type Verdict } from './history-check.ts';
 import { ImapClient, ImapRefused } from './imap-client.ts';
 import { ConnectionLost } from './line-socket.ts';
 import { MailSender } from './mail-sender.ts';
@@ -17,9 +21,9 @@ const SENDERS = { smtp: 4, lmtp: 2 } as const;
 const MAILBOX_WRITERS = 4;
 const SENDER_PACE_MS = 40;
 const WRITER_PACE_MS = 25;
-/** Longer than the server's own patience, so that a probe's failure is the server's answer. */
-const PROBE_TIMEOUT_MS = 15_000;
 const PROBE_MESSAGE_BYTES = 100;
+
+let loads = 0;
 
 export class Load {
   readonly history = new History();
@@ -35,6 +39,8 @@ export class Load {
   readonly #closers: { close(): void }[] = [];
   readonly #running: Promise<void>[] = [];
   readonly #random: SeededRandom;
+  /** Part of each delivery's id. A shared cluster would take the same bytes from a later load for a retry. */
+  readonly #number = loads++;
   #probed = 0;
 
   constructor(demo: Demo, seed: number) {
@@ -77,6 +83,30 @@ export class Load {
     await waitFor('clients are served', async () => (['smtp', 'lmtp', 'append'].every(isThrough) ? true : undefined));
   }
 
+  /** Resolves when each probe has been served in an attempt that began after `sinceMs`. */
+  async untilServed(sinceMs = performance.now()): Promise<void> {
+    for (const probe of [this.session, this.delivery]) await probe.waitUntilServed(sinceMs);
+  }
+
+  /**
+   * Call this while a fault that began at `sinceMs` still lasts. Both probes must be served after any default lease from
+   * before the fault has expired, however long that takes, and no attempt may have failed.
+   */
+  async assertUndisturbed(sinceMs: number): Promise<void> {
+    await this.untilServed(sinceMs + usualTimes.graceMs);
+    for (const probe of [this.session, this.delivery])
+      assert.deepEqual(probe.failuresSince(sinceMs), [], `${probe.name}: no client notices`);
+  }
+
+  /** Holds the load, and compares all mailboxes with what the clients were told. */
+  async assertNothingLost(): Promise<Verdict> {
+    await this.hold();
+    const verdict = await fullCheck(this.imap, this.users, this.history);
+    assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
+    assert.deepEqual(this.violations.slice(0, 20), []);
+    return verdict;
+  }
+
   async end(): Promise<void> {
     this.#gate.end();
     await Promise.allSettled(this.#running);
@@ -86,8 +116,8 @@ export class Load {
   #addSenders(target: SmtpTarget, seed: number): void {
     const recipients = this.users.map((user) => user.address);
     for (let index = 0; index < SENDERS[target.protocol]; index++) {
-      const name = `${target.protocol}${index}`;
-      const random = new SeededRandom(seed + 100 * target.port + index);
+      const name = `${target.protocol}${index}-${this.#number}`;
+      const random = new SeededRandom(seed + 100 * (this.#clients.length + 1));
       const options = { name, target, recipients, history: this.history, random, paceMs: SENDER_PACE_MS };
       this.#add(new MailSender(options));
     }
@@ -117,7 +147,7 @@ export class Load {
   }
 
   async #probeDelivery(client: SmtpClient): Promise<string | undefined> {
-    const id = `probe.${this.#probed++}`;
+    const id = `probe-${this.#number}.${this.#probed++}`;
     const mailbox = this.users[0]?.address ?? '';
     const message = makeMessage(id, mailbox, this.#random, PROBE_MESSAGE_BYTES);
     const [outcome = 'unknown'] = await client.send({ sender: 'probe@example.org', recipients: [mailbox] }, message);
@@ -129,7 +159,7 @@ export class Load {
     const account = this.users.at(-1);
     let client: ImapClient | undefined;
     try {
-      client = await ImapClient.open(this.imap.address, this.imap.port, PROBE_TIMEOUT_MS);
+      client = await ImapClient.open(this.imap.address, this.imap.port);
       await client.login(account?.address ?? '', account?.password ?? '');
       await client.ok('SELECT INBOX');
       await client.ok('NOOP');

@@ -1,17 +1,20 @@
 /** Messages that carry their number, put into a folder by APPEND and read back whole. */
 import assert from 'node:assert/strict';
-import { setTimeout as pause } from 'node:timers/promises';
+import { join } from 'node:path';
 import { type Demo, STORAGE_GROUP } from './demo.ts';
 import { ImapClient } from './imap-client.ts';
 import { waitFor } from './wait.ts';
 
-/** The copies learn a setting of the register within two seconds. */
-const LEARNED_MS = 2_500;
-
 /** Log files stay until a backup has them. */
 export async function keepLogForBackups(demo: Demo): Promise<void> {
   await demo.cmdlet('Set-StorageGroup', { Identity: STORAGE_GROUP, CircularLoggingEnabled: false });
-  await pause(LEARNED_MS);
+  // The copies learn the setting a moment later. Until then they refuse an incremental backup for another reason.
+  const backup = { Identity: STORAGE_GROUP, Path: join(demo.folder, 'no-backup'), Type: 'Incremental' };
+  for (const Source of ['Active', 'Passive'])
+    await waitFor(`the ${Source} copy keeps its log`, async () => {
+      await assert.rejects(demo.cmdlet('Backup-StorageGroup', { ...backup, Source }), /there is no full backup/);
+      return true;
+    });
 }
 
 /** The first user's session, as soon as there can be one. */

@@ -4,6 +4,7 @@
  * failed attempt is followed by the next.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { waitFor } from './wait.ts';
 
 const BETWEEN_ATTEMPTS_MS = 20;
 
@@ -40,12 +41,14 @@ export class Probe {
     return first === undefined ? undefined : first.endMs - sinceMs;
   }
 
-  servedBetween(fromMs: number, toMs: number): number {
-    return this.#between(fromMs, toMs).filter((attempt) => attempt.fault === undefined).length;
+  /** Resolves with `firstServedAfter`. */
+  async waitUntilServed(sinceMs: number): Promise<number> {
+    return await waitFor(`${this.name}: a client is served`, async () => this.firstServedAfter(sinceMs));
   }
 
-  failedBetween(fromMs: number, toMs: number): number {
-    return this.#between(fromMs, toMs).filter((attempt) => attempt.fault !== undefined).length;
+  /** Includes an attempt that was in progress at `sinceMs`. */
+  failuresSince(sinceMs: number): readonly string[] {
+    return this.#attempts.filter(({ endMs }) => endMs >= sinceMs).flatMap(({ fault }) => fault ?? []);
   }
 
   /**
@@ -73,10 +76,6 @@ export class Probe {
       return `${when}: ${fault ?? 'served'}`;
     });
     return `${this.name}: ${lines.join('; ')}`;
-  }
-
-  #between(fromMs: number, toMs: number): readonly Attempt[] {
-    return this.#attempts.filter(({ startMs, endMs }) => startMs >= fromMs && endMs <= toMs);
   }
 }
 

@@ -7,7 +7,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../src/base/random.ts';
 import { type Demo, HUB, NODES, otherNode } from './demo.ts';
 import type { Load } from './load.ts';
-import type { Probe } from './probe.ts';
 import { waitFor } from './wait.ts';
 
 export interface World {
@@ -47,8 +46,8 @@ export const rounds: Readonly<Record<string, Round>> = {
     const active = await demo.waitForActive();
     const killedMs = performance.now();
     await demo.kill(active);
-    times.failoverImap.push(await firstServed(world.load.session, killedMs));
-    times.failoverLmtp.push(await firstServed(world.load.delivery, killedMs));
+    times.failoverImap.push(await world.load.session.waitUntilServed(killedMs));
+    times.failoverLmtp.push(await world.load.delivery.waitUntilServed(killedMs));
     assert.equal(await demo.waitForActive(), otherNode(active), 'the other node took over');
     await heal(world, [active]);
     assert.equal(await demo.activeNode(), otherNode(active), 'the node that came back is passive');
@@ -59,8 +58,8 @@ export const rounds: Readonly<Record<string, Round>> = {
     const active = await demo.waitForActive();
     const killedMs = performance.now();
     await demo.kill(otherNode(active));
-    await firstServed(load.session, killedMs);
-    await firstServed(load.delivery, killedMs);
+    await load.session.waitUntilServed(killedMs);
+    await load.delivery.waitUntilServed(killedMs);
     await waitFor('the register says that one copy is enough', async () =>
       (await demo.copyStatus())['InSync'] === false ? true : undefined,
     );
@@ -85,13 +84,8 @@ export const rounds: Readonly<Record<string, Round>> = {
     const active = await demo.waitForActive();
     const goneMs = performance.now();
     demo.takeWitnessAway();
-    await pause(WATCH_MS);
+    await load.assertUndisturbed(goneMs);
     demo.putWitnessBack();
-    const backMs = performance.now();
-    for (const probe of [load.session, load.delivery]) {
-      assert.equal(probe.failedBetween(goneMs, backMs), 0, `${probe.name}: no client notices`);
-      assert.ok(probe.servedBetween(goneMs, backMs) > 0, `${probe.name}: clients are served`);
-    }
     assert.equal(await demo.activeNode(), active);
     await heal(world, []);
   },
@@ -114,8 +108,8 @@ export const rounds: Readonly<Record<string, Round>> = {
       MoveComment: 'a round of the system test',
     });
     const movedMs = performance.now();
-    await firstServed(load.session, movedMs);
-    await firstServed(load.delivery, movedMs);
+    await load.session.waitUntilServed(movedMs);
+    await load.delivery.waitUntilServed(movedMs);
     times.moveImap.push(load.session.longestGap(askedMs, performance.now()));
     times.moveLmtp.push(load.delivery.longestGap(askedMs, performance.now()));
     assert.equal(await demo.waitForActive(), otherNode(active));
@@ -127,7 +121,7 @@ export const rounds: Readonly<Record<string, Round>> = {
     const node = NODES[random.below(2)] ?? NODES[0];
     const stoppedMs = performance.now();
     await demo.stopHost(node);
-    await firstServed(world.load.session, stoppedMs);
+    await world.load.session.waitUntilServed(stoppedMs);
     await heal(world, [node]);
   },
 };
@@ -139,11 +133,17 @@ async function minority(world: World, victim: string): Promise<void> {
   await demo.kill(victim);
   const silentMs = performance.now() + MINORITY_SILENT_AFTER_MS;
   await pause(MINORITY_SILENT_AFTER_MS + WATCH_MS);
-  const served = load.session.servedBetween(silentMs, performance.now());
+  // Silence alone may only mean that the machine is slow, so the server has to respond.
+  const { session } = load;
+  await waitFor(
+    'an IMAP attempt ends',
+    async () => session.failuresSince(silentMs)[0] ?? session.firstServedAfter(silentMs),
+  );
+  const served = session.firstServedAfter(silentMs);
   const backMs = performance.now();
   demo.putWitnessBack();
-  assert.equal(served, 0, 'a minority serves nobody');
-  times.restartImap.push(await firstServed(load.session, backMs));
+  assert.equal(served, undefined, 'a minority serves nobody');
+  times.restartImap.push(await load.session.waitUntilServed(backMs));
   assert.equal(await demo.waitForActive(), otherNode(victim), 'the node that lived serves');
   await heal(world, [victim]);
 }
@@ -154,7 +154,7 @@ async function killAndStart(world: World, hosts: readonly string[]): Promise<voi
   const order = hosts.map((host) => ({ host, rank: random.below(1_000) })).toSorted((a, b) => a.rank - b.rank);
   for (const { host } of order) await demo.startHost(host);
   const startedMs = performance.now();
-  times.restartImap.push(await firstServed(load.session, startedMs));
+  times.restartImap.push(await load.session.waitUntilServed(startedMs));
   await heal(world, []);
 }
 
@@ -166,8 +166,4 @@ async function heal(world: World, hosts: readonly string[]): Promise<void> {
   for (const host of hosts) await demo.startHost(host);
   await demo.waitUntilHealthy();
   if (isQuiet) load.resume();
-}
-
-async function firstServed(probe: Probe, sinceMs: number): Promise<number> {
-  return await waitFor(`${probe.name}: a client is served`, () => Promise.resolve(probe.firstServedAfter(sinceMs)));
 }

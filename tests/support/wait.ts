@@ -2,13 +2,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 
-const POLL_MS = 100;
+const MIN_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 600;
 
 /** The first value that is not undefined. Throws with `what` and the last reason when it does not come in time. */
 export async function waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
   const deadline = performance.now() + HANG_LIMIT_MS;
   let last = '';
   for (;;) {
+    const startMs = performance.now();
     try {
       const value = await look();
       if (value !== undefined) return value;
@@ -16,6 +18,7 @@ export async function waitFor<T>(what: string, look: () => Promise<T | undefined
       last = `: ${error instanceof Error ? error.message : String(error)}`;
     }
     if (performance.now() > deadline) throw new Error(`${what}: not within ${HANG_LIMIT_MS / 1000} s${last}`);
-    await pause(POLL_MS);
+    // An expensive poll would take the CPU from the work that it waits for.
+    await pause(Math.min(MAX_PAUSE_MS, MIN_PAUSE_MS + 3 * (performance.now() - startMs)));
   }
 }

@@ -30,7 +30,7 @@ let scratch: string;
 
 before(async () => {
   scratch = mkdtempSync(join(tmpdir(), 'holdfast-bad-'));
-  demo = await Demo.start({ users: 1 });
+  demo = await Demo.start({ users: 1, takeover: 'long' });
   stopped = join(scratch, 'stopped');
   await formClusterIn(stopped, demoSpecification(await freePortBase(), { mode: 'sync' }));
 });

@@ -10,7 +10,7 @@ import { loadConfig } from '../../src/host/config/config.ts';
 import { Demo, HUB, NODES } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 
-const demo = await Demo.start({ users: 1 });
+const demo = await Demo.start({ users: 1, takeover: 'long' });
 after(() => demo.stop());
 await demo.waitUntilHealthy();
 

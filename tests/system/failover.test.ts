@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
-import { Demo, otherNode } from '../support/demo.ts';
+import { Demo } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf, type Verdict } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
@@ -15,16 +15,14 @@ import { summarise } from '../support/probe.ts';
 import { noTimes, rounds, type Times, type World } from '../support/rounds.ts';
 import { SEED } from '../support/seed.ts';
 
-const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 2);
 /** Names of faults, separated by commas; all when it is not set. */
 const FAULTS = process.env['HOLDFAST_FAULTS']?.split(',') ?? Object.keys(rounds);
-const LIMIT_MS = 14 * 60_000;
+/** Each fault once, and then HOLDFAST_ROUNDS random ones. */
+const ROUNDS = FAULTS.length + Number(process.env['HOLDFAST_ROUNDS'] ?? 0);
 const CHECK_EVERY = 10;
 const USERS = 6;
 
-test('system: random faults under load: nothing acknowledged is lost, doubled or changed', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('system: every fault under load: nothing acknowledged is lost, doubled or changed', async (t) => {
   console.log(`# seed ${SEED}, ${ROUNDS} rounds`);
   const demo = await Demo.start({ users: USERS });
   t.after(() => demo.stop());
@@ -36,10 +34,11 @@ test('system: random faults under load: nothing acknowledged is lost, doubled or
   const verdicts: Verdict[] = [];
   for (const [index, name] of plan(world, ROUNDS).entries()) {
     await runRound(world, index, name);
-    if (index % CHECK_EVERY === CHECK_EVERY - 1) verdicts.push(await checkNow(world));
+    if (index % CHECK_EVERY === CHECK_EVERY - 1 && index < ROUNDS - 1) verdicts.push(await checkNow(world));
   }
   verdicts.push(await checkNow(world));
-  await moveOver(demo);
+  // The other copy has to hold the same.
+  await demo.switchOver();
   verdicts.push(await checkNow(world));
   await load.end();
   report(world, verdicts);
@@ -68,7 +67,10 @@ function plan(world: World, count: number): readonly string[] {
 async function runRound(world: World, index: number, name: string): Promise<void> {
   const startMs = performance.now();
   try {
-    await rounds[name]?.(world);
+    // Each fault meets clients that have recovered from the last one.
+    await world.load.progress(3);
+    await world.load.untilServed();
+    await (rounds[name] ?? assert.fail('there is no such fault'))(world);
   } catch (error) {
     const { load } = world;
     const seen = [load.session.last(4), load.delivery.last(4), ...load.violations].join('\n  ');
@@ -84,13 +86,6 @@ async function checkNow({ load }: World): Promise<Verdict> {
   const verdict = await fullCheck(load.imap, load.users, load.history);
   load.resume();
   return verdict;
-}
-
-/** The other copy is read too: it has to hold the same. */
-async function moveOver(demo: Demo): Promise<void> {
-  const target = otherNode(await demo.waitUntilHealthy());
-  await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine: target, MoveComment: 'check' });
-  await demo.waitUntilHealthy();
 }
 
 function report({ times, load }: World, verdicts: readonly Verdict[]): void {

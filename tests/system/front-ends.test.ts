@@ -5,13 +5,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { after, test } from 'node:test';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { runningGroup } from '../../src/tools/demo/processes.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
 import { waitFor } from '../support/wait.ts';
 
-const SOON_MS = 60_000;
 const PASSWORD = 'secret1';
 
 const demo = await Demo.start({ users: 1, frontEnds: 'all' });
@@ -75,7 +75,7 @@ async function nobodyHasNoticed(): Promise<void> {
 
 const frontEnds = frontEndProcesses();
 assert.equal(frontEnds.length, 2);
-const sender = await LineSocket.open(address, ports.smtp, SOON_MS);
+const sender = await LineSocket.open(address, ports.smtp, HANG_LIMIT_MS);
 const reader = await ImapClient.open(address, ports.imap);
 after(() => {
   sender.destroy();

@@ -1,20 +1,18 @@
 /** Real processes stand still, and the rest of their host goes on. tests/machines has all of them, and frozen disks. */
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import { Demo, HUB, otherNode } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
+import { test } from 'node:test';
+import { HUB, otherNode } from '../support/demo.ts';
 import { Load } from '../support/load.ts';
 import { processOf, stopProcess } from '../support/role-processes.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { waitFor } from '../support/wait.ts';
 
 test('hangs: the active copy, the hub and the access process stand still: status says so, each is replaced, nothing is lost', {
   skip: process.platform === 'linux' ? false : 'processes are found in /proc',
-}, async () => {
-  const demo = await Demo.start({ users: 3 });
-  after(() => demo.stop());
+}, async (t) => {
+  const demo = await sharedDemo(t, 'default');
   const load = new Load(demo, 1);
-  after(() => load.end());
+  t.after(() => load.end());
   const groupOf = (host: string): number =>
     demo.description.hosts.find(({ name }) => name === host)?.processGroup ?? assert.fail(host);
   const active = await demo.waitUntilHealthy();
@@ -30,7 +28,5 @@ test('hangs: the active copy, the hub and the access process stand still: status
   await waitFor('each is a new process', async () => isReplaced() || undefined);
   await load.progress(2);
   assert.equal(await demo.waitUntilHealthy(), otherNode(active));
-  await load.hold();
-  assert.deepEqual(faultsOf(await fullCheck(load.imap, load.users, load.history)).slice(0, 20), []);
-  assert.deepEqual(load.violations.slice(0, 20), []);
+  await load.assertNothingLost();
 });

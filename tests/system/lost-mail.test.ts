@@ -4,7 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
@@ -17,14 +16,15 @@ async function exposed(demo: Demo): Promise<unknown> {
 }
 
 test('lost mail: async, the active copy dies with mail that the other one has not: it comes back when that disk does', async (t) => {
-  const demo = await Demo.start({ users: 2, mode: 'async' });
+  const demo = await Demo.start({ users: 2 });
   t.after(() => demo.stop());
-  await demo.waitForStatus('Healthy');
-  const lost = await demo.waitForActive();
+  const lost = await demo.waitUntilHealthy();
   const won = otherNode(lost);
   const client = await signIn(demo);
   await appendNumbers(client, range(1, 5), BODY_BYTES);
-  await pause(1_000);
+  // The mode was sync until now, so both copies are certain to have these.
+  await demo.cmdlet('Set-StorageGroup', { Identity: STORAGE_GROUP, ReplicationMode: 'async', Force: true });
+  await demo.waitForStatus('Healthy');
   await waitFor('the other copy has them', async () => ((await exposed(demo)) === 0 ? true : undefined));
 
   await demo.kill(won);

@@ -4,27 +4,23 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { Rpc } from '../../src/base/wire/rpc.ts';
 import { copyEndpoint, encodeHello } from '../../src/copy-api/copy-protocol.ts';
 import { hostEntry, loadConfig } from '../../src/host/config/config.ts';
 import { machineClock } from '../../src/host/process/machine.ts';
 import { Caller, problemOf } from '../support/caller.ts';
-import { Demo, HUB, otherNode } from '../support/demo.ts';
+import { HUB, otherNode } from '../support/demo.ts';
 import { stopProcess } from '../support/role-processes.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
 const FIRST = 'First Storage Group';
-let demo: Demo;
 
-before(async () => {
-  demo = await Demo.start({ users: 1 });
-});
-after(() => demo?.stop());
-
-test('one port: a copy gets a port of its own by an edit, and gives it up again: the others follow', async () => {
+test('one port: a copy gets a port of its own by an edit, and gives it up again: the others follow', async (t) => {
+  const demo = await sharedDemo(t);
   const passive = otherNode(await demo.waitUntilHealthy());
   const knownToHub = () => hostEntry(loadConfig(demo.hostFolder(HUB)), passive);
   const path = join(demo.hostFolder(passive), 'holdfast.yaml');
@@ -44,7 +40,8 @@ test('one port: a copy gets a port of its own by an edit, and gives it up again:
 
 test('one port: a further storage group takes none, and its copy answers while the service stands still', {
   skip: process.platform === 'linux' ? false : 'processes are found in /proc',
-}, async () => {
+}, async (t) => {
+  const demo = await sharedDemo(t);
   const passive = otherNode(await demo.waitUntilHealthy());
   await demo.cmdlet('New-StorageGroup', { Identity: 'Zweite Grüppe' });
   await demo.cmdlet('New-Mailbox', {

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
+import { type Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -56,8 +57,7 @@ function ended(client: ImapClient): Promise<unknown> {
 }
 
 test('shared mailbox: in another storage group, then in hers: she opens it until her right or her device is gone', async (t) => {
-  const demo = await Demo.start({ users: 2 });
-  t.after(() => demo.stop());
+  const demo = await sharedDemo(t);
   const active = await demo.waitUntilHealthy();
   const open = async (user: string, password: string, authorizationId?: string): Promise<ImapClient> => {
     const client = await logIn(demo, user, password, authorizationId);

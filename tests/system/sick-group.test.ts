@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
-import { Demo, STORAGE_GROUP } from '../support/demo.ts';
+import { STORAGE_GROUP } from '../support/demo.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -14,9 +15,7 @@ test('sick storage group: the home is dismounted: commands and mail go on, and i
   const sink = new MailSink();
   const port = await sink.start();
   t.after(() => sink.stop());
-  const demo = await Demo.start({ users: 1 });
-  t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
+  const demo = await sharedDemo(t);
   await demo.cmdlet('New-DkimKey', { Domain: 'example.test' });
   await demo.cmdlet('New-StorageGroup', { Identity: SECOND });
   await demo.cmdlet('Dismount-Database', { Identity: STORAGE_GROUP });

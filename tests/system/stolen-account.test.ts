@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { Demo } from '../support/demo.ts';
 import { LineSocket } from '../support/line-socket.ts';
+import { waitFor } from '../support/wait.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 
@@ -28,12 +29,12 @@ function ask(socket: LineSocket, command: string, answer: RegExp): Promise<strin
 /** An IMAP connection that idles, and one for submission. */
 async function logIn(demo: Demo, host: string, user: string): Promise<readonly [LineSocket, LineSocket]> {
   const { ports } = demo.description;
-  const imap = await LineSocket.open(host, ports.imap, HANG_LIMIT_MS);
+  const imap = await waitFor(`${host} listens`, () => LineSocket.open(host, ports.imap, HANG_LIMIT_MS));
   await imap.readLine();
   for (const command of [`LOGIN ${user} demo`, 'SELECT INBOX'])
     assert.match(String(await ask(imap, `a ${command}`, /^a /)), /^a OK/);
   assert.ok(await ask(imap, 'a IDLE', /^\+/));
-  const smtp = await LineSocket.open(host, ports.submission, HANG_LIMIT_MS);
+  const smtp = await waitFor(`${host} listens`, () => LineSocket.open(host, ports.submission, HANG_LIMIT_MS));
   await smtp.readLine();
   await ask(smtp, 'EHLO pc', /^250 /);
   assert.match(String(await ask(smtp, `AUTH PLAIN ${btoa(`\0${user}\0demo`)}`, /^\d{3} /)), /^235 /);
@@ -41,7 +42,7 @@ async function logIn(demo: Demo, host: string, user: string): Promise<readonly [
 }
 
 test('stolen account: a new password, a lock or a removal: its connections end at every host, and no others', async (t) => {
-  const demo = await Demo.start({ users: 4, frontEnds: 'all' });
+  const demo = await Demo.start({ users: 4, takeover: 'long', frontEnds: 'all' });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
   const [bystander = [], ...thieves] = await Promise.all(

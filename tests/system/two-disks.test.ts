@@ -53,7 +53,7 @@ test('two disks: the one that serves is lost under load: the other one goes on w
         Force: true,
       });
     }
-    const served = await waitFor('clients are served', async () => load.session.firstServedAfter(lostMs));
+    const served = await load.session.waitUntilServed(lostMs);
     console.log(`# ${lost} was lost: served again after ${served} ms`);
     assert.equal(await activeCopy(demo), other);
     disks.replace(lost);

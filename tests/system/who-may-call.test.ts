@@ -44,7 +44,7 @@ let demo: Demo;
 let active: string;
 
 before(async () => {
-  demo = await Demo.start({ users: 1, witness: 'process' });
+  demo = await Demo.start({ users: 1, takeover: 'long', witness: 'process' });
   active = await demo.waitUntilHealthy();
 });
 after(() => demo?.stop());

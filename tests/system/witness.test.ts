@@ -3,16 +3,12 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { Demo, otherNode, type Row } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { waitFor } from '../support/wait.ts';
 
 const SEED = 1;
 const WITNESS = 'witness1';
-const WATCH_MS = 3_000;
 
 let demo: Demo;
 let load: Load;
@@ -33,16 +29,13 @@ async function witnessCheck(): Promise<Row | undefined> {
 
 test('witness process: kill -9: no client notices, the health test names it; started again, its vote counts', async () => {
   const active = await demo.waitUntilHealthy();
+  await load.untilServed();
   const goneMs = performance.now();
   await demo.kill(WITNESS);
-  await pause(WATCH_MS);
+  await load.assertUndisturbed(goneMs);
   assert.match(String((await witnessCheck())?.['Error']), /^witness1: /);
   await demo.startHost(WITNESS);
-  const backMs = performance.now();
-  for (const probe of [load.session, load.delivery]) {
-    assert.equal(probe.failedBetween(goneMs, backMs), 0, `${probe.name}: no client notices`);
-    assert.ok(probe.servedBetween(goneMs, backMs) > 0, `${probe.name}: clients are served`);
-  }
+  await load.assertUndisturbed(goneMs);
   assert.equal(await demo.activeNode(), active);
   await waitFor('its vote counts', async () => ((await witnessCheck())?.['Error'] === null ? true : undefined));
 });
@@ -51,7 +44,7 @@ test('witness process: the active node dies: the other one takes over with its v
   const active = await demo.waitUntilHealthy();
   const killedMs = performance.now();
   await demo.kill(active);
-  await waitFor('clients are served', () => Promise.resolve(load.session.firstServedAfter(killedMs)));
+  await load.session.waitUntilServed(killedMs);
   assert.equal(await demo.waitForActive(), otherNode(active));
   await demo.startHost(active);
   await demo.waitUntilHealthy();
@@ -62,6 +55,7 @@ test('witness process: it is gone for good: a share takes its place while everyt
   await demo.kill(WITNESS);
   const share = join(demo.folder, 'new-witness');
   mkdirSync(share);
+  await load.untilServed();
   const askedMs = performance.now();
   await demo.cmdlet('Set-ClusterQuorum', { WitnessShare: share });
   const votes = await demo.cmdlet('Get-ClusterQuorum');
@@ -73,17 +67,14 @@ test('witness process: it is gone for good: a share takes its place while everyt
       ['FileShareWitness', true],
     ],
   );
-  assert.equal(load.session.failedBetween(askedMs, performance.now()), 0, 'no client notices');
+  await load.assertUndisturbed(askedMs);
   const killedMs = performance.now();
   await demo.kill(active);
-  await waitFor('clients are served', () => Promise.resolve(load.session.firstServedAfter(killedMs)));
+  await load.session.waitUntilServed(killedMs);
   await demo.startHost(active);
   await demo.waitUntilHealthy();
 });
 
 test('witness process: at the end: nothing that was acknowledged is missing', async () => {
-  await load.hold();
-  const verdict = await fullCheck(load.imap, load.users, load.history);
-  assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
-  assert.deepEqual(load.violations, []);
+  await load.assertNothingLost();
 });

@@ -98,8 +98,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ],
   ['A 250 for outgoing', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: one delivered, one refused:'],
   ['A message is kept until', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: one delivered,'],
-  ['This holds across every failover', 'tests/system/outgoing.test.ts', 'outgoing: the active node is killed'],
-  ['It is sent once', 'tests/system/outgoing.test.ts', 'outgoing: the active node is killed'],
+  ['This holds across every failover', 'tests/system/shared-failover.test.ts', 'outgoing: killed between DATA'],
+  ['It is sent once', 'tests/system/shared-failover.test.ts', 'outgoing: killed between DATA'],
   [
     'It can be sent twice only',
     'src/transport/sending/smtp-sender.test.ts',
@@ -107,7 +107,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ],
   ['No two hubs send', 'tests/scenarios/outgoing.test.ts', 'outgoing mail: the nodes in a storm'],
   ['Messages that a failed hub', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: two hubs:'],
-  ['Nothing is sent until', 'tests/system/outgoing.test.ts', 'outgoing: the active node is killed'],
+  ['Nothing is sent until', 'tests/system/shared-failover.test.ts', 'outgoing: killed between DATA'],
   ['Unauthenticated clients', 'src/transport/way-out.test.ts', 'submission: other domains:'],
   ['Mail bounces after two days', 'src/mail/transit/outgoing.test.ts', 'outgoing: a clock jumps ahead'],
   [

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Demo, type DemoStart, NODES, otherNode, type Row, STORAGE_GROUP } from '../support/demo.ts';
 import { activeCopy, Disks, FIRST, SECOND } from '../support/disks.ts';
-import { fullCheck, readAll } from '../support/full-check.ts';
-import { checkHistory, faultsOf, type Verdict } from '../support/history-check.ts';
+import { readAll } from '../support/full-check.ts';
+import { checkHistory, type Verdict } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
@@ -39,9 +39,7 @@ async function lossReport(demo: Demo): Promise<Row> {
 }
 
 async function nothingIsLost(demo: Demo, load: Load): Promise<void> {
-  await load.hold();
-  assert.deepEqual(faultsOf(await fullCheck(load.imap, load.users, load.history)).slice(0, 20), []);
-  assert.deepEqual(load.violations.slice(0, 20), []);
+  await load.assertNothingLost();
   assert.equal((await lossReport(demo))['Epoch'], null);
 }
 

@@ -1,6 +1,6 @@
 /**
- * The documents are tried as they are typed: the first steps of the README one after the other, and every other command
- * line on a running cluster. What would change something is asked what it would do.
+ * The one real cluster of `npm test`. It plays the README as typed, survives a kill of the active node under load, and
+ * checks every other command line of the manual. Commands that would change something run with -WhatIf.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,11 +10,15 @@ import { after, before, test } from 'node:test';
 import { parseArguments } from '../../src/admin/arguments.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { isProblem } from '../../src/base/problem.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { subCommands } from '../../src/tools/shell/command-line.ts';
 import { Demo } from '../support/demo.ts';
 import { codeLines, documentedCommands } from '../support/documents.ts';
+import { Load } from '../support/load.ts';
 import { HOLDFAST, runHoldfast, runProgram } from '../support/program.ts';
 import { readMailbox } from '../support/read-mail.ts';
+import { noTimes, rounds } from '../support/rounds.ts';
+import { SEED } from '../support/seed.ts';
 import { waitFor } from '../support/wait.ts';
 
 /** Nothing was understood: any other refusal tells of the state of this cluster. */
@@ -62,6 +66,22 @@ test('documents: the address that moves: leads to the mail, whichever node died 
   // A node that has just started opens its front ends after its copies.
   const messages = await waitFor('people come in there', () => readMailbox({ address, port: ports.imap }, user));
   assert.ok(messages.length > 0);
+});
+
+test('failover: the active node is killed under load: nothing acknowledged is lost, doubled or changed', async (t) => {
+  const load = new Load(demo, SEED);
+  t.after(() => load.end());
+  await demo.waitUntilHealthy();
+  load.start();
+  await load.progress();
+  await (rounds['kill the active node'] ?? assert.fail())({
+    demo,
+    load,
+    random: new SeededRandom(SEED),
+    times: noTimes(),
+  });
+  await load.progress();
+  await load.assertNothingLost();
 });
 
 test('documents: every command: is understood by a cluster', async () => {

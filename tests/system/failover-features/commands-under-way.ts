@@ -5,12 +5,10 @@
  */
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { SeededRandom } from '../../src/base/random.ts';
-import { Demo, otherNode } from '../support/demo.ts';
-import { ImapClient } from '../support/imap-client.ts';
-import { SEED } from '../support/seed.ts';
+import { otherNode, STORAGE_GROUP } from '../../support/demo.ts';
+import { ImapClient } from '../../support/imap-client.ts';
+import type { Feature } from './feature.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 2);
 /** Said at once. */
@@ -24,7 +22,6 @@ class BusyClient {
   readonly #change: Change;
   readonly name: string;
   count = 0;
-  slowestMs = 0;
   #isStopped = false;
   #running: Promise<void> = Promise.resolve();
 
@@ -65,9 +62,7 @@ class BusyClient {
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      const startMs = performance.now();
       await this.#change(this.#client, this.count);
-      this.slowestMs = Math.max(this.slowestMs, performance.now() - startMs);
       this.count += 1;
     }
   }
@@ -107,22 +102,14 @@ async function prepare(client: ImapClient, name: string): Promise<void> {
   for (let count = 1; name === 'move' && count < PREPARED; count *= 2) await client.ok('COPY 1:* INBOX');
 }
 
-async function moveAway(demo: Demo, active: string): Promise<void> {
-  const parameters = { Identity: 'mbx01', TargetMachine: otherNode(active), MoveComment: 'test' };
-  await demo.cmdlet('Move-ClusteredMailboxServer', parameters);
-}
-
-test('system: the active node is killed, or another one becomes active, while commands are under way: each is done once, and answered', async (t) => {
-  console.log(`# seed ${SEED}, ${ROUNDS} rounds`);
-  const random = new SeededRandom(SEED);
-  const demo = await Demo.start({ users: Object.keys(changes).length });
-  t.after(() => demo.stop());
-  const { ports, users } = demo.description;
+export const commandsUnderWay: Feature = async ({ t, demo }) => {
+  const { ports } = demo.description;
   const clients = await Promise.all(
     Object.entries(changes).map(async ([name, change], index) => {
       const client = await ImapClient.open('127.0.0.1', ports.imap);
-      const { address, password } = users[index] ?? { address: '', password: '' };
-      await client.login(address, password);
+      const Identity = `busy${index}@example.test`;
+      await demo.cmdlet('New-Mailbox', { Identity, Password: 'secret', StorageGroup: STORAGE_GROUP });
+      await client.login(Identity, 'secret');
       await prepare(client, name);
       return new BusyClient(name, client, change);
     }),
@@ -130,20 +117,27 @@ test('system: the active node is killed, or another one becomes active, while co
   t.after(() => {
     for (const client of clients) client.close();
   });
-  for (let round = 0; round < ROUNDS; round++) {
-    const active = await demo.waitUntilHealthy();
+  const start = async () => {
     for (const client of clients) client.start();
-    await pause(300 + random.below(100));
-    if (round % 2 === 0) await demo.kill(active);
-    else await moveAway(demo, active);
+    await Promise.all(clients.map((client) => client.goesOn()));
+  };
+  const verify = async () => {
     await Promise.all(clients.map((client) => client.goesOn()));
     for (const client of clients) await client.stop();
     for (const client of clients) {
       const wanted = client.count * (client.name.endsWith('pipelined') ? PIPELINED : 1);
-      assert.equal(await client.messages('Drafts'), wanted, `${client.name}, round ${round + 1}`);
+      assert.equal(await client.messages('Drafts'), wanted, client.name);
     }
-    if (round % 2 === 0) await demo.startHost(active);
-  }
-  for (const { name, count, slowestMs } of clients)
-    console.log(`# ${name.padEnd(15)} ${count} done once, the slowest answered after ${slowestMs.toFixed(0)} ms`);
-});
+  };
+  const afterRestart = async () => {
+    for (let round = 1; round < ROUNDS; round++) {
+      const active = await demo.waitUntilHealthy();
+      const move = { Identity: 'mbx01', TargetMachine: otherNode(active), MoveComment: 'test' };
+      await start();
+      await (round % 2 === 0 ? demo.kill(active) : demo.cmdlet('Move-ClusteredMailboxServer', move));
+      await verify();
+      if (round % 2 === 0) await demo.startHost(active);
+    }
+  };
+  return { beforeKill: start, afterFailover: verify, afterRestart };
+};

@@ -1,0 +1,39 @@
+/** Several features have work in progress when the active node is killed. One failover tests them all, together. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { NODES } from '../support/demo.ts';
+import { sharedDemo } from '../support/shared-demo.ts';
+import { audit } from './failover-features/audit.ts';
+import { commandsUnderWay } from './failover-features/commands-under-way.ts';
+import type { Feature, Phases } from './failover-features/feature.ts';
+import { outgoing } from './failover-features/outgoing.ts';
+import { rules } from './failover-features/rules.ts';
+
+/** They are prepared in this order and verified in reverse, so the busiest feature belongs at the end. */
+const features: Readonly<Record<string, Feature>> = {
+  'audit: changes outlive their host, which is named while it is down and catches up later': audit,
+  'outgoing: killed between DATA and the reply: delivered once, and a refusal is reported': outgoing,
+  'rules: each message is filed, redirected and answered once': rules,
+  'IMAP: each command in progress is applied once and answered': commandsUnderWay,
+};
+
+test('shared failover: the active node is killed and restarted', async (t) => {
+  const demo = await sharedDemo(t, 'default');
+  const [key] = await demo.cmdlet('New-DkimKey', { Domain: 'example.test' });
+  // A key that always signs needs no DNS lookup.
+  await demo.cmdlet('Set-DkimKey', { Domain: 'example.test', Signing: 'Always' });
+  const prepared: (Phases & { name: string })[] = [];
+  for (const [name, feature] of Object.entries(features))
+    prepared.unshift({ name, ...(await feature({ t, demo, dkimRecord: String(key?.['DnsText']) })) });
+
+  await demo.waitUntilHealthy();
+  await Promise.all(prepared.map(async ({ beforeKill }) => await beforeKill?.()));
+  await Promise.all([demo.kill(NODES[0]), ...prepared.map(async ({ duringFailover }) => await duringFailover?.())]);
+  assert.equal(await demo.waitForActive(), NODES[1]);
+  for (const { name, afterFailover } of prepared) await t.test(name, afterFailover);
+
+  await demo.startHost(NODES[0]);
+  await demo.waitUntilHealthy();
+  for (const { name, afterRestart } of prepared)
+    if (afterRestart) await t.test(`${name}, after the restart`, afterRestart);
+});
