@@ -22,11 +22,11 @@ const target = resolve(process.argv[2] ?? join(root, 'dist'));
 const REFERENCE = /new URL\('(?:[^']*\/)?([^'/]+)\.ts', import\.meta\.url\)/g;
 
 const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
-  .filter((path) => path.endsWith('.ts') && !/\.test\.ts$|\/testing\//.test(path))
+  .filter((path) => /\.(tsx?|css)$/.test(path) && !/\.test\.ts$|\/testing\/|^sim\//.test(path))
   .map((path) => join(root, 'src', path))
   .sort();
 const texts = [join(root, 'package.json'), ...sources].map((path) => readFileSync(path, 'utf8'));
-/** By it a command knows whether the service that runs has the same commands (tools/shell/ask-nearby.ts). */
+/** Shown by --version. A command also compares it with the running service's (tools/shell/ask-nearby.ts). */
 const buildName = createHash('sha256').update(texts.join('\0')).digest('hex').slice(0, 16);
 
 /** Everything that is started or loaded by its file: the program, and what runs in threads. */

@@ -14,6 +14,7 @@ import {
 } from './tools/shell/command-line.ts';
 import { CommandOutput } from './tools/shell/command-output.ts';
 import { errorLine } from './tools/shell/error-line.ts';
+import { ownBuild } from './tools/shell/nearby-protocol.ts';
 
 async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
@@ -26,7 +27,7 @@ async function run(words: readonly string[]): Promise<void> {
       return await printOverview();
     case '--version':
     case '-v':
-      return void process.stdout.write(`holdfast ${programVersion()}\n`);
+      return printLine(`holdfast ${programVersion()}${ownBuild === undefined ? '' : ` (build ${ownBuild})`}`);
     case 'demo':
       return await (await import('./tools/demo/demo.ts')).runDemo(rest);
     case 'setup':

@@ -14,7 +14,7 @@ import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import type { AddressPort } from '../cluster/addresses/address-keeper.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
 import { forgetOldRecords } from '../cluster/joining/join-records.ts';
-import { formatRange } from '../cluster/register/format-level.ts';
+import { formatRange, softwareName } from '../cluster/register/format-level.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { RegisterNews } from '../cluster/register/register-news.ts';
@@ -358,7 +358,7 @@ function openClusterService(
     clock: machineClock,
     logger,
     timing: defaultTiming,
-    formats: { ...formatRange, software: programVersion() },
+    formats: { ...formatRange, software: softwareName(programVersion(), ownBuild) },
     onUnfit: (problem) => fail(problem.message),
     ...listeners,
     fence: (host, command) =>

@@ -13,7 +13,7 @@ import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
 import { Demo, type DemoStart } from '../support/demo.ts';
 import { signIn } from '../support/numbered-mail.ts';
-import { runProgram } from '../support/program.ts';
+import { HOLDFAST, runProgram } from '../support/program.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 import { builtPackage } from './built-package.ts';
@@ -80,7 +80,7 @@ async function servesFromNpm(t: TestContext, ...what: string[]): Promise<void> {
   assert.equal(code, 0, stderr);
   assert.doesNotMatch(stderr, /warn/i);
   const program = join(prefix, 'bin/holdfast');
-  assert.match(await run(prefix, program, '--version'), /^holdfast \d+\.\d+\.\d+$/m);
+  assert.equal(await run(prefix, program, '--version'), await run(prefix, HOLDFAST, '--version'), 'the same build');
   await servesMail({ program }, emptyFolder(t));
 }
 

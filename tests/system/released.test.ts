@@ -9,12 +9,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { parseArguments } from '../../src/admin/arguments.ts';
+import { registry } from '../../src/admin/registry.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { Demo, type Row } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
 import { ImapClient, type Untagged } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
+import { demoFolder, holdfast } from '../support/lost-site.ts';
 import { beginningAt } from '../support/other-date.ts';
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
@@ -24,6 +27,7 @@ const RELEASED = fileURLToPath(new URL('../released/', import.meta.url));
 const STARTED_AT: Readonly<Record<string, string>> = {
   c0bb041: '2026-12-18T17:00:00Z',
   '95774a1': '2026-12-27T04:30:00Z',
+  c177deaa: '2026-12-30T14:00:00Z',
 };
 const PASSWORDS: Readonly<Record<string, string>> = { 'anna@example.test': 'secret1' };
 
@@ -47,6 +51,10 @@ interface StoredMailbox {
 
 function read(release: string, name: string): string {
   return readFileSync(join(RELEASED, release, name), 'utf8');
+}
+
+function releaseDay(release: string): NodeJS.ProcessEnv {
+  return beginningAt(STARTED_AT[release] ?? assert.fail(`STARTED_AT has no time for ${release}`));
 }
 
 /** The folder that the archive holds. */
@@ -106,18 +114,60 @@ function messageOf({ text, literals }: Untagged): StoredMessage {
 async function assertDescribed(demo: Demo, release: string): Promise<void> {
   const described = JSON.parse(read(release, 'described.json')) as Record<string, readonly Row[]>;
   for (const [line, rows] of Object.entries(described)) {
-    const [command = '', Identity] = line.split(' ');
+    const [command = '', ...words] = line.split(' ');
     const properties = Object.keys(rows[0] ?? {});
     const texts = (all: readonly Row[]) => all.map((row) => JSON.stringify(row, properties)).toSorted();
-    const shown = await demo.cmdlet(command, Identity === undefined ? {} : { Identity });
+    const shown = await demo.cmdlet(command, parseArguments(registry.find(command), words).parameters);
     assert.deepEqual(texts(shown), texts(rows), line);
   }
-  const login = await fetch(`http://${demo.description.address}:${demo.description.ports.api}/api/v1/session`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ name: 'helpdesk', password: 'twelve letters' }),
-  });
-  assert.equal(login.status, 200, await login.text());
+  for (const { Identity: name } of described['Get-ExchangeAdministrator'] ?? assert.fail()) {
+    const login = await fetch(`http://${demo.description.address}:${demo.description.ports.api}/api/v1/session`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ name, password: 'twelve letters' }),
+    });
+    assert.equal(login.status, 200, await login.text());
+  }
+}
+
+/** Clients rely on these ids to recognise mail that they have seen. Anna logs in with her app password. */
+async function assertIdentities(demo: Demo, release: string): Promise<void> {
+  const { appPasswordOfAnna, ...inboxes } = JSON.parse(read(release, 'identities.json')) as Record<string, unknown>;
+  for (const [login, expected] of Object.entries(inboxes)) {
+    const password = login === 'anna@example.test' ? String(appPasswordOfAnna) : 'demo';
+    const found = { ...(await objectIdsOf(demo, login, password)), uidl: await uidlsOf(demo, login, password) };
+    assert.deepEqual(found, expected, login);
+  }
+}
+
+async function objectIdsOf({ description: { address, ports } }: Demo, login: string, password: string) {
+  const client = await ImapClient.open(address, ports.imap);
+  const responses = async (command: string) =>
+    (await client.ok(command)).untagged.map(({ text }) => text.replace(/^\* |STATUS |FETCH /g, ''));
+  try {
+    await client.login(login, password);
+    const [inbox] = await responses('STATUS INBOX (MAILBOXID)');
+    await client.ok('EXAMINE INBOX');
+    return { inbox, ids: await responses('FETCH 1:* (UID EMAILID THREADID SAVEDATE)') };
+  } finally {
+    client.close();
+  }
+}
+
+async function uidlsOf({ description: { address, ports } }: Demo, login: string, password: string) {
+  const socket = await LineSocket.open(address, ports.pop3, HANG_LIMIT_MS);
+  try {
+    await socket.readLine();
+    for (const command of [`USER ${login}`, `PASS ${password}`, 'UIDL']) {
+      socket.write(`${command}\r\n`);
+      assert.match(await socket.readLine(), /^\+OK/);
+    }
+    const lines: string[] = [];
+    for (let line = await socket.readLine(); line !== '.'; line = await socket.readLine()) lines.push(line);
+    return lines;
+  } finally {
+    socket.destroy();
+  }
 }
 
 /** Some are there only once each host has reported. */
@@ -176,7 +226,7 @@ for (const release of readdirSync(RELEASED)) {
     ['killed', 'killed at once'],
   ] as const) {
     test(`released: the cluster of ${release}, ${how}: goes on, whole, also at the highest format level and on the other node`, async (t) => {
-      const env = beginningAt(STARTED_AT[release] ?? assert.fail(`STARTED_AT has no time for ${release}`));
+      const env = releaseDay(release);
       // The demo makes one more user, whichever storage groups there are.
       const demo = await Demo.start({ users: 4, env }, unpack(release, name));
       t.after(() => demo.stop());
@@ -197,14 +247,36 @@ for (const release of readdirSync(RELEASED)) {
         return true;
       });
       if (has('described.json')) await assertDescribed(demo, release);
-      await assertFurtherPorts(demo);
+      // Releases with ids had POP3 and the other ports already.
+      await (has('identities.json') ? assertIdentities(demo, release) : assertFurtherPorts(demo));
       await demo.kill(active);
       await demo.waitForActive();
       for (const [address, mailbox] of Object.entries(expected).slice(0, 2)) {
         assert.deepEqual(await readMailbox(demo, address), mailbox, address);
       }
+      if (has('identities.json')) await assertIdentities(demo, release);
     });
   }
+
+  if (has('archive.tar.xz'))
+    test(`released: the archive of ${release}: restores a cluster with the same mail, settings and ids`, async (t) => {
+      const env = releaseDay(release);
+      const archive = unpack(release, 'archive');
+      const site = demoFolder();
+      await holdfast(
+        ['restore-cluster', '--from', join(archive, 'store'), '--key', join(archive, 'key'), '--to', site],
+        env,
+      );
+      const demo = await Demo.start({ users: 0, env, takeover: 'long' }, site);
+      t.after(() => demo.stop());
+      // A restore skips the UIDs that the lost cluster may have assigned after its last archived record.
+      const withoutUidNext = (mailbox: StoredMailbox): unknown =>
+        JSON.parse(JSON.stringify(mailbox), (key, value) => (key === 'uidNext' ? undefined : value));
+      for (const [address, mailbox] of Object.entries(expected))
+        assert.deepEqual(withoutUidNext(await readMailbox(demo, address)), withoutUidNext(mailbox), address);
+      await assertDescribed(demo, release);
+      await assertIdentities(demo, release);
+    });
 
   test(`released: a backup of ${release}: a mailbox comes out of it, whole`, async () => {
     const backup = unpack(release, 'backup');

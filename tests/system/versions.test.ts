@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
 import type { AcceptorPlace } from '../../src/cluster/votes/acceptor-places.ts';
@@ -12,18 +12,12 @@ import { loadConfig, placesIn } from '../../src/host/config/config.ts';
 import { FileAcceptor } from '../../src/host/disk/file-acceptor.ts';
 import { ShareAcceptor } from '../../src/host/disk/share-acceptor.ts';
 import { machineClock, machineRandom } from '../../src/host/process/machine.ts';
-import { Demo, NODES } from '../support/demo.ts';
+import { type Demo, NODES } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
-
-let demo: Demo;
-
-before(async () => {
-  demo = await Demo.start({ users: 1 });
-});
-after(() => demo?.stop());
+import { sharedDemo } from '../support/shared-demo.ts';
 
 /** While no node runs. */
-async function setFormatLevel(formatLevel: number): Promise<void> {
+async function setFormatLevel(demo: Demo, formatLevel: number): Promise<void> {
   const config = loadConfig(demo.hostFolder(NODES[0]));
   const identity = { clusterId: config.cluster.id, incarnation: 1 };
   const acceptorAt = (place: AcceptorPlace) =>
@@ -44,14 +38,15 @@ async function setFormatLevel(formatLevel: number): Promise<void> {
   assert.equal(outcome.kind, 'changed');
 }
 
-test('versions: as it is: every host announces itself, and there is nothing to raise', async () => {
-  await demo.waitUntilHealthy();
+test('versions: as it is: every host announces itself, and there is nothing to raise', async (t) => {
+  const demo = await sharedDemo(t);
   const { stdout } = await runHoldfast(['--version']);
+  assert.match(stdout.toString(), /^holdfast \d+\.\d+\.\d+ \(build [0-9a-f]{16}\)\n$/);
   const rows = await demo.cmdlet('Get-ClusterVersion');
   assert.deepEqual(
     rows.map((row) => [
       row['Name'],
-      `holdfast ${String(row['SoftwareVersion'])}\n`,
+      `holdfast ${String(row['SoftwareVersion'])} (build ${String(row['Build'])})\n`,
       row['HighestLevel'],
       row['CanRaiseTo'],
     ]),
@@ -60,9 +55,10 @@ test('versions: as it is: every host announces itself, and there is nothing to r
   await assert.rejects(demo.cmdlet('Set-ClusterVersion'), { code: 'FormatLevelNotRaised' });
 });
 
-test('versions: the cluster writes at a level that the host does not read: it ends with one line, and serves when it does', async () => {
+test('versions: the cluster writes at a level that the host does not read: it ends with one line, and serves when it does', async (t) => {
+  const demo = await sharedDemo(t);
   await demo.kill(...NODES);
-  await setFormatLevel(formatRange.highest + 1);
+  await setFormatLevel(demo, formatRange.highest + 1);
   for (const node of NODES) {
     const { code, stderr } = await runHoldfast(['host', '--data', demo.hostFolder(node)]);
     assert.equal(code, 1);
@@ -71,7 +67,7 @@ test('versions: the cluster writes at a level that the host does not read: it en
       /^Cannot join the cluster as mbx01-node\d: it writes at format level \d+, [^\n]+\. Install [^\n]+\n$/,
     );
   }
-  await setFormatLevel(formatRange.highest);
+  await setFormatLevel(demo, formatRange.highest);
   for (const node of NODES) await demo.startHost(node);
   await demo.waitUntilHealthy();
 });

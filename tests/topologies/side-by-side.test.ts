@@ -1,9 +1,9 @@
 /** The rolling upgrade of docs/upgrade.md with the code of each release, on real processes under load. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
+import { programVersion } from '../../src/tools/shell/command-line.ts';
 import { Demo, HUB, otherNode } from '../support/demo.ts';
-import { fullCheck } from '../support/full-check.ts';
-import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { HOLDFAST } from '../support/program.ts';
 import { releasedProgram, skipWithout } from '../support/released-program.ts';
@@ -18,14 +18,21 @@ async function serveOn(demo: Demo, TargetMachine: string): Promise<void> {
   });
 }
 
-for (const commit of ['c0bb041', '95774a1'])
+/** What Get-ClusterVersion shows for a host of each release. */
+const RELEASES = {
+  c0bb041: { SoftwareVersion: '0.1.0', HighestLevel: 1 },
+  '95774a1': { SoftwareVersion: '0.2.0', HighestLevel: 6 },
+  c177deaa: { SoftwareVersion: '0.2.0', HighestLevel: 7 },
+};
+
+for (const [commit, release] of Object.entries(RELEASES))
   test(
     `side by side: hosts of ${commit} and of this version: each takes over from the other, one goes back, the level rises last, and nothing is lost`,
     skipWithout(commit),
-    (t) => upgrade(t, releasedProgram(t, commit)),
+    (t) => upgrade(t, releasedProgram(t, commit), release),
   );
 
-async function upgrade(t: TestContext, first: string): Promise<void> {
+async function upgrade(t: TestContext, first: string, release: { HighestLevel: number }): Promise<void> {
   const demo = await Demo.start({ program: first });
   t.after(() => demo.stop());
   const old = await demo.waitUntilHealthy();
@@ -47,8 +54,9 @@ async function upgrade(t: TestContext, first: string): Promise<void> {
   await load.progress();
   await demo.stopHost(upgraded);
   await startAgain(upgraded, HOLDFAST);
-  const levels = (await demo.cmdlet('Get-ClusterVersion')).map((row) => row['HighestLevel']);
-  assert.equal(new Set(levels).size, 2);
+  const versions = await demo.cmdlet('Get-ClusterVersion');
+  assert.partialDeepStrictEqual(versions, [{ Name: old, ...release }]);
+  assert.partialDeepStrictEqual(versions, [{ Name: upgraded, HighestLevel: HIGHEST_LEVEL }]);
   await assert.rejects(demo.cmdlet('Set-ClusterVersion'), { code: /^FormatLevelNot/ });
   await failOver(old, first);
   await serveOn(demo, upgraded);
@@ -59,15 +67,18 @@ async function upgrade(t: TestContext, first: string): Promise<void> {
   await serveOn(demo, upgraded);
   await demo.stopHost(old);
   await startAgain(old, HOLDFAST);
-  await assert.rejects(demo.cmdlet('Set-ClusterVersion'), /hub1 runs a version that does not read it/);
+  const canRaise = release.HighestLevel < HIGHEST_LEVEL;
+  if (canRaise) await assert.rejects(demo.cmdlet('Set-ClusterVersion'), /hub1 runs a version that does not read it/);
   await demo.stopHost(HUB);
   await startAgain(HUB, HOLDFAST);
   const lock = { Identity: load.users[0]?.address, AccountDisabled: true };
-  await assert.rejects(demo.cmdlet('Set-Mailbox', lock), /Set-ClusterVersion/);
-  await demo.cmdlet('Set-ClusterVersion');
+  if (release.HighestLevel < 7) await assert.rejects(demo.cmdlet('Set-Mailbox', lock), /Set-ClusterVersion/);
+  if (canRaise) await demo.cmdlet('Set-ClusterVersion');
+  for (const row of await demo.cmdlet('Get-ClusterVersion')) {
+    assert.partialDeepStrictEqual(row, { SoftwareVersion: programVersion(), FormatLevel: HIGHEST_LEVEL });
+    assert.match(String(row['Build']), /^[0-9a-f]{16}$/);
+  }
   await load.progress();
   await failOver(upgraded, HOLDFAST);
-  await load.hold();
-  assert.deepEqual(faultsOf(await fullCheck(load.imap, load.users, load.history)).slice(0, 20), []);
-  assert.deepEqual(load.violations.slice(0, 20), []);
+  await load.assertNothingLost();
 }

@@ -2,6 +2,7 @@
 
 import { hostOf } from '../../cluster/copy-name.ts';
 import { networkStatus } from '../../cluster/networks/network-status.ts';
+import { softwareOf } from '../../cluster/register/format-level.ts';
 import { maintenanceOf } from '../../cluster/register/node-maintenance.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { takeOverStories } from '../cluster/past-takeovers.ts';
@@ -174,7 +175,7 @@ function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): Ho
     doors: reachable ? (condition?.doors ?? []) : [],
     certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
     sendsAlerts: condition?.doors.some((frontEnd) => frontEnd.sendsAlerts === true) ?? false,
-    software: member(cluster?.document.nodes ?? {}, name)?.formats?.software ?? null,
+    software: softwareOf(member(cluster?.document.nodes ?? {}, name)).version,
     turns: condition?.turns ?? null,
   };
 }

@@ -21,7 +21,7 @@ export interface FormatRange {
 
 /** What a host announces when it joins. */
 export interface SoftwareFormats extends FormatRange {
-  /** For people: the version of the software. */
+  /** For display: the version, and from 0.4.0 on the build. See `softwareName`. */
   readonly software: string;
 }
 
@@ -34,6 +34,16 @@ export function formatLevelOf(document: RegisterDocument): number {
 
 export function announcedBy(node: NodeRecord | undefined): FormatRange {
   return node?.formats ?? { lowest: FIRST_LEVEL, highest: FIRST_LEVEL };
+}
+
+/** The build is appended as SemVer build metadata, so that hosts of earlier versions store it unchanged. */
+export function softwareName(version: string, build: string | undefined): string {
+  return build === undefined ? version : `${version}+${build}`;
+}
+
+export function softwareOf(node: NodeRecord | undefined): { version: string | null; build: string | null } {
+  const [version = null, build = null] = node?.formats?.software.split('+') ?? [];
+  return { version, build };
 }
 
 export function reads({ lowest, highest }: FormatRange, level: number): boolean {

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { addressOn } from '../../../cluster/networks/cluster-network.ts';
 import { locationOf } from '../../../cluster/placement/placement-changes.ts';
+import { softwareOf } from '../../../cluster/register/format-level.ts';
 import { isInMaintenance, maintenanceOf } from '../../../cluster/register/node-maintenance.ts';
 import { isEvicted, member, type RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
@@ -89,7 +90,7 @@ function nodeRow(host: string, context: AdminContext, facts: ClusterFacts, accep
     ClusterPort: entry?.clusterPort ?? null,
     ActiveCopies: copies.filter(isActive).map(({ identity }) => identity),
     PassiveCopies: copies.filter((group) => !isActive(group)).map(({ identity }) => identity),
-    SoftwareVersion: node?.formats?.software ?? null,
+    SoftwareVersion: softwareOf(node).version,
     FormatLevels: node?.formats === undefined ? null : `${node.formats.lowest}-${node.formats.highest}`,
   };
 }

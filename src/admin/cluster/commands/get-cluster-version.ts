@@ -2,7 +2,13 @@
  * Get-ClusterVersion: which versions of the software run where, what they read, and at which level the cluster writes.
  */
 import { z } from 'zod';
-import { announcedBy, formatLevelOf, highestCommonLevel, membersOf } from '../../../cluster/register/format-level.ts';
+import {
+  announcedBy,
+  formatLevelOf,
+  highestCommonLevel,
+  membersOf,
+  softwareOf,
+} from '../../../cluster/register/format-level.ts';
 import { member } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
@@ -22,6 +28,11 @@ export const getClusterVersion = declareCommand({
     { name: 'HighestLevel', type: 'number', description: 'The highest one.' },
     { name: 'FormatLevel', type: 'number', description: 'The level that the cluster writes; the same in every row.' },
     { name: 'CanRaiseTo', type: 'number', description: 'Empty if no higher level is supported by all hosts.' },
+    {
+      name: 'Build',
+      type: 'text',
+      description: 'A hash of its sources, as in holdfast --version; empty before 0.4.0.',
+    },
   ],
   examples: [{ line: 'Get-ClusterVersion', what: 'Shows whether an upgrade has reached every host.' }],
   handler: async (context) => {
@@ -36,11 +47,12 @@ export const getClusterVersion = declareCommand({
       const range = announcedBy(node);
       return {
         Name: name,
-        SoftwareVersion: node?.formats?.software ?? null,
+        SoftwareVersion: softwareOf(node).version,
         LowestLevel: range.lowest,
         HighestLevel: range.highest,
         FormatLevel: level,
         CanRaiseTo: highest > level && behind.length === 0 ? highest : null,
+        Build: softwareOf(node).build,
       };
     });
   },
