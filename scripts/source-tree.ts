@@ -35,10 +35,16 @@ export function readSources(...folders: string[]): SourceFile[] {
   return readTexts(...folders.map((folder) => `${folder}/**/*.{ts,tsx,mjs}`));
 }
 
-/** The files that match the patterns, from the project's root. */
+const readFiles = new Map<string, SourceFile>();
+
+/** The files that match the patterns, from the project's root. Each is read, and so parsed, once per process. */
 export function readTexts(...patterns: string[]): SourceFile[] {
   const paths = globSync(patterns, { cwd: projectRoot, exclude: ['**/node_modules/**'] });
-  return paths.sort().map((path) => ({ path, text: readFileSync(`${projectRoot}/${path}`, 'utf8') }));
+  return paths.sort().map((path) => {
+    const file = readFiles.get(path) ?? { path, text: readFileSync(`${projectRoot}/${path}`, 'utf8') };
+    readFiles.set(path, file);
+    return file;
+  });
 }
 
 export function lineAt(text: string, offset: number): number {
@@ -78,7 +84,8 @@ export function walk(root: Node, visit: (node: SyntaxNode, parents: readonly Syn
     visit(node, parents);
     parents.push(node);
     for (const value of Object.values(node)) {
-      for (const item of Array.isArray(value) ? value : [value]) if (isNode(item)) step(item);
+      if (isNode(value)) step(value);
+      else if (Array.isArray(value)) for (const item of value) if (isNode(item)) step(item);
     }
     parents.pop();
   };

@@ -9,6 +9,8 @@ export interface TestGroup {
   readonly files: readonly string[];
   /** Its files start no servers, so they can use the CPU time that clusters leave. */
   readonly isCpuOnly?: boolean;
+  /** Some of its tests run against the product's real timeouts, so it never gets the low priority. */
+  readonly usesRealTime?: boolean;
   /** It uses the third-party programs of peers.ts. */
   readonly needsPeers?: boolean;
   /** Consecutive files share a process, up to about this duration, so that code is loaded and optimised once. */
@@ -32,7 +34,7 @@ const crash = { ...inFolder('crash'), ...cpuOnly, needsPeers: true, environment:
 
 /** A file that is named on the command line runs in the first group that has it. */
 export const testGroups: readonly TestGroup[] = [
-  { name: 'fast', files: ['src/**/*.test.ts', 'tests/tidy/**/*.test.ts'], ...unit },
+  { name: 'fast', files: ['src/**/*.test.ts', 'tests/tidy/**/*.test.ts'], ...unit, usesRealTime: true },
   { ...inFolder('scenarios'), ...unit },
   { ...inFolder('readme'), ...cluster, needsPeers: false },
   { ...inFolder('checks'), ...cpuOnly },

@@ -23,10 +23,10 @@ function nextStart(waiting: readonly Job[], running: readonly Start[], cores: nu
     while (clusters.some((each) => each.portRange === portRange)) portRange++;
     return { job: cluster, isLowPriority: false, portRange };
   }
-  const job = waiting.find(({ group }) => group.isCpuOnly);
-  if (job === undefined) return undefined;
-  if (running.length < cores) return { job, isLowPriority: false };
-  return running.length === clusters.length ? { job, isLowPriority: true } : undefined;
+  const isLowPriority = running.length >= cores;
+  if (isLowPriority && running.length > clusters.length) return undefined;
+  const job = waiting.find(({ group }) => group.isCpuOnly && !(isLowPriority && group.usesRealTime));
+  return job && { job, isLowPriority };
 }
 
 /** Jobs of each kind start in the given order. */

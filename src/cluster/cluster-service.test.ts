@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
+import { sampled } from '../base/testing/sample.ts';
 import { compose } from './register/changes.ts';
 import {
   addCopy,
@@ -432,9 +433,13 @@ test('ownership: the wall clock is set while nothing else happens: silent until 
 
 test('ownership: storms of deaths, pauses and cuts: whoever leads has all that was answered, and somebody leads in the end', async () => {
   const worker = new Worker(new URL('./testing/ownership-storm.ts', import.meta.url), {
-    workerData: { first: 1, last: 40 },
+    workerData: { first: 1, last: sampled(40) },
   });
   const [totals] = (await once(worker, 'message')) as [StormTotals];
-  const bites = totals.takeovers > 80 && totals.shrinks > 30 && totals.grows > 20 && totals.answered > 1_000;
+  const bites =
+    totals.takeovers > sampled(80) &&
+    totals.shrinks > sampled(30) &&
+    totals.grows > sampled(20) &&
+    totals.answered > sampled(1_000);
   assert(bites, `The storms bite: ${JSON.stringify(totals)}`);
 });

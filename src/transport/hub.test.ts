@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
+import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { realClock } from '../base/testing/real-clock.ts';
 import { BYTES_A_TURN } from '../base/turns.ts';
@@ -72,7 +73,7 @@ test('hub: from LMTP to the mailbox, through a failover and its queue: every mes
   const { copies, store, finder, options, close } = await world();
   const hub = await startHub(options);
   copies.activate('node1', store);
-  await finder.whenActive(1_000);
+  await finder.whenActive(HANG_LIMIT_MS);
   const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);
   await client.reply();
   await client.ask('LHLO relay');
@@ -96,7 +97,7 @@ test('hub: a mailbox is owed much: it counts as full at RCPT, the others do not,
   const listeners = [{ kind: 'smtp', address: '127.0.0.1', port: 0 }] as const;
   const hub = await startHub({ ...options, listeners, limits: { ...options.limits, maxOwedBytes: 1_000 } });
   copies.activate('node1', store);
-  await finder.whenActive(1_000);
+  await finder.whenActive(HANG_LIMIT_MS);
   store.limit('bernd@example.com', { storageBytes: 1_500 });
   const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);
   await client.reply();
@@ -143,7 +144,7 @@ test('hub: a stranger asks for mail to be passed on, in every form that ever foo
   const listeners = [{ kind: 'smtp', address: '127.0.0.1', port: 0 }] as const;
   const hub = await startHub({ ...options, listeners, outgoing: { send: async () => [], close: () => undefined } });
   copies.activate('node1', store);
-  await finder.whenActive(1_000);
+  await finder.whenActive(HANG_LIMIT_MS);
   // The way is open, for people who have logged in.
   const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
   await store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(connector)));
@@ -194,7 +195,7 @@ for (const way of ['in pieces', 'to an earlier copy', 'by the queue', 'by the du
     t.after(() => hub.close().then(close));
     store.takesPieces = way !== 'to an earlier copy';
     copies.activate('node1', store);
-    await finder.whenActive(1_000);
+    await finder.whenActive(HANG_LIMIT_MS);
     const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);
     await client.reply();
     await client.ask('LHLO relay');

@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { isProblem } from '../../src/base/problem.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { acceptorPortSuite } from '../../src/cluster/testing/acceptor.port-suite.ts';
 import { NO_BALLOT } from '../../src/cluster/votes/acceptor.ts';
 import { lockFolder } from '../../src/host/disk/folder-lock.ts';
@@ -122,26 +123,25 @@ for (const step of ['write', 'link'] as const) {
 test('network share: two hosts at once: every ballot is promised once', { skip }, async () => {
   const name = freshShare();
   await shareAt(here, name).initialise(NO_BALLOT, undefined);
-  const given = await Promise.all([here, there].map((mount) => promisedTo(shareAt(mount, name))));
-  const all = given.flat();
-  assert.ok(
-    all.length > 0 && given.every((each) => each.length > 0),
-    `${given.map((each) => each.length).join()} promises`,
-  );
-  assert.equal(new Set(all).size, all.length, 'no ballot was promised twice');
+  const votes = [here, there].map((mount) => shareAt(mount, name));
+  let promises = 0;
+  // Both ask for each ballot together, so the faster host cannot run ahead and avoid the race.
+  for (let counter = 1; counter <= 60; counter++) {
+    const promised = await Promise.all(votes.map((vote) => isPromised(vote, counter)));
+    assert.notDeepEqual(promised, [true, true], `ballot ${counter} was promised twice`);
+    if (promised.includes(true)) promises++;
+  }
+  assert.ok(promises > 0);
+  for (const [index, vote] of votes.entries()) assert.ok(await isPromised(vote, 61 + index), 'each host can win');
 });
 
-/** The same ballots are asked for by every caller. */
-async function promisedTo(vote: ShareAcceptor): Promise<number[]> {
-  const promised: number[] = [];
-  for (let counter = 1; counter <= 60; counter++) {
-    try {
-      if ((await vote.prepare({ counter, proposer: 'X#1' })).kind === 'promised') promised.push(counter);
-    } catch (error) {
-      if (!isProblem(error, 'AcceptorRace')) throw error;
-    }
+async function isPromised(vote: ShareAcceptor, counter: number): Promise<boolean> {
+  try {
+    return (await vote.prepare({ counter, proposer: 'X#1' })).kind === 'promised';
+  } catch (error) {
+    if (!isProblem(error, 'AcceptorRace')) throw error;
+    return false;
   }
-  return promised;
 }
 
 test('network share: its server hangs: the host that asks it ends at once, and lets go of its data folder', {
@@ -166,7 +166,7 @@ test('network share: its server hangs: the host that asks it ends at once, and l
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   const said = text(child.stderr);
-  const [code] = (await once(child, 'exit', { signal: AbortSignal.timeout(20_000) })) as [number | null];
+  const [code] = (await once(child, 'exit', { signal: AbortSignal.timeout(HANG_LIMIT_MS) })) as [number | null];
   if (code !== 3) assert.fail(`ended with ${code}: ${await said}`);
   lockFolder(folder).release();
 });

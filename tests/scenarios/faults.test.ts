@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
+import { sampled } from '../../src/base/testing/sample.ts';
 import { swizzle } from '../../src/sim/faults/swizzle.ts';
 import { type NoiseKind, WireNoise } from '../../src/sim/machine/wire-noise.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
@@ -136,7 +137,7 @@ test('N8: the link between the nodes flaps for half a minute, then is gone for 4
 });
 
 test('N8: swizzle-clogging: some lose their network one after the other and get it back in another order: nothing is lost', async () => {
-  for (let seed = 1; seed <= 6; seed++) {
+  for (let seed = 1; seed <= sampled(6); seed++) {
     await scenario(async (stage) => {
       stage.startLoad();
       for (let round = 0; round < 3; round++) {

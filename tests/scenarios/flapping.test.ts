@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
+import { sampled } from '../../src/base/testing/sample.ts';
 import { faults } from '../../src/sim/faults/faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
@@ -34,7 +35,7 @@ const singleFaults = [
   'hub cut off',
 ] as const;
 
-const SEEDS = [1, 2, 3];
+const SEEDS = sampled(3);
 /** Longer than anything waits before it acts. */
 const FAULT_MS = 12_000;
 const CALM_MS = 12_000;
@@ -71,7 +72,7 @@ function deliverNowAndThen(stage: Stage): () => void {
 
 for (const kind of singleFaults) {
   test(`L4: ${kind}: who serves changes once at most, and once at most when it is over`, async () => {
-    for (const seed of SEEDS) {
+    for (let seed = 1; seed <= SEEDS; seed++) {
       await scenario(
         async (stage) => {
           const stop = deliverNowAndThen(stage);

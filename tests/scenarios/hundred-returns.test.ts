@@ -5,13 +5,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
+import { sampled } from '../../src/base/testing/sample.ts';
 import { AcknowledgedIsThere } from '../../src/sim/checkers/acknowledged-is-there.ts';
 import { SameHistory } from '../../src/sim/checkers/same-history.ts';
 import type { ClusterOptions } from '../../src/sim/cluster-options.ts';
 import { Stage } from '../../src/sim/scenario.ts';
 import { SimulatedCluster } from '../../src/sim/simulated-cluster.ts';
 
-const RETURNS = 100;
+const RETURNS = sampled(100);
 const LONGEST_FILES = 500;
 /** Two blocks, one of them the header: a message of this length fills what is left. */
 const FILE = { fileSizeBytes: 8_192, fillerBytes: 3_000 };
@@ -93,7 +94,7 @@ test('a copy comes back a hundred times, and all that it misses is kept: it catc
 test('a copy comes back again and again, and little of what it misses is kept: it is reseeded by itself when it must be', async () => {
   const logBounds = { keptLogFiles: 0, absentLogBytes: 20 * FILE.fileSizeBytes, marginBytes: 0 };
   await tell({ logBounds }, async (stage) => {
-    await returnAgainAndAgain(stage, RETURNS / 4, 2);
+    await returnAgainAndAgain(stage, Math.max(10, RETURNS / 4), 2);
     assert.ok(seeds(stage) > 0);
   });
 });

@@ -9,6 +9,7 @@ import { present } from '../../src/base/assert.ts';
 import { sleep } from '../../src/base/clock.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { openMemoryFile } from '../../src/base/testing/memory-file.ts';
+import { sampled } from '../../src/base/testing/sample.ts';
 import { call, encodeBody } from '../../src/base/wire/method.ts';
 import { CopyFinder } from '../../src/copy-api/copy-finder.ts';
 import { peopleMethods } from '../../src/copy-api/people-methods.ts';
@@ -30,7 +31,7 @@ import { Departures } from '../../src/transport/sending/departures.ts';
 import { type OutgoingJob, OutgoingSender } from '../../src/transport/sending/outgoing-sender.ts';
 
 const STORM = { durationMs: 20_000, meanPauseMs: 2_500, longestMs: [300, 3_000, 8_000] };
-const SEEDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 6);
+const SEEDS = Number(process.env['HOLDFAST_ROUNDS'] ?? sampled(6));
 const KINDS = [
   'kill',
   'power loss',

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
+import { sampled } from '../../src/base/testing/sample.ts';
 import { FaultLog } from '../../src/sim/fault-log.ts';
 import { healEverything, planNemesis, runNemesis } from '../../src/sim/faults/nemesis.ts';
 import { type Stage, scenario, type Waiting } from '../../src/sim/scenario.ts';
@@ -12,7 +13,7 @@ import { machineFaults } from '../../src/sim/seed-world.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 
 const nodes = ['node1', 'node2', 'node3'];
-const SEEDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 3);
+const SEEDS = Number(process.env['HOLDFAST_ROUNDS'] ?? sampled(3));
 const STORM = { durationMs: 30_000, meanPauseMs: 3_000, longestMs: [300, 3_000, 12_000] };
 /** Each better placed node has its turn to cut the owner off, also one that is dead. */
 const FENCE_TURN_MS = 15_000;

@@ -61,6 +61,11 @@ test('scheduler: two cores: two clusters with their own ports, and low priority 
   assert.deepEqual(await scheduleOf(...cpu, ...clusters), ['A0', 'A0 B1', 'A0 B1 x-low', 'B1 x-low C0', 'C0 y', 'y z']);
 });
 
+test('scheduler: a job with real timeouts: waits for a core', async () => {
+  const jobs = [job({ isCpuOnly: true, usesRealTime: true }, 'x'), job({}, 'A'), job({}, 'B')];
+  assert.deepEqual(await scheduleOf(...jobs), ['A0', 'A0 B1', 'B1 x']);
+});
+
 test('scheduler: an exclusive job: runs alone', async () => {
   const alone = (name: string) => job({ isExclusive: true }, name);
   const jobs = [alone('A'), job({}, 'B'), alone('C'), job({ isCpuOnly: true }, 'x')];

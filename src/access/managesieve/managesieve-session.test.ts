@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { neededLevel } from '../../base/format-levels.ts';
+import { sampled } from '../../base/testing/sample.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { makeWorld } from '../imap/testing/imap-world.ts';
 import { cutAt, DialogueClient } from '../testing/dialogue-client.ts';
@@ -124,5 +125,5 @@ test('managesieve: fuzzed commands, cut anywhere: one answer each, the same as w
     assert.equal(cut.heard(), heard);
     assert.deepEqual([statuses(heard).length, whole.errors], [lines.length, []]);
   });
-  await fc.assert(visits, { numRuns: 200 });
+  await fc.assert(visits, { numRuns: sampled(200) });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../random.ts';
 import { MemoryNetwork } from '../testing/memory-network.ts';
+import { sampled } from '../testing/sample.ts';
 import { Lanes, laneLimits } from './lanes.ts';
 import { type Channel, type Frame, frameParts } from './network.ts';
 
@@ -36,7 +37,7 @@ function count(from: Channel, to: Channel) {
 }
 
 test('lanes: frames of all sizes, pauses and closes in any order: each lane has its own, whole and in order', async () => {
-  for (let seed = 1; seed <= 40; seed++) {
+  for (let seed = 1; seed <= sampled(40); seed++) {
     const random = new SeededRandom(seed);
     const { near, accepted } = await ends();
     const lanes = Array.from({ length: 8 }, () => near.open());

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
+import { sampled } from '../../base/testing/sample.ts';
 import type { VoteStormTotals } from '../testing/vote-storm.ts';
 import type { AcceptorPlace } from '../votes/acceptor-places.ts';
 import { areSamePlaces, isCloseTo, stepTowards } from './vote-set.ts';
@@ -45,10 +46,14 @@ function subsets(names: readonly string[]): readonly (readonly string[])[] {
 
 test('vote set: a storm of changes, lost disks, dying hosts: one history, and in the end it goes on', async () => {
   const worker = new Worker(new URL('../testing/vote-storm.ts', import.meta.url), {
-    workerData: { first: 1, last: 150 },
+    workerData: { first: 1, last: sampled(150) },
   });
   const [totals] = (await once(worker, 'message')) as [VoteStormTotals];
   const { changed, unknown, told, highestIncarnation } = totals;
-  const bites = changed > 1_500 && unknown > 300 && (told['change done'] ?? 0) > 100 && (told['admit done'] ?? 0) > 10;
+  const bites =
+    changed > sampled(1_500) &&
+    unknown > sampled(300) &&
+    (told['change done'] ?? 0) > sampled(100) &&
+    (told['admit done'] ?? 0) > sampled(10);
   assert.ok(bites && highestIncarnation > 5, `The storm bites: ${JSON.stringify(totals)}`);
 });

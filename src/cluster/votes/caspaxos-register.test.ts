@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { sleep } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { sampled } from '../../base/testing/sample.ts';
 import type { DuelTotals } from '../testing/duel.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { LossyLink } from '../testing/memory-acceptor.ts';
@@ -156,8 +157,10 @@ test('register: three hosts renew their leases on a busy machine: none is starve
 });
 
 test('register: duelling proposers, lost and late messages, dying votes: every change happens once or as reported', async () => {
-  const worker = new Worker(new URL('../testing/duel.ts', import.meta.url), { workerData: { first: 1, last: 800 } });
+  const worker = new Worker(new URL('../testing/duel.ts', import.meta.url), {
+    workerData: { first: 1, last: sampled(800) },
+  });
   const [totals] = (await once(worker, 'message')) as [DuelTotals];
-  const bites = totals.changed > 800 && totals.unknown > 500 && totals.never > 500;
+  const bites = totals.changed > sampled(800) && totals.unknown > sampled(500) && totals.never > sampled(500);
   assert(bites, `The faults bite: ${JSON.stringify(totals)}`);
 });

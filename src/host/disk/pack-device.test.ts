@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { sampled } from '../../base/testing/sample.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
 import { yieldTurn } from '../process/machine.ts';
 import { FilePackDevice } from './pack-device.ts';
@@ -46,7 +47,7 @@ for (const { what: use, steps, packs, mostBytes, open } of USES)
       const noise = random.bytes(1_300_000);
       const model = new MemoryPacks();
       const ends = new Map<number, number>();
-      for (let step = 0; step < steps; step++) {
+      for (let step = 0; step < sampled(steps); step++) {
         const pack = random.below(8) === 0 ? 4 : 1 + random.below(packs);
         const end = ends.get(pack) ?? 0;
         const what = random.below(40);

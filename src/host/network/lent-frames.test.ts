@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { sampled } from '../../base/testing/sample.ts';
 import { networkLimits } from '../../base/wire/network.ts';
 import { LentFrames } from './lent-frames.ts';
 
@@ -25,7 +26,7 @@ function read({ reader }: LentFrames, stream: Buffer, mostBytes: () => number): 
 }
 
 test('lent frames: a stream is cut anywhere, and frames come back early, late or never: each stays as it came', () => {
-  for (let seed = 1; seed <= 20; seed++) {
+  for (let seed = 1; seed <= sampled(20); seed++) {
     const random = new SeededRandom(seed);
     const lengths = Array.from({ length: 150 }, () =>
       random.below([10, 2_000, 120_000, 900_000][random.below(4)] ?? 1),

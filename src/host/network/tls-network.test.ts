@@ -6,6 +6,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { deferred } from '../../base/deferred.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { type Channel, networkLimits } from '../../base/wire/network.ts';
 import { type CertificateRequest, createAuthority, issueCertificate } from '../certificates/certificates.ts';
 import { type Identity, keyOfCertificate } from '../certificates/identity.ts';
@@ -71,7 +72,7 @@ async function twoNetworks() {
 test('network of TLS: two ways: the preferred one is taken', async () => {
   const { places } = await twoNetworks();
   const near = network(nearIdentity, places);
-  const channel = await near.connect('far/cluster', 5_000);
+  const channel = await near.connect('far/cluster', HANG_LIMIT_MS);
   const closed = deferred<string>();
   channel.onClose((reason) => closed.resolve(reason));
   near.closeOver('far', 'Public', 'another network');
@@ -104,7 +105,7 @@ test('network of TLS: the preferred way is back: what was connected over another
 test('network of TLS: nobody listens on the preferred way: the next one is taken', async () => {
   const { places, port } = await twoNetworks();
   const near = network(nearIdentity, [{ address: '127.0.1.10', port, network: 'Private' }, ...places.slice(1)]);
-  const channel = await near.connect('far/cluster', 5_000);
+  const channel = await near.connect('far/cluster', HANG_LIMIT_MS);
   assert.equal(channel.remoteHost, 'far');
   channel.close('done');
 });
@@ -117,8 +118,8 @@ test('network of TLS: the preferred way swallows everything: the next one is tak
   const { port } = mute.address() as AddressInfo;
   const near = network(nearIdentity, [{ address: '127.0.1.11', port, network: 'Private' }, ...places.slice(1)]);
   const startMs = machineClock.monotonicMs();
-  (await near.connect('far/cluster', 30_000)).close('done');
-  assert.ok(machineClock.monotonicMs() - startMs < 10_000);
+  (await near.connect('far/cluster', HANG_LIMIT_MS)).close('done');
+  assert.ok(machineClock.monotonicMs() - startMs < HANG_LIMIT_MS / 3);
 });
 
 test('network of TLS: one network asked for: no other is taken; an unknown one: said so', async () => {
@@ -133,7 +134,7 @@ test('network of TLS: one network asked for: no other is taken; an unknown one: 
 test('network of TLS: the other way is another host: refused, as on the first', async () => {
   const { places, port } = await twoNetworks();
   const near = network(nearIdentity, [{ address: '127.0.1.13', port, network: 'Private' }, ...places.slice(1)]);
-  await assert.rejects(near.connect('mars/cluster', 5_000), { code: 'Unreachable' });
+  await assert.rejects(near.connect('mars/cluster', HANG_LIMIT_MS), { code: 'Unreachable' });
 });
 
 test('network of TLS: networks change: a new address is listened on, one that is gone is not, and connections take the new order', async () => {
@@ -146,7 +147,7 @@ test('network of TLS: networks change: a new address is listened on, one that is
   undo.push(far.listen('far/copy/g', () => accepted.resolve()));
   const near = network(nearIdentity, ways);
   const closed: string[] = [];
-  const free = await near.connect('far/cluster', 5_000);
+  const free = await near.connect('far/cluster', HANG_LIMIT_MS);
   free.onClose((reason) => closed.push(reason));
   near.placesChanged();
   ways.push(third);
@@ -157,7 +158,7 @@ test('network of TLS: networks change: a new address is listened on, one that is
   near.placesChanged();
   await turn();
   assert.deepEqual(closed, ['the networks have changed']);
-  const again = await near.connect('far/cluster', 5_000);
+  const again = await near.connect('far/cluster', HANG_LIMIT_MS);
   const ended = deferred<string>();
   again.onClose((reason) => ended.resolve(reason));
   await accepted.promise;
@@ -179,7 +180,7 @@ test('network of TLS: a large frame, small ones behind it, and a close: all of i
     channel.onClose((reason) => closed.resolve(reason));
   };
   undo.push(network(farIdentity, places).listen('far/cluster', answer));
-  const channel = await network(nearIdentity, places).connect('far/cluster', 5_000);
+  const channel = await network(nearIdentity, places).connect('far/cluster', HANG_LIMIT_MS);
   channel.send([Buffer.alloc(7), Buffer.alloc(9_000_000), Buffer.alloc(1)]);
   channel.send(Buffer.from('small'));
   await turn();
@@ -200,7 +201,7 @@ test('network of TLS: something is sent and the channel closed in one turn: it i
       channel.onFrame((frame) => heard.resolve(frame.toString())),
     ),
   );
-  const channel = await network(nearIdentity, places).connect('far/cluster', 5_000);
+  const channel = await network(nearIdentity, places).connect('far/cluster', HANG_LIMIT_MS);
   const planned = mock.method(globalThis, 'setImmediate', () => undefined);
   channel.send(Buffer.from('last words'));
   channel.close('done');
@@ -230,14 +231,16 @@ test('network of TLS: no certificate claims the name of another host: neither wh
   for (const [what, claim] of Object.entries(claims)) {
     // With TLS 1.3 the caller learns of the refusal only afterwards.
     const channel = await network(claim, places)
-      .connect('far/cluster', 5_000)
+      .connect('far/cluster', HANG_LIMIT_MS)
       .catch(() => undefined);
     if (channel !== undefined) await new Promise<string>((closed) => channel.onClose(closed));
     assert.equal(accepted.length, 0, what);
   }
   const impostor = { address: '127.0.0.10', port: await freePort('127.0.0.10'), network: 'Public' };
   undo.push(network(await issue('far', 'clients'), [impostor]).listen('far/cluster', () => assert.fail()));
-  await assert.rejects(network(nearIdentity, [impostor]).connect('far/cluster', 5_000), { code: 'Unreachable' });
+  await assert.rejects(network(nearIdentity, [impostor]).connect('far/cluster', HANG_LIMIT_MS), {
+    code: 'Unreachable',
+  });
 });
 
 test('network of TLS: a host that belongs no more loses its connections, whoever made them; an administrator keeps his', async () => {
@@ -250,9 +253,9 @@ test('network of TLS: a host that belongs no more loses its connections, whoever
   const name = 'administrator of test';
   const request = { name, role: 'administrator', alternativeNames: [] } as const;
   const administrator = network(await issueCertificate(authority, request, machineClock.wallMs()), places);
-  const kept = await administrator.connect('far/cluster', 5_000);
+  const kept = await administrator.connect('far/cluster', HANG_LIMIT_MS);
   kept.onClose((reason) => assert.fail(reason));
-  const lost = await network(nearIdentity, places).connect('far/cluster', 5_000);
+  const lost = await network(nearIdentity, places).connect('far/cluster', HANG_LIMIT_MS);
   const closed = new Promise<string>((resolve) => lost.onClose(resolve));
   far.placesChanged();
   await turn();
@@ -276,7 +279,10 @@ test('network of TLS: a host came back under its name: its earlier certificate i
   const accepted: Channel[] = [];
   undo.push(far.listen('far/cluster', (channel) => accepted.push(channel)));
   const [earlier, now] = [network(nearIdentity, places), network(await identity('near'), places)];
-  const [lost, kept] = [await earlier.connect('far/cluster', 5_000), await now.connect('far/cluster', 5_000)];
+  const [lost, kept] = [
+    await earlier.connect('far/cluster', HANG_LIMIT_MS),
+    await now.connect('far/cluster', HANG_LIMIT_MS),
+  ];
   kept.onClose((reason) => assert.fail(reason));
   const closed = new Promise<string>((resolve) => lost.onClose(resolve));
   while (accepted.length < 2) await turn();
@@ -284,7 +290,7 @@ test('network of TLS: a host came back under its name: its earlier certificate i
   assert.notEqual(accepted[0]?.remoteKey, present);
   far.placesChanged();
   assert.equal(await closed, 'the other side closed');
-  const again = await earlier.connect('far/cluster', 5_000).catch(() => undefined);
+  const again = await earlier.connect('far/cluster', HANG_LIMIT_MS).catch(() => undefined);
   if (again !== undefined) await new Promise<string>((done) => again.onClose(done));
   assert.equal(accepted.length, 2);
   kept.onClose(() => undefined);
@@ -301,7 +307,10 @@ test('network of TLS: a host answers with another key than it is known by: no co
     logger: silentLogger,
     onListenError,
   });
-  await assert.rejects(near.connect('far/cluster', 5_000), { code: 'Unreachable', message: /another key than far/ });
+  await assert.rejects(near.connect('far/cluster', HANG_LIMIT_MS), {
+    code: 'Unreachable',
+    message: /another key than far/,
+  });
   const shown = await near.connect('far/cluster', 5_000, { anyKey: true });
   assert.equal(shown.remoteKey, keyOfCertificate(new X509Certificate(farIdentity.certificate)));
   shown.close('seen');
@@ -364,7 +373,7 @@ test('network of TLS: an endpoint without a port: reached by its name through an
   undo.push(service.listen('far/cluster', greet('service'), { handOver }));
   const stopCopy = copy.listen('far/copy/Zweite Gruppe', greet('copy'));
   const whoIsAt = async (way: Place): Promise<string> => {
-    const channel = await network(nearIdentity, [way]).connect('far/any', 5_000);
+    const channel = await network(nearIdentity, [way]).connect('far/any', HANG_LIMIT_MS);
     channel.send(Buffer.from('who?'));
     const name = await new Promise<Buffer>((resolve) => channel.onFrame(resolve));
     channel.close('done');

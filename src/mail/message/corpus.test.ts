@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import PostalMime from 'postal-mime';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { SAMPLE_STEP, sampled } from '../../base/testing/sample.ts';
 import { MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { decodedHeader, decodedText } from '../search/decoded-text.ts';
 import { corpusMails } from '../testing/corpus.ts';
@@ -63,14 +64,14 @@ function countLineFeeds(bytes: Buffer, start: number, end: number): number {
 
 test('corpus: every mail: ranges fit into one another and the structure survives its codec', () => {
   let count = 0;
-  for (const { bytes } of corpusMails()) {
+  for (const { bytes } of corpusMails(SAMPLE_STEP)) {
     const structure = parseMessage(bytes);
     checkInvariants(bytes, structure);
     if (count % 5 === 0) assert.deepEqual(decodeStructure(encodeStructure(structure)), structure);
     assert.equal(structure.root.headerEnd, findHeaderEnd(bytes));
     count += 1;
   }
-  assert.equal(count, 6_046);
+  assert.equal(count, sampled(6_046));
 });
 
 /** postal-mime drops CRs of identity-encoded parts and may end a part one line end later. */
@@ -91,7 +92,7 @@ function ourAttachments(bytes: Buffer, structure: MessageStructure): string[] {
 test('corpus: every sixth mail: attachments, subject and sender are those that postal-mime finds', async () => {
   let attachments = 0;
   let subjects = 0;
-  for (const { name, bytes } of corpusMails(6)) {
+  for (const { name, bytes } of corpusMails(6 * SAMPLE_STEP)) {
     const structure = parseMessage(bytes);
     const other = await PostalMime.parse(bytes, { attachmentEncoding: 'arraybuffer' });
     const theirs = other.attachments
@@ -110,7 +111,10 @@ test('corpus: every sixth mail: attachments, subject and sender are those that p
     if (other.from?.address && !other.from.address.includes('\u{fffd}'))
       assert.equal(`${from?.mailbox}@${from?.host}`, other.from.address, name);
   }
-  assert.ok(attachments > 20 && subjects > 950, `${attachments} attachments, ${subjects} subjects compared`);
+  assert.ok(
+    attachments > sampled(20) && subjects > sampled(950),
+    `${attachments} attachments, ${subjects} subjects compared`,
+  );
 });
 
 const TOKENS = [
@@ -154,7 +158,7 @@ function mutate(bytes: Buffer, random: SeededRandom): Buffer {
 
 test('corpus: mails cut and mangled: nothing throws and the invariants still hold', () => {
   let seed = 1;
-  for (const { name, bytes } of corpusMails(7)) {
+  for (const { name, bytes } of corpusMails(7 * SAMPLE_STEP)) {
     for (let round = 0; round < 3; round++, seed++) {
       const mangled = mutate(bytes, new SeededRandom(seed));
       try {
@@ -172,7 +176,7 @@ test('corpus: mails cut and mangled: nothing throws and the invariants still hol
 test('structure codec: encodings cut and mangled: a structure or Malformed, never anything else', () => {
   const random = new SeededRandom(77);
   let refused = 0;
-  for (const { bytes } of corpusMails(10)) {
+  for (const { bytes } of corpusMails(10 * SAMPLE_STEP)) {
     const encoded = encodeStructure(parseMessage(bytes));
     for (let round = 0; round < 20; round++) {
       const damaged = Buffer.from(round % 4 === 0 ? encoded.subarray(0, random.below(encoded.length)) : encoded);
@@ -185,5 +189,5 @@ test('structure codec: encodings cut and mangled: a structure or Malformed, neve
       }
     }
   }
-  assert.ok(refused > 1_000);
+  assert.ok(refused > sampled(1_000));
 });

@@ -97,7 +97,7 @@ test('form: register: a majority of any two votes reads the first decisions', as
     new ShareAcceptor({ name: 'witness', identity, folder: clusterFiles.witness(formed) }),
   ];
   const register = new CasPaxosRegister({ acceptors, proposer: 'test', clock: machineClock, random: machineRandom });
-  const document = (await register.peek({ timeoutMs: 2_000 }))?.document;
+  const document = (await register.peek({ timeoutMs: HANG_LIMIT_MS }))?.document;
   assert.deepEqual(document?.storageGroups['First Storage Group']?.copies, ['mbx01-node1', 'mbx01-node2']);
   assert.deepEqual(document?.clusteredMailboxServers['mbx01']?.storageGroups, ['First Storage Group']);
 });
@@ -157,11 +157,13 @@ test('form: a quorum disk: it alone decides, for two hosts that write it at once
   });
   const raise: Decide = (document) => document && { ...document, version: document.version + 1 };
   const outcomes = await Promise.all(
-    registers.flatMap((register) => Array.from({ length: 20 }, () => register.change(raise, { timeoutMs: 10_000 }))),
+    registers.flatMap((register) =>
+      Array.from({ length: 20 }, () => register.change(raise, { timeoutMs: HANG_LIMIT_MS })),
+    ),
   );
   const changed = outcomes.filter((outcome) => outcome.kind === 'changed').length;
   const unknown = outcomes.filter((outcome) => outcome.kind === 'unknown').length;
-  const version = (await registers[0]?.peek({ timeoutMs: 2_000 }))?.document.version ?? 0;
+  const version = (await registers[0]?.peek({ timeoutMs: HANG_LIMIT_MS }))?.document.version ?? 0;
   assert.ok(
     changed > 0 && version >= 1 + changed && version <= 1 + changed + unknown,
     `${changed}, version ${version}`,

@@ -8,6 +8,7 @@ import { joinTokenId, sealAuthority } from '../../admin/security/sealed-authorit
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -88,11 +89,11 @@ function openFrontEnd(clock = machineClock) {
     };
     listener.accept(channel);
   });
-  const connect = async (): Promise<Channel> => await network.host('').connect('node/cluster', 1_000);
+  const connect = async (): Promise<Channel> => await network.host('').connect('node/cluster', HANG_LIMIT_MS);
   const ask = async (method: string, request: object): Promise<unknown> => {
     const rpc = new Rpc(await connect(), { clock: machineClock });
     try {
-      return JSON.parse((await rpc.ask(method, Buffer.from(JSON.stringify(request)), 20_000)).toString('utf8'));
+      return JSON.parse((await rpc.ask(method, Buffer.from(JSON.stringify(request)), HANG_LIMIT_MS)).toString('utf8'));
     } finally {
       rpc.channel.close('done');
     }

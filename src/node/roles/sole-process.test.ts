@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 
 const PROGRAM = fileURLToPath(new URL('./testing/folder-program.ts', import.meta.url));
 
@@ -52,7 +53,7 @@ test('role process: the one before it is stopped and never ends: it is killed, b
     before.child.kill('SIGSTOP');
     const ended = once(before.child, 'exit').then(() => true);
     const next = start(t, 'copy', folder);
-    assert.equal(await within(ended, isKilled ? 15_000 : 5_000, false), isKilled, role);
+    assert.equal(await within(ended, isKilled ? HANG_LIMIT_MS : 5_000, false), isKilled, role);
     if (isKilled) await next.taken;
   }
 });

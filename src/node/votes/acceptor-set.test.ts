@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { sleep } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { AcceptorSet, type KnownSet, type Vote } from '../../cluster/quorum/acceptor-set.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -12,7 +13,9 @@ import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-s
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
 
 const clusterId = 'cluster-1';
-const TIME = { timeoutMs: 1_000 };
+const TIME = { timeoutMs: HANG_LIMIT_MS };
+/** For attempts that may fail. */
+const ATTEMPT = { timeoutMs: 1_000 };
 
 /** An acceptor in memory, which may be lost, silent, or put back to what it was. */
 class MemoryVote implements Vote {
@@ -95,7 +98,7 @@ async function latest(set: AcceptorSet): Promise<number> {
 
 /** What was begun is completed by the way, soon. */
 async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  for (let turn = 0; turn < 100; turn++) {
+  for (let turn = 0; turn < HANG_LIMIT_MS / 50; turn++) {
     if (await isSo()) return;
     await sleep(machineClock, 50);
   }
@@ -185,11 +188,11 @@ test('acceptor set: a change is interrupted at each of its steps: the next host 
     vote(votes, index).failing.clear();
     const there = open('B');
     await until('the newcomer votes', async () => {
-      await there.change(touch, TIME);
+      await there.change(touch, ATTEMPT);
       return vote(votes, 3).state?.identity.incarnation === 2;
     });
     vote(votes, 0).isSilent = true;
-    await until('it decides', async () => (await there.change(touch, TIME)).kind === 'changed');
+    await until('it decides', async () => (await there.change(touch, ATTEMPT)).kind === 'changed');
     assert.deepEqual(
       [0, 1, 3].map((at) => vote(votes, at).state?.identity.incarnation),
       [2, 2, 2],
@@ -254,7 +257,7 @@ test('acceptor set: changes go on while a vote is given back: each takes effect 
   let unknown = 0;
   const load = sets.map(async (set) => {
     for (let round = 0; round < 40; round++) {
-      const { kind } = await set.change(touch, TIME);
+      const { kind } = await set.change(touch, ATTEMPT);
       if (kind === 'changed') changed++;
       if (kind === 'unknown') unknown++;
     }

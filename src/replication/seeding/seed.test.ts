@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { SAMPLE_STEP, sampled } from '../../base/testing/sample.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { replicationLimits } from '../limits.ts';
 import { bytesOf, type Files, SeedWorld } from '../testing/seed-world.ts';
@@ -54,7 +55,7 @@ test('seed: a connection that is cut at any frame: goes on by itself, and little
   const whole = new SeedWorld(sourceFiles());
   await whole.fetch().run();
   assertSeeded(whole.disk, whole.files);
-  for (let frame = 1; frame <= whole.frames; frame++) {
+  for (let frame = 1; frame <= whole.frames; frame += SAMPLE_STEP) {
     const world = new SeedWorld(sourceFiles());
     world.cutAtFrame = frame;
     const fetch = world.fetch();
@@ -70,7 +71,7 @@ test('seed: the machine stops at any step of the disk: old files or new ones, an
   const counted = new SeedWorld(fewFiles(), new MemoryDisk(new Map([...OLD, ...STRANGERS])));
   await counted.fetch().run();
   let spared = 0;
-  for (let step = 0; step < counted.disk.steps; step++) {
+  for (let step = 0; step < counted.disk.steps; step += SAMPLE_STEP) {
     for (const keep of ['none', 'some', 'all'] as const) {
       const disk = new MemoryDisk(new Map([...OLD, ...STRANGERS]));
       const world = new SeedWorld(fewFiles(), disk);
@@ -88,7 +89,7 @@ test('seed: the machine stops at any step of the disk: old files or new ones, an
       if (fetch.report.fetchedBytes < totalOf(again.files)) spared += 1;
     }
   }
-  assert.ok(spared > counted.disk.steps / 2, 'many attempts find something of the one before');
+  assert.ok(spared > sampled(counted.disk.steps) / 2, 'many attempts find something of the one before');
 });
 
 function assertOldOrNew(disk: MemoryDisk, files: Files, step: number): void {
@@ -103,7 +104,7 @@ function assertOldOrNew(disk: MemoryDisk, files: Files, step: number): void {
 test('seed: bits turned over on the way: noticed, and fetched again', async () => {
   const whole = new SeedWorld(sourceFiles());
   await whole.fetch().run();
-  for (let number = 1; number <= whole.frames; number++) {
+  for (let number = 1; number <= whole.frames; number += SAMPLE_STEP) {
     const world = new SeedWorld(sourceFiles());
     world.disturb = (frame, at) => {
       const bytes = Buffer.from(frame);

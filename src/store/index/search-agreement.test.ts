@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { sampled } from '../../base/testing/sample.ts';
 import { findHeaderEnd } from '../../mail/message/header.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { matches, type SearchableMessage, type TextKey } from '../../mail/search/search.ts';
@@ -103,9 +104,9 @@ test('search: any mails, any text: the index never says anything else than the m
         }
       },
     ),
-    { numRuns: 400 },
+    { numRuns: sampled(400) },
   );
-  assert.ok(told > 1_000, `The index answered ${told} questions`);
+  assert.ok(told > sampled(1_000), `The index answered ${told} questions`);
 });
 
 test('search: any mails, any text: a scan of their texts never says anything else than the mails themselves', () => {
@@ -133,6 +134,6 @@ test('search: any mails, any text: a scan of their texts never says anything els
         }
       },
     ),
-    { numRuns: 400 },
+    { numRuns: sampled(400) },
   );
 });

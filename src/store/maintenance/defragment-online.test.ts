@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
+import { SAMPLE_STEP } from '../../base/testing/sample.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Packs } from '../bodies/packs.ts';
@@ -200,7 +201,7 @@ async function crashedAt(limit: number, losesPower: boolean): Promise<{ left: Le
 
 test('online defragmentation: killed, or without power, behind any step: everything is there, and a new run ends it', async () => {
   for (const losesPower of [false, true]) {
-    for (let limit = 1, ended = false; !ended; limit++) {
+    for (let limit = 1, ended = false; !ended; limit += SAMPLE_STEP) {
       const crash = await crashedAt(limit, losesPower);
       ended = crash.ended;
       const { left, world } = crash;
@@ -223,7 +224,7 @@ test('online defragmentation: killed, or without power, behind any step: everyth
 });
 
 test('online defragmentation: the copy steps down, at any piece of a long body: nothing cut away is taken for written', async () => {
-  for (let cutAt = 1, isOver = false; !isOver; cutAt++) {
+  for (let cutAt = 1, isOver = false; !isOver; cutAt += SAMPLE_STEP) {
     const world = await fragmented();
     const { database, packs, store } = world;
     let turns = 0;

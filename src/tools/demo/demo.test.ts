@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { Problem } from '../../base/problem.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { configurationsOf } from '../../node/forming/cluster-specification.ts';
@@ -198,7 +199,7 @@ test('demo processes: a group: seen while it runs, also without its first proces
   const group = first.pid ?? 0;
   writeProcessGroup(dataFolder, group);
   // For a moment a process that has just begun has no command line.
-  const soon = { withinMs: 5_000, pauseMs: 10, isTemporary: () => true };
+  const soon = { withinMs: HANG_LIMIT_MS, pauseMs: 10, isTemporary: () => true };
   await untilDone(async () => assert.equal(runningGroup(dataFolder), group), soon);
   await ended;
   assert.equal(isServiceRunning(group, dataFolder), false);
@@ -309,8 +310,8 @@ test('demo patience: temporary failures are tried again, others and late ones ar
     return attempts;
   };
   const temporary = new Problem('Busy', 'Cannot yet', { temporary: true });
-  assert.equal(await untilDone(failing(temporary, 3), { withinMs: 1_000, pauseMs: 0 }), 4);
-  await assert.rejects(untilDone(failing(new Problem('No', 'Cannot'), 99), { withinMs: 1_000, pauseMs: 0 }), {
+  assert.equal(await untilDone(failing(temporary, 3), { withinMs: HANG_LIMIT_MS, pauseMs: 0 }), 4);
+  await assert.rejects(untilDone(failing(new Problem('No', 'Cannot'), 99), { withinMs: HANG_LIMIT_MS, pauseMs: 0 }), {
     code: 'No',
   });
   await assert.rejects(untilDone(failing(temporary, 99), { withinMs: -1, pauseMs: 0 }), { code: 'Busy' });

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { after, before, test } from 'node:test';
+import { sampled } from '../../base/testing/sample.ts';
 import { checkIntegrity, verify } from './checks.ts';
 import { repairCopy } from './offline.ts';
 import { Progress } from './progress.ts';
@@ -95,7 +96,7 @@ test('eseutil /p: an interior page is gone: every message below it is kept, and 
   for (const tree of ['body', 'message', 'retained', 'sqlite_schema'])
     assert.ok(pages.some((page) => page.tree === tree));
   const all = contentsOf(fixture.root);
-  for (const page of pages) {
+  for (const page of pages.slice(0, sampled(pages.length))) {
     const root = withoutPage(page, Number(query(fixture.root, 'PRAGMA page_size')[0]?.['page_size']));
     const story = `${JSON.stringify(page)}\n${await repaired(root)}`;
     const kept = new Set(contentsOf(root));

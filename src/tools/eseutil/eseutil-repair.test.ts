@@ -10,6 +10,7 @@ import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { sampled } from '../../base/testing/sample.ts';
 import { decodeHeader, emptyLogFile } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
 import { decodeFact, type Fact } from '../../store/facts.ts';
@@ -18,7 +19,7 @@ import { repairCopy, softRecovery } from './offline.ts';
 import { Progress } from './progress.ts';
 import { type CopyFixture, makeCopy } from './testing/copy-fixture.ts';
 
-const SEEDS = 12;
+const SEEDS = sampled(12);
 const quiet = new Progress(() => undefined);
 
 /** Bytes of a file, [from, to), of which one or more are not as they were. */

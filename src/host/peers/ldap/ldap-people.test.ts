@@ -4,11 +4,12 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { BerWriter, MessageParser } from 'ldapts';
+import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { machineClock } from '../../process/machine.ts';
 import { LdapPeople } from './ldap-people.ts';
 import { ldapLimits } from './limits.ts';
 
-const LIMITS = { ...ldapLimits, connectTimeoutMs: 200, answerTimeoutMs: 300, maxAnswerBytes: 1024 * 1024 };
+const LIMITS = { ...ldapLimits, connectTimeoutMs: HANG_LIMIT_MS, maxAnswerBytes: 1024 * 1024 };
 const BIND_RESPONSE = 0x61;
 const SEARCH_ENTRY = 0x64;
 const SEARCH_DONE = 0x65;
@@ -67,7 +68,11 @@ function entry(id: number, dn: string, attributes: Readonly<Record<string, reado
 }
 
 /** A server on loopback that answers every request with what `answer` writes. */
-async function peopleAt(t: TestContext, answer: (socket: Socket, request: Request) => void) {
+async function peopleAt(
+  t: TestContext,
+  answer: (socket: Socket, request: Request) => void,
+  answerTimeoutMs = HANG_LIMIT_MS,
+) {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
@@ -80,7 +85,10 @@ async function peopleAt(t: TestContext, answer: (socket: Socket, request: Reques
   const { port } = server.address() as AddressInfo;
   const settings = { baseDn: 'dc=test', user: 'reader', password: 'secret', filter: null, authority: null };
   const servers = [`ldap://127.0.0.1:${port}`];
-  const people = new LdapPeople({ ...settings, servers, requiresTls: false }, machineClock, LIMITS);
+  const people = new LdapPeople({ ...settings, servers, requiresTls: false }, machineClock, {
+    ...LIMITS,
+    answerTimeoutMs,
+  });
   t.after(() => {
     people.close();
     for (const socket of sockets) socket.destroy();
@@ -113,7 +121,7 @@ const answers: Readonly<Record<string, (socket: Socket, request: Request) => voi
 
 for (const [what, answer] of Object.entries(answers)) {
   test(`directory: a server that ${what}: an error, and then nobody waits for it`, async (t) => {
-    const people = await peopleAt(t, answer);
+    const people = await peopleAt(t, answer, 300);
     await assert.rejects(people.resolve('anna@example.com'), { code: 'DirectoryAway' });
     const again = Promise.race([people.resolve('anna@example.com'), nextTurn()]);
     await assert.rejects(again, { code: 'DirectoryAway' }, 'it is left alone for a while');

@@ -128,6 +128,7 @@ test('maintenance: the same body is damaged on both copies: nothing is written, 
     for (const root of roots) damage(root, position);
     const before = packOf(roots[0]);
     one.bodyDamaged(7);
+    await until(() => one.report().damage.length > 0);
     await new Promise((resolve) => setTimeout(resolve, 100));
     assert.match(one.report().damage[0] ?? '', /message body 7/);
     assert.deepEqual(packOf(roots[0]), before);
@@ -238,6 +239,7 @@ test('maintenance: a closed log file is damaged on both copies: nothing is writt
     for (const root of roots) flip(logFile(root, 2), 5_000);
     const before = logOf(roots[0]);
     await one.scrub();
+    await until(() => one.report().damage.length > 0);
     await new Promise((resolve) => setTimeout(resolve, 100));
     assert.match(one.report().damage[0] ?? '', /^log\/E0000000002\.log, bytes/);
     assert.deepEqual(logOf(roots[0]), before);

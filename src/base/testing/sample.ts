@@ -1,0 +1,12 @@
+/**
+ * Expensive loops run a tenth of their rounds in `npm test`, and all of them otherwise. Import this from the test file
+ * itself: by that import, the runner knows which files CI has to run again in full.
+ */
+
+/** For a loop that visits every position of something. */
+export const SAMPLE_STEP = process.env['HOLDFAST_SAMPLE'] === 'yes' ? 10 : 1;
+
+/** For a number of seeds or property runs, and for the totals that are expected of them. */
+export function sampled(count: number): number {
+  return Math.ceil(count / SAMPLE_STEP);
+}
