@@ -72,7 +72,15 @@ const lazyHttp = {
 const require = `import { createRequire as __createRequire } from 'node:module';
 const require = __createRequire(import.meta.url);`;
 
+/** No tsconfig.json is read: esbuild ignores them below node_modules, where an installation from git is built. */
+const compilerOptions = /** @type {const} */ ({
+  jsx: 'automatic',
+  jsxImportSource: 'preact',
+  tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
+});
+
 const { outputFiles } = await build({
+  ...compilerOptions,
   absWorkingDir: root,
   entryPoints: entryPoints(),
   outdir: target,
@@ -95,6 +103,7 @@ const { outputFiles } = await build({
 
 /** What browsers load (src/web); web/server/page-files.ts finds it beside the program. */
 const forBrowsers = await build({
+  ...compilerOptions,
   absWorkingDir: root,
   entryPoints: ['console', 'self-service'].flatMap((name) => [
     `src/web/${name}/${name}.tsx`,

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -81,6 +81,8 @@ async function servesFromNpm(t: TestContext, ...what: string[]): Promise<void> {
   assert.doesNotMatch(stderr, /warn/i);
   const program = join(prefix, 'bin/holdfast');
   assert.equal(await run(prefix, program, '--version'), await run(prefix, HOLDFAST, '--version'), 'the same build');
+  const page = readFileSync(join(prefix, 'lib/node_modules/holdfast/dist/console.js'), 'utf8');
+  assert.ok(!page.includes('React.createElement'), 'the console is compiled for Preact');
   await servesMail({ program }, emptyFolder(t));
 }
 
