@@ -11,23 +11,20 @@
  * whichever of them it ends up. Each becomes visible whole, and the entries last: a command may start while this runs.
  * It is plain JavaScript and nothing newer than Node 20 has, because that may be what a package is first started with.
  */
-import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { buildIdOfFolder, sourcesIn } from './build-id.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const target = resolve(process.argv[2] ?? join(root, 'dist'));
 const REFERENCE = /new URL\('(?:[^']*\/)?([^'/]+)\.ts', import\.meta\.url\)/g;
 
-const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
-  .filter((path) => /\.(tsx?|css)$/.test(path) && !/\.test\.ts$|\/testing\/|^sim\//.test(path))
-  .map((path) => join(root, 'src', path))
-  .sort();
-const texts = [join(root, 'package.json'), ...sources].map((path) => readFileSync(path, 'utf8'));
+const sources = sourcesIn(root).map((path) => join(root, path));
+const texts = sources.map((path) => readFileSync(path, 'utf8'));
 /** Shown by --version. A command also compares it with the running service's (tools/shell/ask-nearby.ts). */
-const buildName = createHash('sha256').update(texts.join('\0')).digest('hex').slice(0, 16);
+const buildName = buildIdOfFolder(root);
 
 /** Everything that is started or loaded by its file: the program, and what runs in threads. */
 function entryPoints() {

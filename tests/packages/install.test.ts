@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { findBuild } from '../../scripts/find-build.ts';
 import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
 import { Demo, type DemoStart } from '../support/demo.ts';
@@ -65,10 +66,11 @@ async function repository(t: TestContext): Promise<string> {
   const git = ['--git-dir', folder, '--work-tree', projectRoot, '-c', 'user.name=test', '-c', 'user.email=test@test'];
   await run(projectRoot, 'git', ...git, 'add', '--all');
   await run(projectRoot, 'git', ...git, 'commit', '--quiet', '--message', 'a package');
-  return `git+file://${folder}`;
+  return folder;
 }
 
-async function servesFromNpm(t: TestContext, ...what: string[]): Promise<void> {
+/** Returns the output of --version. */
+async function servesFromNpm(t: TestContext, ...what: string[]): Promise<string> {
   const prefix = emptyFolder(t);
   // npm runs on the machine's own Node, as it does for a newcomer.
   const PATH = (process.env['PATH'] ?? '')
@@ -80,17 +82,23 @@ async function servesFromNpm(t: TestContext, ...what: string[]): Promise<void> {
   assert.equal(code, 0, stderr);
   assert.doesNotMatch(stderr, /warn/i);
   const program = join(prefix, 'bin/holdfast');
-  assert.equal(await run(prefix, program, '--version'), await run(prefix, HOLDFAST, '--version'), 'the same build');
+  const version = await run(prefix, program, '--version');
   const page = readFileSync(join(prefix, 'lib/node_modules/holdfast/dist/console.js'), 'utf8');
   assert.ok(!page.includes('React.createElement'), 'the console is compiled for Preact');
   await servesMail({ program }, emptyFolder(t));
+  return version;
 }
 
-test('packages: the tarball, installed by npm: no warning, and it serves mail', async (t) =>
-  servesFromNpm(t, await builtPackage('.tgz')));
+test('packages: the tarball, installed by npm: no warning, and it serves mail', async (t) => {
+  const version = await servesFromNpm(t, await builtPackage('.tgz'));
+  assert.equal(version, await run(projectRoot, HOLDFAST, '--version'), 'the same build');
+});
 
-test('packages: the repository, installed by npm: builds itself and serves mail', async (t) =>
-  servesFromNpm(t, '--loglevel=error', await repository(t)));
+test('packages: the repository, installed by npm: builds itself and serves mail', async (t) => {
+  const folder = await repository(t);
+  const version = await servesFromNpm(t, '--loglevel=error', `git+file://${folder}`);
+  assert.match(findBuild(folder, /build (\w+)/.exec(version)?.[1] ?? '') ?? version, / a package/);
+});
 
 test('packages: the package for Debian, in a root of its own: serves mail as its user', {
   skip: canInstallDebian ? false : 'needs dpkg, root and a mount namespace',
