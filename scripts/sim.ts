@@ -21,6 +21,7 @@ import { isMainThread, type MessagePort, parentPort, Worker, workerData } from '
 import { failedOnEtcd, failedSeeds } from '../src/sim/failed-seeds.ts';
 import { foldStory } from '../src/sim/fold-story.ts';
 import { plantedBugs } from '../src/sim/planted-bugs/all.ts';
+import { likelySeeds } from '../src/sim/planted-bugs/likely-seeds.ts';
 import { type PlantedBug, withoutBug } from '../src/sim/planted-bugs/planted-bug.ts';
 import { runSeed, type SeedResult } from '../src/sim/run-seed.ts';
 import type { RegisterKind } from '../src/sim/seed-world.ts';
@@ -135,9 +136,12 @@ function chosenBugs(name: string | undefined, register: RegisterKind | undefined
 /** Every bug is looked for, seed by seed, until it is found or its budget is used up. */
 async function runPlanted(bugs: readonly PlantedBug[], register: RegisterKind | undefined): Promise<boolean> {
   const found = new Map<string, SeedResult>();
-  const tasks = bugs.flatMap(({ name, budgetSeeds }) =>
-    Array.from({ length: budgetSeeds }, (_, index) => seedTask(index + 1, { bug: name, register })),
-  );
+  const isLikely = ({ bug = '', seed }: Task): number => Number(seed === (likelySeeds[bug] ?? 1));
+  const tasks = bugs
+    .flatMap(({ name, budgetSeeds }) =>
+      Array.from({ length: budgetSeeds }, (_, index) => seedTask(index + 1, { bug: name, register })),
+    )
+    .toSorted((one, other) => isLikely(other) - isLikely(one));
   const isFound = (task: Task): boolean => found.has(task.bug ?? '');
   await runAll(tasks, {
     isNeedless: isFound,

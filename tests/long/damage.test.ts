@@ -24,33 +24,38 @@ function damage(path: string): void {
   closeSync(file);
 }
 
-for (const role of ['passive', 'active'] as const) {
-  for (const name of ['database.sqlite', 'log/E0000000001.log'] as const) {
-    test(`damage: ${name} of the ${role} copy: made whole from the other one`, async (t) => {
-      const demo = await Demo.start({ users: 4 });
-      t.after(() => demo.stop());
-      const active = await demo.waitUntilHealthy();
-      const host = role === 'active' ? active : otherNode(active);
-      const load = new Load(demo, SEED);
-      t.after(() => load.end());
-      load.start();
-      const path = join(demo.hostFolder(host), 'copies', 'First Storage Group', name);
-      await waitFor(`mail has come in, and ${name} is there`, () =>
-        Promise.resolve(load.history.messages.length >= MESSAGES_BEFORE && existsSync(path) ? true : undefined),
-      );
-      await demo.stopHost(host);
-      damage(path);
-      await demo.startHost(host);
-      await waitFor('it was reseeded', () =>
-        Promise.resolve(demo.hostLog(host).includes(SIGN[name]) ? true : undefined),
-      );
-      await demo.waitUntilHealthy();
+async function damageAndRepair(demo: Demo, load: Load, host: string, name: keyof typeof SIGN): Promise<void> {
+  const path = join(demo.hostFolder(host), 'copies', 'First Storage Group', name);
+  await waitFor(`mail has come in, and ${name} is there`, () =>
+    Promise.resolve(load.history.messages.length >= MESSAGES_BEFORE && existsSync(path) ? true : undefined),
+  );
+  await demo.stopHost(host);
+  damage(path);
+  const { length } = demo.hostLog(host);
+  await demo.startHost(host);
+  await waitFor('it was reseeded', async () => demo.hostLog(host).includes(SIGN[name], length) || undefined);
+  await demo.waitUntilHealthy();
 
-      await demo.kill(otherNode(host));
-      assert.equal(await demo.waitForActive(), host, 'the mended copy took over');
-      const verdict = await load.assertNothingLost();
-      assert.ok(verdict.acknowledged >= MESSAGES_BEFORE);
-      console.log(`# ${verdict.acknowledged} acknowledged messages are on the mended copy`);
-    });
-  }
+  await demo.kill(otherNode(host));
+  assert.equal(await demo.waitForActive(), host, 'the repaired copy took over');
+  assert.ok((await load.assertNothingLost()).acknowledged >= MESSAGES_BEFORE);
+}
+
+for (const role of ['passive', 'active'] as const) {
+  test(`damage: the log, then the database of the ${role} copy: made whole from the other one`, async (t) => {
+    const demo = await Demo.start({ users: 4 });
+    t.after(() => demo.stop());
+    const withRole = (active: string): string => (role === 'active' ? active : otherNode(active));
+    const first = withRole(await demo.waitUntilHealthy());
+    const load = new Load(demo, SEED);
+    t.after(() => load.end());
+    load.start();
+    await damageAndRepair(demo, load, first, 'log/E0000000001.log');
+
+    await demo.startHost(otherNode(first));
+    const second = withRole(await demo.waitUntilHealthy());
+    load.resume();
+    await load.progress(3);
+    await damageAndRepair(demo, load, second, 'database.sqlite');
+  });
 }

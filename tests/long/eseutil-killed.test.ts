@@ -13,8 +13,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { digestOf } from '../../src/store/digest.ts';
 import { type FixtureOptions, makeCopy } from '../../src/tools/eseutil/testing/copy-fixture.ts';
+import { HOLDFAST } from '../support/program.ts';
 
-const MAIN = join(import.meta.dirname, '..', '..', 'src', 'main.ts');
 /** Parts of the changes that an undisturbed run makes, after which it is killed; 0 is right after the first. */
 const KILLED_AT = [0, 0.05, 0.1, 0.2, 0.35, 0.5, 0.7, 0.9];
 
@@ -27,7 +27,7 @@ interface Run {
 
 /** Runs `words` on the copy in `root`, and kills the process when the folder has changed `killAfter` times. */
 async function eseutil(words: readonly string[], root: string, killAfter = Number.POSITIVE_INFINITY): Promise<Run> {
-  const child = spawn(process.execPath, [MAIN, 'eseutil', ...words, root], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(HOLDFAST, ['eseutil', ...words, root], { stdio: ['ignore', 'pipe', 'pipe'] });
   let changes = 0;
   const watcher = watch(root, { recursive: true }, () => {
     changes += 1;

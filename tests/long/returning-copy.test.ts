@@ -19,7 +19,7 @@ test('a host comes back three times after up to 75 log files, under load: it cat
   const passive = otherNode(active);
   const load = new Load(demo, 1);
   t.after(() => load.end());
-  load.start();
+  load.start('constant');
   const client = await signIn(demo);
   t.after(() => client.close());
   await client.ok('CREATE Large');

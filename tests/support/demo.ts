@@ -75,6 +75,7 @@ export class Demo {
   readonly #process: ChildProcess;
   readonly #reaper: ChildProcess;
   #output = '';
+  #isRecovering = false;
   #takeover: Takeover = 'default';
 
   private constructor(folder: string, basePort: number, start: DemoStart) {
@@ -127,6 +128,11 @@ export class Demo {
 
   get output(): string {
     return this.#output;
+  }
+
+  /** The test is only waiting: for a host to start, or for the copies to become healthy. */
+  get isRecovering(): boolean {
+    return this.#isRecovering;
   }
 
   get description(): Description {
@@ -193,7 +199,8 @@ export class Demo {
     return await this.#waitFor('the cluster is Healthy', async () => {
       const rows = await this.cmdlet('Get-StorageGroupCopyStatus');
       const areWell = rows.every((row) => row['SummaryCopyStatus'] === 'Healthy' && row['InSync'] === true);
-      if (!areWell || rows.length < copies - 1) throw new Error(`copies: ${JSON.stringify(rows)}`);
+      this.#isRecovering = !areWell || rows.length < copies - 1;
+      if (this.#isRecovering) throw new Error(`copies: ${JSON.stringify(rows)}`);
       const active = await this.activeNode();
       if (active !== undefined) return active;
       throw new Error('no node is active');
@@ -243,7 +250,9 @@ export class Demo {
   }
 
   async startHost(host: string, program = HOLDFAST): Promise<void> {
+    this.#isRecovering = true;
     const { code, stderr } = await runProgram(program, ['demo', 'start-host', host, '--data', this.folder]);
+    this.#isRecovering = false;
     if (code !== 0) throw new Error(`start-host ${host}: ${stderr}\n${lastWords(this.folder)}`);
   }
 

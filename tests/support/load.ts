@@ -1,5 +1,6 @@
 /** All clients of a system test together: senders, mail programs and probes, held and let go as one. */
 import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
 import { usualTimes } from '../../src/cluster/timing.ts';
 import type { Demo } from './demo.ts';
@@ -21,6 +22,7 @@ const SENDERS = { smtp: 4, lmtp: 2 } as const;
 const MAILBOX_WRITERS = 4;
 const SENDER_PACE_MS = 40;
 const WRITER_PACE_MS = 25;
+const RECOVERY_PACE_MS = 1_500;
 const PROBE_MESSAGE_BYTES = 100;
 
 let loads = 0;
@@ -34,6 +36,7 @@ export class Load {
   readonly session: Probe;
   readonly users: readonly Account[];
   readonly imap: ImapServer;
+  readonly #demo: Demo;
   readonly #gate = new Gate();
   readonly #clients: { step(): Promise<void> }[] = [];
   readonly #closers: { close(): void }[] = [];
@@ -45,6 +48,7 @@ export class Load {
 
   constructor(demo: Demo, seed: number) {
     const { ports, address, users } = demo.description;
+    this.#demo = demo;
     this.users = users;
     this.imap = { address, port: ports.imap };
     this.#random = new SeededRandom(seed);
@@ -59,8 +63,17 @@ export class Load {
     this.#closers.push(probeClient);
   }
 
-  start(): void {
-    for (const client of this.#clients) this.#running.push(this.#gate.repeat(() => client.step()));
+  /**
+   * The clients use all the CPU that they get, which makes every restart take several times as long. So they slow down
+   * while the cluster recovers, unless the pace is `constant`.
+   */
+  start(pace: 'adaptive' | 'constant' = 'adaptive'): void {
+    const step = async (client: { step(): Promise<void> }): Promise<void> => {
+      await client.step();
+      const untilMs = performance.now() + (pace === 'constant' ? 0 : RECOVERY_PACE_MS);
+      while (this.#demo.isRecovering && performance.now() < untilMs) await pause(WRITER_PACE_MS);
+    };
+    for (const client of this.#clients) this.#running.push(this.#gate.repeat(() => step(client)));
     // A writer's own mistake is told when the load ends; until then the others go on.
     for (const running of this.#running) running.catch((error: unknown) => this.violations.push(String(error)));
   }

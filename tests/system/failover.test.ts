@@ -30,7 +30,7 @@ test('system: every fault under load: nothing acknowledged is lost, doubled or c
   const load = new Load(demo, SEED);
   t.after(() => load.end());
   const world: World = { demo, load, random: new SeededRandom(SEED), times: noTimes() };
-  load.start();
+  load.start('constant');
   const verdicts: Verdict[] = [];
   for (const [index, name] of plan(world, ROUNDS).entries()) {
     await runRound(world, index, name);
