@@ -433,7 +433,7 @@ test('ownership: the wall clock is set while nothing else happens: silent until 
 
 test('ownership: storms of deaths, pauses and cuts: whoever leads has all that was answered, and somebody leads in the end', async () => {
   const worker = new Worker(new URL('./testing/ownership-storm.ts', import.meta.url), {
-    workerData: { first: 1, last: sampled(40) },
+    workerData: { first: 1, last: Math.max(8, sampled(40)) },
   });
   const [totals] = (await once(worker, 'message')) as [StormTotals];
   const bites =

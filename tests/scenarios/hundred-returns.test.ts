@@ -12,7 +12,8 @@ import type { ClusterOptions } from '../../src/sim/cluster-options.ts';
 import { Stage } from '../../src/sim/scenario.ts';
 import { SimulatedCluster } from '../../src/sim/simulated-cluster.ts';
 
-const RETURNS = sampled(100);
+/** The thirteenth absence is the first long one. */
+const RETURNS = Math.max(13, sampled(100));
 const LONGEST_FILES = 500;
 /** Two blocks, one of them the header: a message of this length fills what is left. */
 const FILE = { fileSizeBytes: 8_192, fillerBytes: 3_000 };
