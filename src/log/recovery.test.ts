@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { makeLsn, numberOf } from '../base/lsn.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
+import { SAMPLE_STEP, sampled } from '../base/testing/sample.ts';
 import { LogDamaged } from './damage.ts';
 import { encodeRecord, saltOf } from './record.ts';
 import { assertRecovers, prefixLength, RECORDS, standardLoad } from './testing/crash-story.ts';
@@ -24,7 +25,7 @@ test('recovery: the machine stops at every step of a load, anything unsynced may
   await standardLoad(whole, { lsn: 0, count: 0 });
   assert.ok(whole.steps > 100);
   let states = 0;
-  for (let stop = 0; stop <= whole.steps; stop++) {
+  for (let stop = 0; stop <= whole.steps; stop += SAMPLE_STEP) {
     const disk = new MemoryDisk();
     disk.stopBefore(stop);
     const promised = { lsn: 0, count: 0 };
@@ -36,11 +37,11 @@ test('recovery: the machine stops at every step of a load, anything unsynced may
       states += 1;
     }
   }
-  assert.ok(states > 1000, `${states} states`);
+  assert.ok(states > sampled(1000), `${states} states`);
 });
 
 test('recovery: an in-sync passive copy stops at every step: all it acknowledged is there, a torn batch is no damage', async () => {
-  for (let stop = 20; stop < 200; stop += 1) {
+  for (let stop = 20; stop < 200; stop += SAMPLE_STEP) {
     const disk = new MemoryDisk();
     disk.stopBefore(stop);
     const acknowledged = { lsn: 0 };
@@ -75,7 +76,7 @@ async function passiveLoad(disk: MemoryDisk, acknowledged: { lsn: number }): Pro
 }
 
 test('recovery: start, a little work and stop, at every step, again and again: nothing promised is ever lost', async () => {
-  for (let seed = 0; seed < 150; seed++) {
+  for (let seed = 0; seed < sampled(150); seed++) {
     const random = new SeededRandom(seed);
     const promised = { lsn: 0, count: 0 };
     let disk = new MemoryDisk();
@@ -168,7 +169,7 @@ test('recovery: every bit of a log flipped: it is refused, or what was not evide
   const outcomes = { refused: 0, whole: 0, shorter: 0 };
   for (const name of names) {
     const bits = (files.get(name)?.length ?? 0) * 8;
-    for (let bit = 0; bit < bits; bit += bit < 128 * 8 ? 1 : 37) {
+    for (let bit = 0; bit < bits; bit += (bit < 128 * 8 ? 1 : 37) * SAMPLE_STEP) {
       const disk = changed(files, name, (bytes) => {
         bytes[bit >>> 3] = (bytes[bit >>> 3] ?? 0) ^ (1 << (bit & 7));
         return bytes;

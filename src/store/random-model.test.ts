@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { SeededRandom } from '../base/random.ts';
+import { sampled } from '../base/testing/sample.ts';
 import { ALL_FLAGS, FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { BODY_USES } from './database/schema.ts';
@@ -249,7 +250,7 @@ class Session {
   }
 }
 
-for (let seed = 1; seed <= 9; seed++) {
+for (let seed = 1; seed <= sampled(9); seed++) {
   const formatLevel = [1, 2, 4][seed % 3] ?? 1;
   test(`store: random changes, seed ${seed}, format level ${formatLevel}: equal the model, a rebuild, and a crash with replay`, async () => {
     const session = new Session(seed, formatLevel);

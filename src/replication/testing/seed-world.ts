@@ -45,9 +45,14 @@ class QuickClock implements Clock {
 
 export type Files = Map<string, Buffer>;
 
+const generated = new Map<string, Buffer>();
+
 /** Bytes of no pattern, the same for the same number. */
 export function bytesOf(number: number, length: number): Buffer {
-  return new SeededRandom(number).bytes(length);
+  const key = `${number}/${length}`;
+  const bytes = generated.get(key) ?? new SeededRandom(number).bytes(length);
+  generated.set(key, bytes);
+  return Buffer.from(bytes);
 }
 
 export class SeedWorld {

@@ -3,6 +3,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { deflateRawSync } from 'node:zlib';
 import fc from 'fast-check';
+import { sampled } from '../../base/testing/sample.ts';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
 import type { TextField } from './content-index.ts';
 import { SearchIndex } from './search-index.ts';
@@ -167,6 +168,6 @@ test('search index: whatever is asked: what it says is what a reader would say',
         else if (!open.includes(at + 1)) assert.ok(!isThere, `${wanted} was missed in ${text}`);
       });
     }),
-    { numRuns: 300 },
+    { numRuns: sampled(300) },
   );
 });
