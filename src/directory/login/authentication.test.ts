@@ -8,6 +8,7 @@ import { Copies, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
 import type { FoundPeople, PeopleDirectory, Person } from '../people-directory.ts';
+import { advanceLogins } from '../testing/advance-logins.ts';
 import { Authenticator, authenticationLimits } from './authentication.ts';
 import { FailureDelays, failureDelayLimits } from './failure-delays.ts';
 import { PasswordCheck } from './password-check.ts';
@@ -32,18 +33,8 @@ async function world(
   const people = directory && { people: { directory, acceptedDomains: ['example.com'] } };
   const parts = { finders: [finder], mainDomain, catchUp, clock, random, logger: silentLogger };
   const authenticator = new Authenticator({ ...parts, ...people });
-  const login = async (user: string, password: string, remoteAddress = '192.0.2.1') => {
-    const result = authenticator.verify({ user, password, remoteAddress });
-    let done = false;
-    void result.finally(() => {
-      done = true;
-    });
-    while (!done) {
-      await clock.advance(100);
-      await new Promise((resolve) => setImmediate(resolve)); // hashing happens on another thread
-    }
-    return result;
-  };
+  const login = (user: string, password: string, remoteAddress = '192.0.2.1') =>
+    advanceLogins(clock, 100, authenticator.verify({ user, password, remoteAddress }));
   return { clock, copies, store, anna, login };
 }
 
@@ -172,13 +163,7 @@ test('authentication: far too many at once: a bounded number waits, the rest is 
   const all = Array.from({ length: 300 }, (_, number) =>
     authenticator.verify({ user: 'anna@example.com', password: `guess ${number}`, remoteAddress: `10.0.0.${number}` }),
   );
-  let left = all.length;
-  for (const each of all) void each.then(() => left--);
-  while (left > 0) {
-    await clock.advance(100);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  const outcomes = (await Promise.all(all)).map((result) => result.outcome);
+  const outcomes = (await advanceLogins(clock, 100, Promise.all(all))).map((result) => result.outcome);
   const { maxConcurrentHashes, maxWaitingHashes } = authenticationLimits;
   assert.equal(
     outcomes.filter((outcome) => outcome === 'unavailable').length,

@@ -6,6 +6,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { Copies } from '../../mailbox/testing/copies.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
+import { advanceLogins } from '../testing/advance-logins.ts';
 import { Authenticator } from './authentication.ts';
 import { loginCredential } from './login-credential.ts';
 import { hashPassword } from './password-hash.ts';
@@ -34,14 +35,7 @@ async function world() {
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
-  const done = async <T>(work: Promise<T>): Promise<T> => {
-    let isDone = false;
-    void work.finally(() => {
-      isDone = true;
-    });
-    await until(() => isDone);
-    return work;
-  };
+  const done = <T>(work: Promise<T>): Promise<T> => advanceLogins(clock, 100, work);
   const keysOf = (address: string) => store.mailboxByAddress(address)?.credential?.split(' ')[1];
   const logIn = (user: string, password: string) =>
     done(authenticator.verify({ user, password, remoteAddress: '192.0.2.1' }));

@@ -1,6 +1,5 @@
 /** Logins at a front end that knows the two storage groups of people-world.ts. */
 import assert from 'node:assert/strict';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -10,6 +9,7 @@ import { Authenticator, type LoginResult } from '../login/authentication.ts';
 import { loginCredential } from '../login/login-credential.ts';
 import type { PeopleDirectory, Person } from '../people-directory.ts';
 import { RememberedPeople } from '../remembered-people.ts';
+import { advanceLogins } from './advance-logins.ts';
 import { peopleWorld } from './people-world.ts';
 
 export const PASSWORD = 'secret';
@@ -62,15 +62,7 @@ export async function loginWorld(formatLevel = 7) {
     random: new SeededRandom(2),
     logger: silentLogger,
   });
-  /** Hashes are made on another thread, and wrong logins wait for the clock. */
-  const done = async <T>(work: Promise<T>): Promise<T> => {
-    const state = { isDone: false };
-    const watched = work.finally(() => {
-      state.isDone = true;
-    });
-    for (await nextTurn(); !state.isDone; await nextTurn()) await clock.advance(10);
-    return await watched;
-  };
+  const done = <T>(work: Promise<T>): Promise<T> => advanceLogins(clock, 10, work);
   const logIn = (user: string, password = PASSWORD, authorizationId = '') =>
     done(authenticator.verify({ user, password, authorizationId, remoteAddress: '192.0.2.1' }));
   return {
