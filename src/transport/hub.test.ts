@@ -5,7 +5,7 @@ import { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../base/testing/memory-file.ts';
-import { realClock } from '../base/testing/real-clock.ts';
+import { stallProofClock } from '../base/testing/stall-proof-clock.ts';
 import { BYTES_A_TURN } from '../base/turns.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
@@ -17,7 +17,7 @@ import { RawSmtpClient } from './testing/raw-smtp-client.ts';
 import { testCertificate } from './testing/reception-story.ts';
 
 async function world() {
-  const copies = new Copies(realClock);
+  const copies = new Copies(stallProofClock);
   const store = new MemoryStore(['anna@example.com', 'bernd@example.com']);
   const finder = copies.finder();
   const disk = new MemoryDisk();
@@ -26,7 +26,7 @@ async function world() {
     disk,
     device: disk.device(),
     folder: '',
-    clock: realClock,
+    clock: stallProofClock,
     random,
     logger: silentLogger,
     ifMissing: 'empty',
@@ -41,7 +41,7 @@ async function world() {
     allowPlaintextLogin: false,
     openFile: openMemoryFile,
     login: async () => ({ outcome: 'wrong' }),
-    clock: realClock,
+    clock: stallProofClock,
     random,
     logger: silentLogger,
     onFatal: (error) => assert.fail(error),

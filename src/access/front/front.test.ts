@@ -3,7 +3,8 @@ import net from 'node:net';
 import { test } from 'node:test';
 import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
-import { realClock } from '../../base/testing/real-clock.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
+import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import type { ConnectionLimits } from '../../base/wire/connection-room.ts';
 import { type Channel, networkLimits } from '../../base/wire/network.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -27,7 +28,7 @@ interface Joined {
 }
 
 class FrontStory {
-  readonly copies = new Copies(realClock);
+  readonly copies = new Copies(stallProofClock);
   readonly joined: Joined[] = [];
   /** So long the front end needs to reach a copy. */
   connectMs = 0;
@@ -60,7 +61,7 @@ class FrontStory {
           return network.connect(...where);
         },
       },
-      clock: realClock,
+      clock: stallProofClock,
       logger: silentLogger,
       limits: () => ({ ...defaultImapSettings, ...options.limits }),
     });
@@ -69,7 +70,7 @@ class FrontStory {
 
   async activate(host: CopyHost): Promise<void> {
     this.copies.activate(host, new MemoryStore(['anna@example.com']));
-    await this.#finder.whenActive(1_000);
+    await this.#finder.whenActive(HANG_LIMIT_MS);
     await new Promise((resolve) => setImmediate(resolve));
   }
 

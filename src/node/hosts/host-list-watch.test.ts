@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
+import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import { evictNode, placeNode } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { loadConfig } from '../../host/config/config.ts';
-import { machineClock } from '../../host/process/machine.ts';
 import { demoNode, demoSpecification } from '../../tools/demo/specification.ts';
 import { formClusterIn } from '../forming/form-cluster.ts';
 import { belongsTo } from '../service/host-callers.ts';
@@ -40,7 +40,7 @@ test('list of hosts: a line was edited: it counts until the register says someth
     const { clusterPort, roles, copyPorts } = other;
     const document = placeNode(empty, other.name, { address, clusterPort, roles, copyPorts, addresses: {} });
     const register = { peek: async () => document && { document, ballot: NO_BALLOT } };
-    await learnHosts({ config, register, hostList, clock: machineClock, logger: silentLogger });
+    await learnHosts({ config, register, hostList, clock: stallProofClock, logger: silentLogger });
     return config.hosts.find(({ name: called }) => called === other.name)?.address;
   };
   assert.equal(await learn('127.0.0.88'), other.address);
@@ -61,7 +61,7 @@ test('list of hosts: a host that missed two orders: it learns both from the regi
   });
   const learn = (document: RegisterDocument | undefined): Promise<void> => {
     const register = { peek: async () => document && { document, ballot: NO_BALLOT } };
-    return learnHosts({ config, register, hostList, clock: machineClock, logger: silentLogger });
+    return learnHosts({ config, register, hostList, clock: stallProofClock, logger: silentLogger });
   };
   await learn(undefined);
   const added = placeNode(empty, name, place);
@@ -88,7 +88,7 @@ test('list of hosts: a line was edited, and the register agrees: a later key of 
   for (const key of ['a1', 'a2']) {
     const document = placeNode(empty, other, { ...where, addresses: {}, key });
     const register = { peek: async () => document && { document, ballot: NO_BALLOT } };
-    await learnHosts({ config, register, hostList, clock: machineClock, logger: silentLogger });
+    await learnHosts({ config, register, hostList, clock: stallProofClock, logger: silentLogger });
   }
   assert.equal(belongsTo(config)(other, 'a2'), true);
 });

@@ -11,13 +11,13 @@ import { Problem } from '../../base/problem.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { requestKey } from '../../host/certificates/certificates.ts';
 import { readIdentity } from '../../host/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { loadConfig } from '../../host/config/config.ts';
-import { machineClock } from '../../host/process/machine.ts';
 import { formClusterIn } from '../forming/form-cluster.ts';
 import { JoinListener } from './join-listener.ts';
 import { certifiedSchema, type JoinRequest, joinLimits, planSchema } from './join-protocol.ts';
@@ -59,7 +59,7 @@ async function requestOf(change: Partial<JoinRequest> = {}): Promise<JoinRequest
 }
 
 /** The listener of one host, with a token that was just made. */
-function openFrontEnd(clock = machineClock) {
+function openFrontEnd(clock = stallProofClock) {
   const cluster = new FakeCluster();
   const authority = sealAuthority(SECRET, readIdentity(clusterFiles.authority(folder)).key);
   const madeMs = Date.now();
@@ -91,7 +91,7 @@ function openFrontEnd(clock = machineClock) {
   });
   const connect = async (): Promise<Channel> => await network.host('').connect('node/cluster', HANG_LIMIT_MS);
   const ask = async (method: string, request: object): Promise<unknown> => {
-    const rpc = new Rpc(await connect(), { clock: machineClock });
+    const rpc = new Rpc(await connect(), { clock: stallProofClock });
     try {
       return JSON.parse((await rpc.ask(method, Buffer.from(JSON.stringify(request)), HANG_LIMIT_MS)).toString('utf8'));
     } finally {
@@ -129,9 +129,9 @@ test('join listener: a machine that is reached: gets certificates for its own ke
 });
 
 test('join listener: the votes fail for a moment: the machine is added all the same; for good: it is said', async () => {
-  const hasty: typeof machineClock = {
-    ...machineClock,
-    after: (ms, fire) => machineClock.after(ms === joinLimits.pauseMs ? 0 : ms, fire),
+  const hasty: typeof stallProofClock = {
+    ...stallProofClock,
+    after: (ms, fire) => stallProofClock.after(ms === joinLimits.pauseMs ? 0 : ms, fire),
   };
   const { commands, refusals, ask } = openFrontEnd(hasty);
   const request = await requestOf();

@@ -4,13 +4,14 @@ import { sleep } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
+import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import { AcceptorSet, type KnownSet, type Vote } from '../../cluster/quorum/acceptor-set.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
-import { machineClock, machineRandom } from '../../host/process/machine.ts';
+import { machineRandom } from '../../host/process/machine.ts';
 
 const clusterId = 'cluster-1';
 const TIME = { timeoutMs: HANG_LIMIT_MS };
@@ -62,7 +63,7 @@ function cluster(count = 3, spare = 0) {
       openVote,
       onLearned,
       proposer,
-      clock: machineClock,
+      clock: stallProofClock,
       random: machineRandom,
       logger: silentLogger,
     });
@@ -100,7 +101,7 @@ async function latest(set: AcceptorSet): Promise<number> {
 async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
   for (let turn = 0; turn < HANG_LIMIT_MS / 50; turn++) {
     if (await isSo()) return;
-    await sleep(machineClock, 50);
+    await sleep(stallProofClock, 50);
   }
   assert.fail(`never: ${what}`);
 }

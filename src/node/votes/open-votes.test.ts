@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import { evictNode } from '../../cluster/register/configuration-changes.ts';
@@ -17,7 +19,6 @@ import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { loadConfig } from '../../host/config/config.ts';
 import { FileAcceptor } from '../../host/disk/file-acceptor.ts';
 import { TlsNetwork } from '../../host/network/tls-network.ts';
-import { machineClock } from '../../host/process/machine.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
 import { formClusterIn } from '../forming/form-cluster.ts';
 import { gateBy } from '../service/host-callers.ts';
@@ -65,11 +66,14 @@ acceptorPortSuite('witness process', async () => {
   const witness = networkOf(WITNESS, port);
   const stop = witness.listen(`${WITNESS}/cluster`, (channel) => {
     void new Rpc(channel, {
-      clock: machineClock,
+      clock: new ManualClock(),
       handlers: { acceptor: (body, host) => voteHandler(gate, local)['acceptor']?.(body, host) ?? assert.fail() },
     });
   });
-  const links = new HostLinks({ network: networkOf(NODE, port), clock: machineClock });
+  const network = networkOf(NODE, port);
+  const connect = network.connect.bind(network);
+  network.connect = (endpoint, _timeoutMs, options) => connect(endpoint, HANG_LIMIT_MS, options);
+  const links = new HostLinks({ network, clock: new ManualClock() });
   cleanUps.push(stop);
   return {
     open: (identity) => {

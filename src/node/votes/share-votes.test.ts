@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { acceptorPortSuite } from '../../cluster/testing/acceptor.port-suite.ts';
 import { acceptorFrom } from '../../cluster/votes/acceptor.ts';
-import { machineClock } from '../../host/process/machine.ts';
 import { ShareVotes } from './share-votes.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-share-votes-'));
-const shares = new ShareVotes({ clock: machineClock, logger: silentLogger });
+const shares = new ShareVotes({ clock: new ManualClock(), logger: silentLogger });
 after(() => {
   shares.stop();
   rmSync(root, { recursive: true });

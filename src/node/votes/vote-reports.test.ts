@@ -8,11 +8,12 @@ import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { FileAcceptor } from '../../host/disk/file-acceptor.ts';
 import { ShareAcceptor } from '../../host/disk/share-acceptor.ts';
-import { machineClock, machineRandom } from '../../host/process/machine.ts';
+import { machineRandom } from '../../host/process/machine.ts';
 import { reportVotes } from './vote-reports.ts';
 
 const identity = { clusterId: 'cluster-1', incarnation: 1 };
@@ -47,11 +48,11 @@ async function openVotes() {
       return { name, ask: (request) => vote.ask(request) };
     },
     proposer: cluster.hostName,
-    clock: machineClock,
+    clock: new ManualClock(),
     random: machineRandom,
     logger: silentLogger,
   });
-  cluster.acceptorReports = () => reportVotes(register, machineClock);
+  cluster.acceptorReports = () => reportVotes(register, new ManualClock());
   const failed = async (): Promise<readonly string[]> => {
     const request = { command: 'Test-ReplicationHealth', parameters: { Quiet: true } };
     const { rows } = await execute(cluster, request, 'View-Only Administrator');

@@ -6,7 +6,7 @@ import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
-import { realClock } from '../../../base/testing/real-clock.ts';
+import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';
 import { Copies, type CopyHost, STORAGE_GROUP } from '../../../mailbox/testing/copies.ts';
 import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { defaultImapSettings } from '../../../settings/imap-settings.ts';
@@ -24,9 +24,9 @@ export interface FrontWorld extends ImapWorld {
 export async function startFrontWorld(context: TestContext): Promise<FrontWorld> {
   const world = await makeWorld({ formatLevel: HIGHEST_LEVEL });
   const { store, mailboxId } = world;
-  const machine = { clock: realClock, logger: silentLogger };
+  const machine = { clock: stallProofClock, logger: silentLogger };
   const sessions = allSessions({ ...machine, openFile: openMemoryFile, searchReader: searchHere, yieldTurn: nextTurn });
-  const copies = new Copies(realClock);
+  const copies = new Copies(stallProofClock);
   copies.onOther = (hello, channel) => sessions.join(channel, hello);
   const finder = copies.finder('access');
   let active: CopyHost = 'node2';

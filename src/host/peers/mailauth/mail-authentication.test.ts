@@ -17,7 +17,7 @@ import { DnsServer } from './testing/dns-server.ts';
 
 const MESSAGE = Buffer.from('From: Anna <anna@example.test>\r\nSubject: grüße\r\n\r\nhello  you \r\n\r\n\r\n');
 
-const common = { clock: realClock, logger: silentLogger, server: () => 'our.test', checksSenders: () => true };
+const common = { clock: new ManualClock(), logger: silentLogger, server: () => 'our.test', checksSenders: () => true };
 
 /** With a thread of its own, which ends with the test. */
 function start(
@@ -81,7 +81,9 @@ const RECEIVED = {
 
 test('mail authentication: what comes in: SPF, DKIM and DMARC as DNS says; a silent DNS holds nothing up for long', async (t) => {
   const dns = new DnsServer();
-  const authentication = start(t, { dnsServers: [await dns.start()] });
+  // The wait for DNS is measured in real time, but the thread may take as long as it needs to reply.
+  const clock = { ...realClock, after: () => () => undefined };
+  const authentication = start(t, { dnsServers: [await dns.start()], clock });
   t.after(() => dns.stop());
   const key = { ...makeKey('s1', 'rsa'), signing: 'Always' } as const;
   dns.texts.set('example.test', 'v=spf1 ip4:192.0.2.1 -all');
@@ -125,7 +127,9 @@ test('mail authentication: by servers of our own, after a login, or switched off
 
 test('mail authentication: sealed by a forwarder (ARC): passes, and fails when it was changed since', async (t) => {
   const dns = new DnsServer();
-  const authentication = start(t, { dnsServers: [await dns.start()] });
+  // The wait for DNS is measured in real time, but the thread may take as long as it needs to reply.
+  const clock = { ...realClock, after: () => () => undefined };
+  const authentication = start(t, { dnsServers: [await dns.start()], clock });
   t.after(() => dns.stop());
   const key = { ...makeKey('s1', 'rsa'), domain: 'list.test' };
   dns.texts.set(dkimName(key), dkimText(key));
@@ -173,7 +177,7 @@ test('mail authentication: too large a header, or no signature in time: it leave
 
 test('mail authentication: bodies that are large, one line, or nested deeply: signed and checked to their last byte', async (t) => {
   const dns = new DnsServer();
-  const authentication = start(t, { dnsServers: [await dns.start()], clock: new ManualClock() });
+  const authentication = start(t, { dnsServers: [await dns.start()] });
   t.after(() => dns.stop());
   const key = { ...makeKey('s1', 'ed25519'), signing: 'Always' } as const;
   dns.texts.set(dkimName(key), dkimText(key));

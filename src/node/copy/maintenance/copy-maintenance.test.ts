@@ -8,11 +8,11 @@ import { silentLogger } from '../../../base/logger.ts';
 import { lookUntil } from '../../../base/look-until.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { MemoryNetwork } from '../../../base/testing/memory-network.ts';
-import { realClock } from '../../../base/testing/real-clock.ts';
+import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';
 import type { Channel } from '../../../base/wire/network.ts';
 import { copyEndpoint, decodeHello, REPAIR_SERVICE } from '../../../copy-api/copy-protocol.ts';
 import { CopyFolder } from '../../../host/disk/copy-folder.ts';
-import { machineClock, machineRandom, yieldTurn } from '../../../host/process/machine.ts';
+import { machineRandom, yieldTurn } from '../../../host/process/machine.ts';
 import { CopyFiles } from '../../../replication/copy-files.ts';
 import { CopyHosts } from '../../../replication/copy-hosts.ts';
 import { CopyParts } from '../../../replication/copy-parts.ts';
@@ -37,7 +37,7 @@ async function openFiles(root: string): Promise<CopyFiles> {
   const files = new CopyFiles({
     circularLogging: false,
     storage: new CopyFolder(root, takeSnapshot),
-    clock: machineClock,
+    clock: stallProofClock,
     random: machineRandom,
     logger: silentLogger,
     yieldTurn,
@@ -63,7 +63,7 @@ async function withPair(story: (pair: Pair) => Promise<void>): Promise<void> {
       storageGroup: GROUP,
       copies: new CopyHosts(host, { copies }),
       network: network.host(host),
-      clock: machineClock,
+      clock: stallProofClock,
       logger: silentLogger,
       state: () => ({ endLsn: 1, isActive: index === 0 }),
       inTurn: () => Promise.reject(new Error('Nobody has it open')),
@@ -107,7 +107,7 @@ function damage(root: string, position: number): void {
 }
 
 async function until(isSo: () => boolean): Promise<void> {
-  assert.ok(await lookUntil(realClock, { limitMs: HANG_LIMIT_MS, pauseMs: 10 }, isSo));
+  assert.ok(await lookUntil(stallProofClock, { limitMs: HANG_LIMIT_MS, pauseMs: 10 }, isSo));
 }
 
 const packOf = (root: string): Buffer => readFileSync(join(root, 'packs', '00000001.pack'));
