@@ -6,15 +6,13 @@ import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { appendNumbers, keepLogForBackups, numbersIn, range, signIn } from '../support/numbered-mail.ts';
+import { lsnOf } from '../support/position.ts';
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
 const BODY_BYTES = 20_000;
-/** A passive copy's database is committed once a second. */
-const DATABASE_COMMIT_MS = 2_500;
 
 /**
  * A full backup with 1 to 20, an incremental one with 21 to 30, another with 31 to 40. Returns where the second ends.
@@ -45,7 +43,7 @@ async function holds(demo: Demo, numbers: readonly number[]): Promise<void> {
   }
 }
 
-/** Its database has come further than the point: it was committed long before it stopped. */
+/** Its database was committed beyond the point before it stopped. */
 async function seedTheOther(demo: Demo): Promise<void> {
   const row = await demo.waitForStatus('Failed');
   assert.match(String(row['FailedMessage']), /the database holds records behind 1:\d+ that it does not have/);
@@ -66,7 +64,10 @@ test('restore: back to an earlier point in place: the other copy puts aside what
   const point = await backedUp(demo, path);
   const copyOf = (host: string): string => join(demo.hostFolder(host), 'copies', 'First Storage Group');
 
-  await pause(DATABASE_COMMIT_MS);
+  await waitFor("the other copy's database is committed beyond the point", async () => {
+    const rows = await demo.cmdlet('Get-ContentIndexStatus');
+    return rows.find((row) => row['Server'] === other && lsnOf(row['DatabasePosition']) > lsnOf(point));
+  });
   for (const host of [restored, other]) await demo.stopHost(host);
   rmSync(copyOf(restored), { recursive: true });
   const words = ['restore', '--from', path, '--to', copyOf(restored), '--until', point];

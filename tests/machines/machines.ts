@@ -30,6 +30,8 @@ const FILE_SERVER = fileURLToPath(new URL('./file-server.ts', import.meta.url));
 const LOOK_MS = 500;
 const LOOK_FOR_MS = 4_000;
 const CALM_MS = 2_000;
+/** With fewer acknowledged messages, a check for lost mail would prove little. */
+const MIN_MESSAGES = 20;
 export const WHAT = ['send', 'read'] as const;
 const MOUNTED = 'storage';
 /** Where the third machine is. */
@@ -360,6 +362,9 @@ export class Machines {
 
   /** The client ends. Every acknowledged message is there once; one that was refused is not. */
   async assertNothingLost(): Promise<void> {
+    await this.#waitFor('enough mail is acknowledged', async () =>
+      this.attempts.filter(({ what, outcome }) => what === 'send' && outcome === 'acknowledged').at(MIN_MESSAGES),
+    );
     this.#load?.kill('SIGKILL');
     await waitFor('the client has ended', () => Promise.resolve(this.#load?.signalCode ?? undefined));
     const reader = this.#client('read', ...this.#shape.reachedAt);
@@ -372,7 +377,6 @@ export class Machines {
     const timesOf = (id: string): number => found.filter((each) => each === id).length;
     const sent = this.attempts.filter(({ what }) => what === 'send');
     const acknowledged = sent.filter(({ outcome }) => outcome === 'acknowledged');
-    assert(acknowledged.length > 20, `only ${acknowledged.length} messages were sent`);
     const wrong = acknowledged.filter(({ id }) => timesOf(id) !== 1).map(({ id }) => `${id}: ${timesOf(id)} times`);
     assert.deepEqual(wrong, []);
     const refused = sent.filter(({ id, outcome }) => outcome === 'refused' && timesOf(id) > 0);

@@ -6,7 +6,6 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { summarise } from '../support/probe.ts';
 import { waitFor } from '../support/wait.ts';
@@ -16,7 +15,7 @@ import { type Fault, faults, type Where } from './faults.ts';
 import { Machines, WHAT } from './machines.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 1);
-const WATCH_MS = 8_000;
+const LONGEST_HANDOVER_MS = 7_000;
 
 const chosen = (Object.keys(faults) as Where[])
   .flatMap((where) =>
@@ -105,13 +104,12 @@ test('machines: the only front end, on a machine of its own, loses the node that
   const active = await machines.untilHealthy();
   const fromMs = Date.now();
   machines.lab.pull(active, 'eth0');
-  await pause(WATCH_MS);
+  await machines.untilServed((node) => node !== active);
+  await machines.untilCalm(fromMs);
   const gapMs = machines.gap('read', fromMs, Date.now());
   console.log(`# nobody could read for ${gapMs} ms`);
-  const during = await machines.status();
   machines.lab.plug(active, 'eth0');
-  assert.deepEqual([during.state, during.active === active], ['Online', false], JSON.stringify(during));
-  assert(gapMs < WATCH_MS - 1_000, `nobody could read for ${gapMs} ms`);
+  assert(!isTooLong(gapMs, LONGEST_HANDOVER_MS), `nobody could read for ${gapMs} ms`);
   await machines.untilHealthy();
   await machines.assertNothingLost();
 });

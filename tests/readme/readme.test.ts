@@ -14,6 +14,7 @@ import { SeededRandom } from '../../src/base/random.ts';
 import { subCommands } from '../../src/tools/shell/command-line.ts';
 import { Demo } from '../support/demo.ts';
 import { codeLines, documentedCommands } from '../support/documents.ts';
+import { readAll } from '../support/full-check.ts';
 import { Load } from '../support/load.ts';
 import { HOLDFAST, runHoldfast, runProgram } from '../support/program.ts';
 import { readMailbox } from '../support/read-mail.ts';
@@ -72,6 +73,9 @@ test('failover: the active node is killed under load: nothing acknowledged is lo
   const load = new Load(demo, SEED);
   t.after(() => load.end());
   await demo.waitUntilHealthy();
+  // The README's message has to survive too.
+  for (const message of await readAll(load.imap, load.users))
+    load.history.messages.push({ ...message, via: 'smtp', outcome: 'acknowledged' });
   load.start();
   await load.progress();
   await (rounds['kill the active node'] ?? assert.fail())({

@@ -1,3 +1,4 @@
+/** Loads faulty-disk.c into a process, and tells it which system calls are to fail. */
 import { mkdtempSync, openSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

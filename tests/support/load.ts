@@ -102,8 +102,8 @@ export class Load {
   }
 
   /**
-   * Call this while a fault that began at `sinceMs` still lasts. Both probes must be served after any default lease from
-   * before the fault has expired, however long that takes, and no attempt may have failed.
+   * Call this while a fault that began at `sinceMs` still lasts. Both probes must be served after any default lease
+   * from before the fault has expired, however long that takes, and no attempt may have failed.
    */
   async assertUndisturbed(sinceMs: number): Promise<void> {
     await this.untilServed(sinceMs + usualTimes.graceMs);

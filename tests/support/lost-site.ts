@@ -51,13 +51,14 @@ export async function holdfast(words: readonly string[], env: NodeJS.ProcessEnv 
 export async function untilArchived(cluster: Cluster): Promise<readonly Row[]> {
   const isQuiet = (row: Row): boolean =>
     row['Status'] === 'Healthy' && row['SecondsBehind'] === 0 && row['DescriptionSecondsBehind'] === 0;
-  // A change that is younger than two seconds may not count as behind yet.
-  let quietSinceMs: number | undefined;
+  // A change that is younger than two seconds may not count as behind yet. Stalled hosts need longer to notice it, so
+  // their responses are counted too.
+  let quiet = { sinceMs: 0, responses: 0 };
   return await waitFor('the archive has everything', async () => {
     const rows = await cluster.cmdlet('Get-Archive');
-    quietSinceMs = rows.every(isQuiet) ? (quietSinceMs ?? performance.now()) : undefined;
-    if (quietSinceMs === undefined) throw new Error(JSON.stringify(rows));
-    return performance.now() - quietSinceMs > 3_000 ? rows : undefined;
+    if (quiet.responses === 0 || !rows.every(isQuiet)) quiet = { sinceMs: performance.now(), responses: 0 };
+    if (!rows.every(isQuiet)) throw new Error(JSON.stringify(rows));
+    return ++quiet.responses >= 10 && performance.now() - quiet.sinceMs > 3_000 ? rows : undefined;
   });
 }
 

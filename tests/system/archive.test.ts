@@ -21,12 +21,13 @@ import { keyFileText } from '../../src/replication/archive/archive-key.ts';
 import { Demo, otherNode, type Row, STORAGE_GROUP } from '../support/demo.ts';
 import type { ImapClient } from '../support/imap-client.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
+import { lsnOf } from '../support/position.ts';
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
 const BODY_BYTES = 20_000;
 const LARGE_BYTES = 6_000_000;
-/** A point in time is exact to half a second. */
+/** Keeps a restore point clear of the changes before it. A longer pause does no harm. */
 const APART_MS = 1_100;
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-archive-'));
@@ -75,11 +76,6 @@ function untilRow(what: string, isSo: (row: Row) => boolean): Promise<Row> {
     if (isSo(row)) return row;
     throw new Error(JSON.stringify(row));
   });
-}
-
-function lsnOf(position: unknown): number {
-  const [epoch = 0, number = 0] = String(position).split(':').map(Number);
-  return epoch * 2 ** 32 + number;
 }
 
 /** With all that is acknowledged. A status may be a moment old; a backup tells where the log ends now. */
@@ -149,9 +145,11 @@ test('archive: mail is deleted: it comes back as of the second before, large mes
     await appendNumbers(client, [1001], LARGE_BYTES);
     await client.ok('SELECT INBOX');
     await client.ok('UID MOVE * Archive');
-    await pause(APART_MS);
+    const archived = lsnOf((await untilArchived())['ArchivedPosition']);
     const time = new Date().toISOString();
-    await pause(APART_MS);
+    // A deletion has no timestamp. It is dated by the copies' last poll of the log, so they must poll after `time`.
+    await client.ok('STORE 1 +FLAGS.SILENT (\\Answered)');
+    await untilRow('a later change is archived', (row) => lsnOf(row['ArchivedPosition']) > archived);
     for (const [name, numbers] of Object.entries({ INBOX: '6:35', Archive: '1:*' })) {
       await client.ok(`SELECT ${name}`);
       await client.ok(`STORE ${numbers} +FLAGS.SILENT (\\Deleted)`);

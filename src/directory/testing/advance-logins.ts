@@ -16,7 +16,7 @@ export async function advanceLogins<T>(clock: ManualClock, stepMs: number, work:
     state.isDone = true;
   });
   for (await nextTurn(); !state.isDone; await nextTurn()) {
-    await Promise.allSettled(checks.calls.map(({ result }) => result));
+    await Promise.allSettled(checks.calls.map(async ({ result }) => await result));
     await clock.advance(stepMs);
   }
   return await work;

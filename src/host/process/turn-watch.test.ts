@@ -13,7 +13,7 @@ function startWatch(context: TestContext): TurnWatch {
   return started;
 }
 
-/** Lets the process idle for a second. Returns an upper bound for a turn since `startMs` that excludes the idle time. */
+/** Idles for a second. Returns an upper bound for a turn since `startMs` that excludes the idle time. */
 async function rest(startMs: number): Promise<number> {
   const before = performance.eventLoopUtilization();
   while (performance.eventLoopUtilization(before).idle < 900) await pause(1_000);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { dkimVerify } from 'mailauth/lib/dkim/verify.js';
 import { MailSink } from '../../../src/transport/testing/mail-sink.ts';
+import type { Demo } from '../../support/demo.ts';
 import { range } from '../../support/numbered-mail.ts';
 import { SmtpClient } from '../../support/smtp-client.ts';
 import { waitFor } from '../../support/wait.ts';
@@ -15,15 +16,7 @@ const SENDERS = 40;
 /** Longer than a hub hands over at once. */
 const LARGE = `Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: image/png\r\n\r\n${'picture\r\n'.repeat(300_000)}--b\r\n\r\nneedle\r\n--b--\r\n`;
 
-export const rules: Feature = async ({ t, demo, dkimRecord }) => {
-  const sink = new MailSink();
-  const port = await sink.start();
-  t.after(() => sink.stop());
-  await demo.cmdlet('New-SendConnector', {
-    Name: 'replies',
-    AddressSpaces: ['senders.test'],
-    SmartHosts: [`127.0.0.1:${port}`],
-  });
+async function createRules(demo: Demo): Promise<void> {
   await demo.cmdlet('Set-SieveScript', {
     Identity: 'all',
     Script: `${REQUIRE} fileinto :copy "Archive";`,
@@ -40,6 +33,18 @@ export const rules: Feature = async ({ t, demo, dkimRecord }) => {
     AutoReplyState: 'Enabled',
     InternalMessage: 'Away.',
   });
+}
+
+export const rules: Feature = async ({ t, demo, dkimRecord }) => {
+  const sink = new MailSink();
+  const port = await sink.start();
+  t.after(() => sink.stop());
+  await demo.cmdlet('New-SendConnector', {
+    Name: 'replies',
+    AddressSpaces: ['senders.test'],
+    SmartHosts: [`127.0.0.1:${port}`],
+  });
+  await createRules(demo);
 
   const client = new SmtpClient({ ...demo.description, port: demo.description.ports.lmtp, protocol: 'lmtp' });
   t.after(() => client.close());
