@@ -58,7 +58,7 @@ export class Load {
     const probeTarget = { address, port: ports.lmtp, protocol: 'lmtp' } as const;
     const probeClient = new SmtpClient(probeTarget);
     this.delivery = new Probe('LMTP', () => this.#probeDelivery(probeClient));
-    this.session = new Probe('IMAP', () => this.#probeSession());
+    this.session = new Probe('IMAP', () => this.trySession());
     this.#clients.push(this.delivery, this.session);
     this.#closers.push(probeClient);
   }
@@ -168,7 +168,8 @@ export class Load {
     return outcome === 'acknowledged' ? undefined : outcome;
   }
 
-  async #probeSession(): Promise<string | undefined> {
+  /** One attempt of the IMAP probe. Resolves with the reason if it was not served. */
+  async trySession(): Promise<string | undefined> {
     const account = this.users.at(-1);
     let client: ImapClient | undefined;
     try {

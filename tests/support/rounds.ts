@@ -133,16 +133,13 @@ async function minority(world: World, victim: string): Promise<void> {
   await demo.kill(victim);
   const silentMs = performance.now() + MINORITY_SILENT_AFTER_MS;
   await pause(MINORITY_SILENT_AFTER_MS + WATCH_MS);
-  // Silence alone may only mean that the machine is slow, so the server has to respond.
-  const { session } = load;
-  await waitFor(
-    'an IMAP attempt ends',
-    async () => session.failuresSince(silentMs)[0] ?? session.firstServedAfter(silentMs),
-  );
-  const served = session.firstServedAfter(silentMs);
+  // Silence alone may only mean that the machine is slow, so the server has to refuse a client. It must be a new one:
+  // the probe's open session may get no response until there is a majority again.
+  const refusal = await load.trySession();
+  const served = load.session.firstServedAfter(silentMs);
   const backMs = performance.now();
   demo.putWitnessBack();
-  assert.equal(served, undefined, 'a minority serves nobody');
+  assert.ok(refusal !== undefined && served === undefined, 'a minority serves nobody');
   times.restartImap.push(await load.session.waitUntilServed(backMs));
   assert.equal(await demo.waitForActive(), otherNode(victim), 'the node that lived serves');
   await heal(world, [victim]);
