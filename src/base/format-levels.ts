@@ -100,6 +100,9 @@ export const neededLevel = {
   sharedPort: 7,
   /** Hosts of an earlier version would move storage groups and addresses back onto such a node. */
   nodeMaintenance: 7,
+
+  /** Copies compare their logs before they lead, and the register records forks. */
+  rollbacks: 8,
 };
 
 /** This version of the software writes at any level up to it. */
