@@ -174,6 +174,7 @@ export class SimulatedHost {
     const vote = new SimulatedVote(new PortDisk({ disk: this.disk, process: service, root: VOTE_FOLDER }), {
       step,
       onStored: this.#options.onVoteStored,
+      fileStamp: () => this.disk.replacedFiles,
     });
     vote.listen(port, this.name, clock);
     const addresses = this.frontEnd?.keep({ service, clock, isDown: this.#isDown });

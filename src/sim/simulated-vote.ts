@@ -24,6 +24,8 @@ import type { Disk } from '../log/disk.ts';
 import { decodedLast } from './machine/decoded-last.ts';
 
 const VOTE_FILE = 'vote';
+/** On the disk of a machine. */
+export const VOTE_PATH = `cluster/${VOTE_FILE}`;
 /** More than any register's. */
 const MAX_VOTE_BYTES = 1024 * 1024;
 const ASK_TIMEOUT_MS = 2_000;
@@ -36,6 +38,8 @@ export interface VoteRules {
   readonly onStored: (before: AcceptorState | undefined, after: AcceptorState) => void;
   /** On a share anybody may put another file in its place: it is read for every request. */
   readonly isOnShare: boolean;
+  /** When it changes the vote rereads its file: a snapshot with memory reverts both, without a start. */
+  readonly fileStamp: () => number;
 }
 
 export class SimulatedVote {
@@ -45,11 +49,12 @@ export class SimulatedVote {
   #last: Promise<unknown> = Promise.resolve();
   /** Read once and then known, as a host's vote is: only a change waits for the disk. */
   #known: AcceptorState | undefined;
+  #knownStamp = 0;
   #lastShown: { promised: Ballot; accepted: Accepted | undefined; text: string } | undefined;
 
   constructor(disk: Disk, rules: Partial<VoteRules> = {}) {
     this.#disk = disk;
-    this.#rules = { step: stepAcceptor, onStored: () => undefined, isOnShare: false, ...rules };
+    this.#rules = { step: stepAcceptor, onStored: () => undefined, isOnShare: false, fileStamp: () => 0, ...rules };
   }
 
   ask(request: AcceptorRequest): Promise<AcceptorReply> {
@@ -85,6 +90,8 @@ export class SimulatedVote {
   }
 
   async #step(request: AcceptorRequest): Promise<AcceptorReply> {
+    if (this.#knownStamp !== this.#rules.fileStamp()) this.#known = undefined;
+    this.#knownStamp = this.#rules.fileStamp();
     const state = this.#known ?? (await this.#load());
     const step = this.#rules.step(state, request);
     if (step.state !== undefined && step.state !== state) {

@@ -9,6 +9,7 @@ import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
+import { VOTE_PATH } from '../simulated-vote.ts';
 import { type Fault, nothing, oneOf, removesCopy } from './fault.ts';
 
 /** Longer than a change of the set takes with every vote slow. */
@@ -49,6 +50,22 @@ export const voteFaults = {
     };
   },
 } as const satisfies Record<string, Fault>;
+
+/**
+ * Takes a snapshot of the vote of a node or of `cluster.share`, and returns the function that puts it back. The product
+ * is not told. Put back while the machine is off, it is a disk snapshot; while it runs, a snapshot with memory.
+ * Both do nothing for a machine that has no vote.
+ */
+export function snapshotVote(cluster: SimulatedCluster, name: string): () => void {
+  const disk =
+    cluster.hosts.find((host) => host.name === name)?.disk ?? cluster.register.disks[cluster.votes.indexOf(name)];
+  const bytes = disk?.durable(VOTE_PATH);
+  return () => {
+    if (disk === undefined || bytes === undefined) return;
+    disk.putDurably(VOTE_PATH, Buffer.from(bytes));
+    cluster.story.tell(name, 'its vote is rolled back');
+  };
+}
 
 function placesOf(cluster: SimulatedCluster, share: string): readonly AcceptorPlace[] {
   return [...cluster.hosts.map(placeOf), witness(share)];

@@ -60,6 +60,8 @@ export class SimulatedDisk {
   /** So often the file of epochs can still be written. On a real disk that is full it is chance who finds no room. */
   roomForEpochs = Number.POSITIVE_INFINITY;
   sizeBytes = Number.POSITIVE_INFINITY;
+  /** How often `putDurably` has bypassed the processes that use the disk. */
+  replacedFiles = 0;
   /** For checkers: a last look at a file before it is renamed or removed. */
   beforeUnnamed: ((name: string) => void) | undefined;
   #hanging: (() => void)[] | undefined;
@@ -320,9 +322,11 @@ export class SimulatedDisk {
     this.#pending = this.#pending.filter(({ name }) => isOutside([name, undefined]));
   }
 
-  /** A file that is there, whole, before anybody uses the disk. */
+  /** Creates or replaces a file from outside the machine. It is complete and durable at once. */
   putDurably(name: string, bytes: Buffer): void {
     this.#changesOfAll += 1;
+    this.replacedFiles += 1;
+    this.#pending = this.#pending.filter((change) => change.name !== name);
     const length = bytes.length;
     const stamp = ++this.#lastStamp;
     const inode = { stamp, bytes, length, unsynced: new Map(), forgotten: new Map(), durableLength: length };
