@@ -103,6 +103,8 @@ export const neededLevel = {
 
   /** Copies compare their logs before they lead, and the register records forks. */
   rollbacks: 8,
+  /** A loss says that a forced quorum caused it, and holdfast.yaml that a witness was evicted. */
+  forcedQuorum: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -52,6 +52,7 @@ import { HostLinks } from '../node/service/host-links.ts';
 import { openHostNetworks } from '../node/service/host-networks.ts';
 import { watchHostReach } from '../node/service/host-reach.ts';
 import { pruneTrackingLog } from '../node/tracking/host-tracking.ts';
+import { watchForForcedQuorum } from '../node/votes/forced-quorum.ts';
 import { type HostRegister, openHostRegister } from '../node/votes/host-register.ts';
 import { voteHandler } from '../node/votes/open-votes.ts';
 import { etcdFault } from '../node/votes/vote-reports.ts';
@@ -182,6 +183,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       frontEnds.start();
       const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
       watches.push(watchHostList(watched, () => void notes.written.then(() => frontEnds.onLooked())));
+      watches.push(watchForForcedQuorum(watched));
       if (takesCommands(config)) watches.push(edited.watch(), admin.audit.start(), pruneTrackingLog(watched));
     },
     stop: async () => {

@@ -24,6 +24,7 @@ export { setClusterQuorum } from './commands/set-cluster-quorum.ts';
 export { setClusterVersion } from './commands/set-cluster-version.ts';
 export { setClusteredMailboxServer } from './commands/set-clustered-mailbox-server.ts';
 export { setMailboxServer } from './commands/set-mailbox-server.ts';
+export { startClusterNode } from './commands/start-cluster-node.ts';
 export { startClusteredMailboxServer } from './commands/start-clustered-mailbox-server.ts';
 export { stopClusteredMailboxServer } from './commands/stop-clustered-mailbox-server.ts';
 export { testFailover } from './commands/test-failover.ts';

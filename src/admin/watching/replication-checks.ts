@@ -1,9 +1,11 @@
 /** The checks of Test-ReplicationHealth, each a pure function from facts to what is wrong; undefined = nothing. */
+
 import { hostOf } from '../../cluster/copy-name.ts';
 import { HEALTHY_COPY_QUEUE } from '../../cluster/copy-status.ts';
 import { checkNetworks } from '../../cluster/networks/check-networks.ts';
 import { unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
+import { FORCE_QUORUM_ADVICE } from '../../cluster/votes/acceptor-places.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
 import type { AcceptorReport, ClusterNetworks, HostReport } from '../context.ts';
@@ -38,7 +40,7 @@ export function quorumChecks(
   const majority = Math.floor(acceptors.length / 2) + 1;
   const quorum =
     votes < majority
-      ? `${votes} of ${acceptors.length} votes answer, ${majority} are needed: ${faults(acceptors)}`
+      ? `${votes} of ${acceptors.length} votes answer, ${majority} are needed: ${faults(acceptors)}. ${FORCE_QUORUM_ADVICE}`
       : (registerFault ?? lostVotes(acceptors, silent));
   return [
     {

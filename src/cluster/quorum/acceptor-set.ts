@@ -49,6 +49,7 @@ import {
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
 import { withinTime } from '../within-time.ts';
 import { type EtcdAccess, EtcdVotes } from './etcd-votes.ts';
+import { type ForcedDocument, forceRequest } from './forced-set.ts';
 import { moveVotes } from './move-votes.ts';
 
 const ANSWER_TIMEOUT_MS = 3_000;
@@ -109,6 +110,10 @@ export class AcceptorSet implements Register {
     return this.#present.set.places;
   }
 
+  get incarnation(): number {
+    return this.#present.set.incarnation;
+  }
+
   /** Once more when the set turned out to be a newer one, and nothing was written. */
   async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
     const used = this.#present;
@@ -128,7 +133,7 @@ export class AcceptorSet implements Register {
     // A host that serves nothing only looks: it must go on with a set that whoever decided it did not live to complete.
     this.#completeWhatWasBegun();
     // Only etcd would tell that the register has left it, and it may have been switched off since.
-    if (etcdAmong(this.places) !== undefined) void this.#askAround(this.#etcd.nextToAsk());
+    if (etcdAmong(this.places) !== undefined) void this.askAround(this.#etcd.nextToAsk());
     return used === this.#present ? undefined : this.#present.register.peek(options);
   }
 
@@ -167,9 +172,21 @@ export class AcceptorSet implements Register {
   async restoreEtcd(kept: RegisterDocument | undefined): Promise<void> {
     const { set } = this.#present;
     // A move out of etcd may have been carried out, and no node has heard of it.
-    await this.#askAround(kept?.votes?.places.filter(({ kind }) => kind !== 'etcd') ?? []);
+    await this.askAround(kept?.votes?.places.filter(({ kind }) => kind !== 'etcd') ?? []);
     if (set !== this.#present.set) throw cannotAdmit(ETCD_NAME, 'the set of votes has changed. Look at it again');
     this.#learn(await this.#etcd.restore(set, kept));
+  }
+
+  /** On the host whose vote is the only one of `document` (forced-set.ts). Problem('VotesChanged') */
+  async force(document: ForcedDocument): Promise<void> {
+    const { places } = document.votes;
+    const replies = await Promise.all(places.map((place) => this.#ask(place, forceRequest(document))));
+    await this.askAround(places);
+    if (replies.every(({ kind }) => kind === 'initialised')) return;
+    throw temporaryProblem(
+      'VotesChanged',
+      'Cannot force the quorum: the votes have just changed. See Get-ClusterQuorum.',
+    );
   }
 
   /** Ends what it watches. */
@@ -316,7 +333,7 @@ export class AcceptorSet implements Register {
   }
 
   /** Whether one of them knows a newer set. One that does not answer says nothing of it. */
-  async #askAround(places: readonly AcceptorPlace[]): Promise<void> {
+  async askAround(places: readonly AcceptorPlace[]): Promise<void> {
     const { incarnation } = this.#present.set;
     await Promise.allSettled(places.map((place) => this.#acceptor(place, incarnation).peek()));
   }

@@ -94,6 +94,7 @@ const lossy = fields({
   hint: position,
   cause: v.picklist(['dial', 'forced-after', 'administrator']),
   isSetBack: optional(truth),
+  isQuorumForced: optional(truth),
   switchPoint: optional(switchPoint),
   earlierGaps: optional(shortList(fields({ epoch, steps: count }), MAX_UID_GAPS)),
 });

@@ -68,7 +68,9 @@ export function withPorts({ storageGroups }: RegisterDocument, place: HostPlace)
 
 /** All that `host` is told of the register once it was evicted; undefined when it was not. */
 export function evictionOf(document: RegisterDocument, host: string): RegisterDocument | undefined {
-  if (!isEvicted(document, host)) return undefined;
-  const { clusterId, version } = document;
+  return isEvicted(document, host) ? evictionNotice(document, host) : undefined;
+}
+
+export function evictionNotice({ clusterId, version }: RegisterDocument, host: string): RegisterDocument {
   return { clusterId, version, nodes: {}, storageGroups: {}, clusteredMailboxServers: {}, evicted: [host] };
 }

@@ -77,6 +77,8 @@ export interface LossyTakeOver {
   readonly cause: 'dial' | 'forced-after' | 'administrator';
   /** The administrator went back to an earlier point: what came later is not wanted any more, unless somebody asks. */
   readonly isSetBack?: boolean;
+  /** The administrator forced the quorum (quorum/forced-register.ts). From format level 8 on. */
+  readonly isQuorumForced?: boolean;
   /** The successor has missed that epoch: it puts aside what its log holds behind the point (C14). */
   readonly switchPoint?: SwitchPoint;
   /** Oldest first (uid-gaps.ts). */

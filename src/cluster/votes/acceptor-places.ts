@@ -51,9 +51,11 @@ export function pathOf(place: AcceptorPlace): string | undefined {
 
 export function howToRegainQuorum(places: readonly AcceptorPlace[]): string {
   return etcdAmong(places) === undefined
-    ? 'Start the hosts that are down, or bring the witness back'
-    : 'Bring etcd back; Get-ClusterQuorum says what is wrong with it';
+    ? `Start the hosts that are down, or bring the witness back. ${FORCE_QUORUM_ADVICE}`
+    : `Bring etcd back; Get-ClusterQuorum says what is wrong with it. ${FORCE_QUORUM_ADVICE}`;
 }
+
+export const FORCE_QUORUM_ADVICE = 'If the majority is lost for good, run Start-ClusterNode -ForceQuorum';
 
 /** The share's name among the votes, and the quorum disk's: no host may have it. */
 export const SHARE_NAME = 'witness';
@@ -69,8 +71,12 @@ export function placesOf(quorum: QuorumDescription): readonly AcceptorPlace[] {
   const { witness } = quorum;
   if (witness !== undefined && 'etcd' in witness)
     return [{ kind: 'etcd', name: ETCD_NAME, etcd: witness.etcd, since: 1 }];
-  const nodes = quorum.nodes.map((name): AcceptorPlace => ({ kind: 'host', name }));
+  const nodes = votesOfNodes(quorum.nodes);
   return witness === undefined || isOdd(nodes.length) ? nodes : [...nodes, witnessPlace(witness)];
+}
+
+export function votesOfNodes(nodes: readonly string[]): readonly AcceptorPlace[] {
+  return nodes.map((name) => ({ kind: 'host', name }));
 }
 
 function faultOf({ nodes, witness, quorumDisk }: QuorumDescription): string | undefined {

@@ -44,6 +44,7 @@ export interface AcceptorStep {
 export function stepAcceptor(state: AcceptorState | undefined, request: AcceptorRequest): AcceptorStep {
   if (request.kind === 'initialise') return initialise(state, request);
   if (request.kind === 'invite') return invite(state, request.identity, request.invitation);
+  if (request.kind === 'force') return force(state, request);
   if (state === undefined) return { state, reply: { kind: 'not-admitted', why: 'empty' } };
   if (request.kind === 'advance') return advance(state, request);
   const why = strangerTo(state.identity, request.identity);
@@ -112,6 +113,15 @@ function invite(state: AcceptorState | undefined, identity: AcceptorIdentity, in
 }
 
 const INVITED = 0;
+
+/** The set and its register arrive in one step, so the old register is never in force under the new set. */
+function force(state: AcceptorState | undefined, request: Extract<AcceptorRequest, { kind: 'force' }>): AcceptorStep {
+  const { identity, set, value } = request;
+  const why = state && strangerTo(state.identity, identity);
+  if (state !== undefined && why !== 'older-incarnation') return notAdmitted(state, why ?? 'not-empty');
+  const ballot = { counter: (state?.promised.counter ?? 0) + 1, proposer: 'forced' };
+  return { state: { identity, promised: ballot, accepted: { ballot, value }, set }, reply: { kind: 'initialised' } };
+}
 
 /** From an incarnation before to that of the request; repeated it is an ordinary prepare. */
 function advance(state: AcceptorState, request: Extract<AcceptorRequest, { kind: 'advance' }>): AcceptorStep {

@@ -66,6 +66,8 @@ export type AcceptorRequest = { readonly identity: AcceptorIdentity } & (
    * administrator's word; what it held is forgotten.
    */
   | { readonly kind: 'invite'; readonly invitation: string }
+  /** Makes the vote the only one of `set` (quorum/forced-set.ts). Only its own host asks: no message parses to it. */
+  | { readonly kind: 'force'; readonly set: VoteSet; readonly value: string }
 );
 
 export type AcceptorReply =

@@ -9,7 +9,14 @@ import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { changeNetworks, type NetworkChange } from '../../cluster/networks/network-changes.ts';
 import type { HostLocation } from '../../cluster/register/register-document.ts';
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
-import { type HostConfig, type HostEntry, networkFaults, parseConfig, parseWrittenConfig } from './config.ts';
+import {
+  type HostConfig,
+  type HostEntry,
+  needsWitness,
+  networkFaults,
+  parseConfig,
+  parseWrittenConfig,
+} from './config.ts';
 
 export interface NewHost {
   readonly entry: HostEntry;
@@ -36,6 +43,8 @@ export function textWithoutHost(text: string, path: string, name: string, witnes
   return edited(text, path, name, witness, (config, document) => {
     const { witness: before } = config;
     if (before !== undefined && 'host' in before && before.host === name) document.delete('witness');
+    // The register has decided the eviction. A forced quorum evicts several hosts, which are removed one by one.
+    document.set('lacksWitness', true);
   });
 }
 
@@ -150,6 +159,7 @@ function edited(
   add(config, document);
   if (witness !== undefined && 'etcd' in witness) document.delete('quorumDisk');
   if (witness !== undefined && !document.has('quorumDisk')) document.set('witness', document.createNode(witness));
+  if (document.has('lacksWitness') && !needsWitness(document.toJS() as HostConfig)) document.delete('lacksWitness');
   return readable(document, config, path);
 }
 

@@ -21,7 +21,7 @@ import { checkNetworks } from '../../cluster/networks/check-networks.ts';
 import { defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
 import { LOCATION_NAME, LOCATION_NAME_RULE, NO_LOCATION } from '../../cluster/placement/placement-changes.ts';
 import { DEFAULT_PREFIX } from '../../cluster/register/etcd-settings.ts';
-import { type AcceptorPlace, placesOf } from '../../cluster/votes/acceptor-places.ts';
+import { type AcceptorPlace, placesOf, votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { networkHosts } from './config-lookups.ts';
 import { fieldFault } from './field-fault.ts';
@@ -157,6 +157,8 @@ const configSchema = z.strictObject({
     .optional(),
   /** A directory on shared storage that is the only vote, then. */
   quorumDisk: z.string().min(1).optional(),
+  /** An eviction has left an even number of nodes without a witness, which no cluster may be formed with. */
+  lacksWitness: writtenTruth().exactOptional(),
   clusteredMailboxServer: z.strictObject({ name, storageGroups: z.array(z.string()).min(1) }),
   /** Where clients connect; only on hosts with the role hub or access. */
   clients: clientPortsSchema.optional(),
@@ -257,8 +259,9 @@ function checkQuorum(config: HostConfig, path: string): void {
 }
 
 /** Who votes on the register. Problem('QuorumInvalid') */
-export function placesIn({ hosts, witness, quorumDisk }: HostConfig): readonly AcceptorPlace[] {
+export function placesIn({ hosts, witness, quorumDisk, lacksWitness }: HostConfig): readonly AcceptorPlace[] {
   const nodes = hosts.filter((host) => host.roles.includes('mailbox')).map((host) => host.name);
+  if (lacksWitness === true && needsWitness({ hosts, witness, quorumDisk })) return votesOfNodes(nodes);
   if (witness !== undefined && 'host' in witness) {
     const { host } = witness;
     const isWitness = hosts.some((entry) => entry.name === host && entry.roles.includes('witness'));
@@ -270,6 +273,12 @@ export function placesIn({ hosts, witness, quorumDisk }: HostConfig): readonly A
     }
   }
   return placesOf({ nodes, witness, quorumDisk });
+}
+
+/** It has an even number of nodes, and no other vote. */
+export function needsWitness({ hosts, witness, quorumDisk }: Pick<HostConfig, 'hosts' | 'witness' | 'quorumDisk'>) {
+  const nodes = hosts.filter((host) => host.roles.includes('mailbox')).length;
+  return nodes > 0 && nodes % 2 === 0 && witness === undefined && quorumDisk === undefined;
 }
 
 function judged(config: HostConfig, path: string): HostConfig {

@@ -82,7 +82,7 @@ export class FileAcceptor extends AskedAcceptor {
     this.#loaded ??= { state: await this.#load() };
     const before = this.#loaded.state;
     // An administrator says that this vote is new: its folder may be gone with the disk.
-    if (requests.some(({ kind }) => kind === 'initialise' || kind === 'invite'))
+    if (requests.some(({ kind }) => kind === 'initialise' || kind === 'invite' || kind === 'force'))
       await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
     let state = before;
     const replies = requests.map((request) => {

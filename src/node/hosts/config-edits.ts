@@ -46,6 +46,7 @@ export function startOf(agreed: HostConfig, written: HostConfig): Start {
     clusteredMailboxServer,
     witness,
     quorumDisk,
+    ...(agreed.lacksWitness === true && { lacksWitness: true }),
   };
   const possible = [withAgreedSettings(agreed, written, kept), written.networks].map((networks) => ({
     ...common,

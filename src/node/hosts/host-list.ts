@@ -230,6 +230,8 @@ export class HostList {
     adoptHosts(config, next);
     config.witness = next.witness;
     config.quorumDisk = next.quorumDisk;
+    if (next.lacksWitness === undefined) delete config.lacksWitness;
+    else config.lacksWitness = next.lacksWitness;
     config.location = next.location;
     config.clusteredMailboxServer.name = next.clusteredMailboxServer.name;
     const { hosts, networks = [] } = config;

@@ -71,6 +71,7 @@ import type { HostConditions } from '../service/host-conditions.ts';
 import { progressNoticeOf } from '../service/host-links.ts';
 import { evicted, onlyVotes } from '../service/host-problems.ts';
 import { trackingAnswers } from '../tracking/host-tracking.ts';
+import { forcedQuorumAnswers } from '../votes/forced-quorum.ts';
 import { etcdAnswers, type VoteOrderOptions, voteOrders } from '../votes/vote-orders.ts';
 import { askActiveCopy } from './active-copy-question.ts';
 import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
@@ -171,6 +172,7 @@ export class AdminService {
       ...trackingAnswers(dataFolder),
       describeHostAnswer(options),
       ...etcdAnswers(options),
+      ...forcedQuorumAnswers(options),
     ];
     this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveAnswers(options), ...further];
   }

@@ -15,6 +15,7 @@ import { STOPPED } from '../../cluster/copy-control.ts';
 import { hangLimitMs } from '../../cluster/decisions/hang.ts';
 import { AttachedCopy } from '../../cluster/ownership/attached-copy.ts';
 import { type OpenFiles, SharedCopy } from '../../cluster/ownership/shared-copy.ts';
+import type { SurvivingCopy } from '../../cluster/quorum/forced-register.ts';
 import { formatLevelOf, formatRange, reads } from '../../cluster/register/format-level.ts';
 import {
   knownCopies,
@@ -126,6 +127,21 @@ export class HostCopies {
     if (hasOpened(entry?.remote)) this.#failures.delete(keyOf(own));
     if (entry === undefined) this.#startCopy(own, group);
     else entry.remote?.configure(settingsOf(group, own.copy));
+  }
+
+  /**
+   * A host that starts without a majority runs no copy, and a forced quorum must know where each log ends. Opening a
+   * copy decides nothing: it stays passive. One that does not open within the bound is left out.
+   */
+  async openWithoutQuorum(document: RegisterDocument): Promise<readonly SurvivingCopy[]> {
+    const unopened = this.all.filter((own) => !this.#entries.has(keyOf(own)));
+    for (const own of unopened) this.#lookAt(document, own);
+    const local = [...this.#entries.values()].filter(({ shared }) => shared === undefined);
+    const isSettled = (entry: Entry): boolean => hasOpened(entry.remote) || this.failureOf(entry) !== undefined;
+    await lookUntil(this.#options.clock, OPEN_WAIT, () => local.every(isSettled));
+    return local.flatMap(({ storageGroup, copy, remote }) =>
+      remote ? [{ storageGroup, copy, view: remote.view() }] : [],
+    );
   }
 
   /** The copy was removed, or is moved. Its files stay, for people to delete. */

@@ -7,7 +7,8 @@ import { defineMethod } from '../../base/wire/method.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { unchecked } from '../../base/wire/schemas.ts';
 import type { Vote } from '../../cluster/quorum/acceptor-set.ts';
-import { evictionOf } from '../../cluster/register/known-hosts.ts';
+import { isOutranked, setForOutranked } from '../../cluster/quorum/forced-set.ts';
+import { evictionNotice, evictionOf } from '../../cluster/register/known-hosts.ts';
 import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
 import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
 import { parseAcceptorReply, parseAcceptorRequest } from '../../cluster/votes/acceptor-message.ts';
@@ -96,14 +97,20 @@ async function noticeOf(
   local: FileAcceptor,
 ): Promise<AcceptorReply | undefined> {
   if (request.kind !== 'peek') return undefined;
+  const asked = request.identity.incarnation;
   let reply = await local.ask(request);
   // It comes with the set of votes that it last knew.
-  if (reply.kind === 'not-admitted' && reply.incarnation !== undefined) {
-    reply = await local.ask({ kind: 'peek', identity: { ...request.identity, incarnation: reply.incarnation } });
-  }
+  const incarnation = (reply.kind === 'not-admitted' ? reply.incarnation : undefined) ?? asked;
+  const wasLeftBehind = isOutranked(asked, incarnation);
+  const set = setForOutranked(local.name, incarnation);
+  // Among the replies of its old majority, one notice would count for nothing. So it leaves that set first.
+  if (wasLeftBehind && asked < set.incarnation)
+    return { kind: 'not-admitted', why: 'newer-incarnation', incarnation: set.incarnation, set };
+  if (incarnation !== asked) reply = await local.ask({ kind: 'peek', identity: { ...request.identity, incarnation } });
   if (reply.kind !== 'state' || reply.accepted === undefined) return undefined;
   const { ballot, value } = reply.accepted;
-  const document = evictionOf(parseRegisterValue(value).document, host);
+  // The absent hosts may have added this one, and then the survivors have never heard of it.
+  const document = (wasLeftBehind ? evictionNotice : evictionOf)(parseRegisterValue(value).document, host);
   return document && { ...reply, accepted: { ballot, value: encodeRegisterValue({ document, writes: {} }) } };
 }
 

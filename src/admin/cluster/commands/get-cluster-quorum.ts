@@ -1,5 +1,7 @@
 /** Get-ClusterQuorum: who votes on the register, and whether each vote counts now. */
 import { z } from 'zod';
+import { majorityOf } from '../../../cluster/register/vote-set.ts';
+import { FORCE_QUORUM_ADVICE } from '../../../cluster/votes/acceptor-places.ts';
 import { declareCommand } from '../../command.ts';
 
 const kinds = {
@@ -34,12 +36,16 @@ export const getClusterQuorum = declareCommand({
     { name: 'Error', type: 'text', description: 'Why not.' },
   ],
   examples: [{ line: 'Get-ClusterQuorum', what: 'Shows nodes and witness.' }],
-  handler: async (context) =>
-    (await context.acceptorReports()).map(({ name, kind, path, failure }) => ({
+  handler: async (context) => {
+    const reports = await context.acceptorReports();
+    const hasMajority = reports.filter(({ failure }) => failure === null).length >= majorityOf(reports.length);
+    if (!hasMajority) context.reportProgress(`Warning: no majority of the votes counts. ${FORCE_QUORUM_ADVICE}`);
+    return reports.map(({ name, kind, path, failure }) => ({
       Name: name,
       Kind: kinds[kind],
       Path: path,
       Votes: failure === null,
       Error: failure,
-    })),
+    }));
+  },
 });

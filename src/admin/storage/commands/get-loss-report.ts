@@ -84,5 +84,6 @@ function unreturned({ waiting, aside, tooOld, placeless = 0 }: QuarantineFacts):
 
 function sentence(lossy: LossyTakeOver): string {
   const from = lossy.from === null || lossy.from === lossy.to ? '' : ` from ${lossy.from}`;
-  return `${lossy.to} took over${from} in epoch ${lossy.epoch}, ${lossCauses[lossy.cause]}: ${describeMissing(lossy)}`;
+  const cause = lossy.isQuorumForced ? 'manually (Start-ClusterNode -ForceQuorum)' : lossCauses[lossy.cause];
+  return `${lossy.to} took over${from} in epoch ${lossy.epoch}, ${cause}: ${describeMissing(lossy)}`;
 }

@@ -1,0 +1,29 @@
+/** What Start-ClusterNode -ForceQuorum asks the surviving hosts. node/votes/forced-quorum.ts responds. */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { defineMethod } from '../../base/wire/method.ts';
+import { count, unchecked } from '../../base/wire/schemas.ts';
+import type { SurvivingCopy } from '../../cluster/quorum/forced-register.ts';
+
+const order = { callers: commandHosts, level: neededLevel.forcedQuorum };
+
+export const forcedQuorumMethods = {
+  /** A host without a majority opens its copies for this, which may take a minute. */
+  survey: defineMethod('survey-survivor', {
+    ...order,
+    timeoutMs: 75_000,
+    answer: v.object({
+      hasMajority: v.boolean(),
+      /** Of the newest set of votes that it knows. */
+      incarnation: count,
+      /** The newest register that it knows, or null. */
+      document: unchecked<unknown>(),
+      copies: unchecked<readonly SurvivingCopy[]>(),
+    }),
+  }),
+  /** Makes the host's vote the only one, with this register. */
+  force: defineMethod('force-quorum', { ...order, timeoutMs: 15_000, question: unchecked<unknown>() }),
+  /** The host adopts the set that this node's vote names. */
+  adoptVotes: defineMethod('adopt-votes', { ...order, timeoutMs: 15_000, question: v.object({ node: v.string() }) }),
+};

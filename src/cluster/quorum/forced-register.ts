@@ -1,0 +1,186 @@
+/**
+ * The first register of a forced quorum (Q2 in docs/protocol.md), as a pure function of what the survivors know.
+ *
+ * Their newest document may be old: the absent hosts may have decided and acknowledged anything since. So its in-sync
+ * sets prove nothing. Every storage group continues as after a takeover with a loss (C6), on the surviving copy with
+ * the longest log, and far enough ahead that no epoch, UID or MODSEQ of the absent hosts is used again.
+ */
+import { present } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { giveAddressesBack } from '../addresses/address-changes.ts';
+import type { CopyView } from '../copy-control.ts';
+import { hostOf } from '../copy-name.ts';
+import { estimateLoss } from '../decisions/estimate-loss.ts';
+import { copyUnfit } from '../decisions/mount.ts';
+import { setLocation } from '../placement/placement-changes.ts';
+import { countedCopies, keepCopies } from '../placement/wanted-copies.ts';
+import { compose } from '../register/changes.ts';
+import { addMachine, endStandby, evictNode, removeMachine, resumeCopy } from '../register/configuration-changes.ts';
+import { formatLevelOf, membersOf } from '../register/format-level.ts';
+import {
+  activatesItself,
+  type LossyTakeOver,
+  type RegisterDocument,
+  type StorageGroupRecord,
+  serverOf,
+  traitsOf,
+} from '../register/register-document.ts';
+import { familyOf } from '../register/restored-record.ts';
+import { missedSwitchPoint } from '../register/switch-points.ts';
+import { gapsUpTo } from '../register/uid-gaps.ts';
+import { type ForcedDocument, forcedSet } from './forced-set.ts';
+
+/** Takeovers that the absent hosts may have made. As many as a restore from backups allows for. */
+export const SKIPPED_EPOCHS = 100;
+/** Years of lease renewals. A front end that has followed the absent hosts ignores versions below theirs. */
+const SKIPPED_VERSIONS = 1_000_000_000;
+
+export interface SurvivingCopy {
+  readonly storageGroup: string;
+  readonly copy: string;
+  readonly view: CopyView;
+}
+
+export interface Survivors {
+  /** The newest that any of them knows. */
+  readonly document: RegisterDocument;
+  /** Of the newest set of votes that any of them knows. */
+  readonly incarnation: number;
+  /** The first one gets the vote. */
+  readonly nodes: readonly string[];
+  /** Hosts to evict, beside the nodes that `document` names and `nodes` does not. */
+  readonly absent: readonly string[];
+  readonly copies: readonly SurvivingCopy[];
+}
+
+type Change = (document: RegisterDocument) => RegisterDocument | undefined;
+
+export function hostsToEvict({ document, nodes, absent }: Survivors): readonly string[] {
+  return [...new Set([...absent, ...membersOf(document)])].filter((host) => !nodes.includes(host)).sort();
+}
+
+export function forcedRegister(survivors: Survivors): ForcedDocument {
+  const { document: before, nodes, copies } = survivors;
+  const epochs = [...Object.values(before.storageGroups).map(({ epoch }) => epoch), ...copies.map(epochSeenBy)];
+  const epoch = Math.max(0, ...epochs) + SKIPPED_EPOCHS;
+  const groups = Object.entries(before.storageGroups).map(
+    ([name, group]) => [name, forcedGroup(survivors, name, group, epoch)] as const,
+  );
+  const regrouped = withNewHistory({ ...before, storageGroups: Object.fromEntries(groups) }, epoch);
+  const changes = [
+    ...hostsToEvict(survivors).flatMap((host) => eviction(before, host)),
+    ...groups.flatMap(([name, group]) => permissionToServe(before, name, group)),
+    (document: RegisterDocument) => keepCopies(document, before, true),
+  ];
+  const incarnation = Math.max(survivors.incarnation, before.votes?.incarnation ?? 0);
+  const votes = forcedSet(present(nodes[0], 'A node survives'), incarnation);
+  return { ...(compose(regrouped, changes) ?? regrouped), version: before.version + SKIPPED_VERSIONS, votes };
+}
+
+function epochSeenBy({ view }: SurvivingCopy): number {
+  return view.epochSeen;
+}
+
+function eviction({ clusteredMailboxServers }: RegisterDocument, host: string): readonly Change[] {
+  return [
+    ...Object.keys(clusteredMailboxServers).map(
+      (server) => (each: RegisterDocument) => removeMachine(each, server, host),
+    ),
+    (each) => giveAddressesBack(each, host),
+    (each) => evictNode(each, host),
+    (each) => setLocation(each, host, { site: null, rack: null }),
+  ];
+}
+
+/** The chosen copy may be a standby, suspended, or on a node that was not among its server's machines. */
+function permissionToServe(before: RegisterDocument, name: string, group: StorageGroupRecord): readonly Change[] {
+  const copy = present(group.inSync[0], 'A storage group has a copy in sync');
+  return [
+    (each) => resumeCopy(each, name, copy),
+    (each) => endStandby(each, name, copy),
+    (each) => addMachine(each, serverOf(before, name)?.name ?? '', hostOf(copy)),
+  ];
+}
+
+/** The absent hosts may go on writing to the old history. The nodes begin the next one as in a restored cluster. */
+function withNewHistory(document: RegisterDocument, epoch: number): RegisterDocument {
+  const { archive, ...others } = document;
+  return archive === undefined ? document : { ...others, restored: { family: familyOf(document), epoch, archive } };
+}
+
+function forcedGroup(survivors: Survivors, name: string, group: StorageGroupRecord, epoch: number): StorageGroupRecord {
+  const left = { ...withSurvivingCopies(group, survivors.nodes), epoch, active: null };
+  if (group.sharedStorage) {
+    // Any absent host may have opened the files since, and must be fenced (C13).
+    const openedBy = group.copies.filter((copy) => !left.copies.includes(copy) || group.openedBy?.includes(copy));
+    return { ...left, inSync: left.copies, openedBy };
+  }
+  const best = bestCopy(survivors, name, group);
+  const copy = best?.copy ?? present(left.copies[0], 'A storage group keeps a copy');
+  const lossy = lossOf(group, { copy, view: best?.view, epoch }, formatLevelOf(survivors.document));
+  // With one copy, sync-strict would never commit.
+  const mode = group.mode === 'sync-strict' && activeCandidates(left, copy) < 2 ? 'sync' : group.mode;
+  // Without a usable copy the hint stays, so that an empty one is not served unless an administrator activates it.
+  return { ...left, mode, inSync: [copy], lossy, ...(best && { active: copy, hint: lossy.lastKept }) };
+}
+
+function activeCandidates(group: StorageGroupRecord, chosen: string): number {
+  const isCandidate = (copy: string): boolean => copy === chosen || traitsOf(group, copy).standby === undefined;
+  return group.copies.filter(isCandidate).length;
+}
+
+/** A storage group that has no copy left gets an empty one: the register cannot name it otherwise. */
+function withSurvivingCopies(group: StorageGroupRecord, nodes: readonly string[]): StorageGroupRecord {
+  const { traits = {}, givenUpBy: _by, givenUpFor: _for, replacedBy: _replaced, ...others } = group;
+  const surviving = group.copies.filter((copy) => nodes.includes(hostOf(copy)));
+  const copies = surviving.length > 0 ? surviving : nodes.slice(0, 1);
+  const ofCopies = <T>(byCopy: Readonly<Record<string, T>>) =>
+    Object.entries(byCopy).filter(([copy]) => copies.includes(copy));
+  const { folder } = traitsOf(group, countedCopies(group)[0] ?? '');
+  const needsFolder = group.sharedStorage && surviving.length === 0 && folder !== undefined;
+  const kept = needsFolder ? copies.map((copy) => [copy, { folder }] as const) : ofCopies(traits);
+  return {
+    ...others,
+    copies,
+    suspended: Object.fromEntries(ofCopies(group.suspended)),
+    ...(kept.length > 0 && { traits: Object.fromEntries(kept) }),
+  };
+}
+
+/** An LSN begins with its epoch, so the highest one ends the newest history. An empty log is a new disk. */
+function bestCopy({ copies, nodes }: Survivors, name: string, group: StorageGroupRecord): SurvivingCopy | undefined {
+  const usable = copies.filter(
+    ({ storageGroup, copy, view }) =>
+      storageGroup === name &&
+      group.copies.includes(copy) &&
+      nodes.includes(hostOf(copy)) &&
+      copyUnfit(view) === undefined &&
+      (view.durableLsn > 0 || group.hint.lsn === 0),
+  );
+  const rank = ({ copy }: SurvivingCopy): number => (copy === group.active ? 0 : activatesItself(group, copy) ? 1 : 2);
+  return usable.toSorted((one, other) => other.view.durableLsn - one.view.durableLsn || rank(one) - rank(other))[0];
+}
+
+interface Successor {
+  readonly copy: string;
+  /** Undefined: it is not usable. */
+  readonly view: CopyView | undefined;
+  readonly epoch: number;
+}
+
+function lossOf(group: StorageGroupRecord, { copy, view, epoch }: Successor, formatLevel: number): LossyTakeOver {
+  const end = { lsn: view?.durableLsn ?? 0, generation: view?.generation ?? 0 };
+  const switchPoint = view === undefined || view.restored ? undefined : missedSwitchPoint(group, view.logEpoch);
+  return {
+    epoch,
+    from: group.active,
+    to: copy,
+    missingGenerations: estimateLoss(group.hint, end).missingGenerations,
+    lastKept: { ...end, lsn: Math.min(end.lsn, switchPoint?.lsn ?? end.lsn) },
+    hint: group.hint,
+    cause: 'administrator',
+    ...(formatLevel >= neededLevel.forcedQuorum && { isQuorumForced: true }),
+    ...(switchPoint && { switchPoint }),
+    ...(group.lossy && { earlierGaps: gapsUpTo(group.lossy) }),
+  };
+}
