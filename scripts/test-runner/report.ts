@@ -10,6 +10,8 @@ type Entry = WorkerEvent & { readonly job: Job };
 const SLOWEST_FILES = 10;
 /** After this long without output, the running files are listed. */
 const HEARTBEAT_MS = 20_000;
+const EXCERPT_LINES = 20;
+const EXCERPT_CHARACTERS = 2_000;
 const OUTCOMES = ['passed', 'failed', 'skipped'] as const;
 
 function elapsed(): string {
@@ -20,6 +22,11 @@ function elapsed(): string {
 function timesOf(files: readonly FileTimes[]): string[] {
   const total = (field: 'wallSeconds' | 'cpuSeconds') => files.reduce((sum, file) => sum + file[field], 0).toFixed(1);
   return [total('wallSeconds'), total('cpuSeconds')];
+}
+
+/** A CI service may keep only the end of the output, so the summary repeats the beginning of each failure. */
+function excerpt(detail: string): string {
+  return detail.split('\n').slice(0, EXCERPT_LINES).join('\n').slice(0, EXCERPT_CHARACTERS);
 }
 
 const filesIn = (entries: readonly Entry[]) => entries.filter((entry) => entry.kind === 'file');
@@ -84,7 +91,7 @@ export class Report {
       `\n${columns([['most expensive files', 'wall s', 'CPU s'], ...slowest])}\n`,
       `${columns([['group', ...OUTCOMES, 'wall s', 'CPU s'], ...groups])}\n`,
       ...this.#entries.flatMap((each) => (each.kind === 'skipped' ? `Skipped: ${each.name} (${each.detail})` : [])),
-      ...this.#entries.flatMap((each) => (each.kind === 'failed' ? `Failed: ${each.name}` : [])),
+      ...this.#entries.flatMap((each) => (each.kind === 'failed' ? `Failed: ${each.name}\n${excerpt(each.detail)}` : [])),
       `Finished after ${elapsed()}.`,
       OUTCOMES.map((kind) => `${count(this.#entries, kind)} ${kind}`).join(', '),
     ].join('\n');

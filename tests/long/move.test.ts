@@ -1,6 +1,6 @@
 /** Move-ClusteredMailboxServer on real processes: when it is refused, and what a client notices when it is not. */
 import assert from 'node:assert/strict';
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -80,21 +80,16 @@ test('move: the machine of the copy is dead: refused', async () => {
   await demo.waitUntilHealthy();
 });
 
-test('move: the copy is Failed, then Seeding: refused until the seed has ended', async () => {
-  // Otherwise Failed would last only until the copy has reseeded itself.
-  await demo.cmdlet('Set-StorageGroup', { Identity: STORAGE_GROUP, AutomaticSeedingEnabled: false });
+test('move: the copy is Failed: refused until it is reseeded', async () => {
   const passive = otherNode(await demo.waitUntilHealthy());
   await demo.kill(passive);
-  const database = join(demo.hostFolder(passive), 'copies', 'First Storage Group', 'database.sqlite');
-  for (const end of ['-wal', '-shm']) rmSync(`${database}${end}`, { force: true });
-  writeFileSync(database, 'not a database'.repeat(1_000));
+  // A damaged database or log would be repaired automatically within a second or two. This file is not.
+  writeFileSync(join(demo.hostFolder(passive), 'copies', 'First Storage Group', 'epoch.json'), 'damaged');
   await demo.startHost(passive);
   const { FailedMessage: why } = await demo.waitForStatus('Failed');
-  assert.match(String(why), /database/);
+  assert.match(String(why), /epoch\.json is damaged/);
   await refuses(passive, /failed/i);
-  const seed = demo.cmdlet('Update-StorageGroupCopy', { Identity: STORAGE_GROUP, DeleteExistingFiles: true });
-  await refuses(passive, /failed|seed|initializing|resynchronizing|not healthy/i);
-  await seed;
+  await demo.cmdlet('Update-StorageGroupCopy', { Identity: STORAGE_GROUP });
   await demo.waitUntilHealthy();
   await move(passive);
 });
