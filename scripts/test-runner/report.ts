@@ -91,7 +91,9 @@ export class Report {
       `\n${columns([['most expensive files', 'wall s', 'CPU s'], ...slowest])}\n`,
       `${columns([['group', ...OUTCOMES, 'wall s', 'CPU s'], ...groups])}\n`,
       ...this.#entries.flatMap((each) => (each.kind === 'skipped' ? `Skipped: ${each.name} (${each.detail})` : [])),
-      ...this.#entries.flatMap((each) => (each.kind === 'failed' ? `Failed: ${each.name}\n${excerpt(each.detail)}` : [])),
+      ...this.#entries.flatMap((each) =>
+        each.kind === 'failed' ? `Failed: ${each.name}\n${excerpt(each.detail)}` : [],
+      ),
       `Finished after ${elapsed()}.`,
       OUTCOMES.map((kind) => `${count(this.#entries, kind)} ${kind}`).join(', '),
     ].join('\n');

@@ -70,7 +70,7 @@ export class AssembledCopy {
     const { wrapOffer, sessions, onServing } = this.#options;
     const offer = serving && (wrapOffer?.(serving) ?? serving);
     if (offer === undefined) this.#mail.deactivate(this.copy.view().epochSeen);
-    else this.#mail.activate(offer);
+    else this.#mail.activate({ ...offer, lossy: offer.lossy || offer.isUnverified === true });
     sessions.serve(offer?.store);
     onServing(serving);
   }

@@ -20,6 +20,7 @@ import {
 } from '../copy-api/copy-protocol.ts';
 import type { CopyService } from '../mailbox/copy-service.ts';
 import type { Copy } from '../replication/copy.ts';
+import { HISTORY_SERVICE } from '../replication/history/history-service.ts';
 import { parseReplicationHello, speakerOf } from '../replication/protocol.ts';
 import type { MailStore } from '../store/mail-store.ts';
 
@@ -76,6 +77,8 @@ export class CopyListener {
         return this.#parts.copy.accept(channel, parseReplicationHello(hello));
       case 'seed':
         return this.#parts.copy.acceptSeed(channel, speakerOf(channel.remoteHost, hello));
+      case HISTORY_SERVICE:
+        return this.#parts.copy.history.serve(channel);
       case REPAIR_SERVICE:
         return this.#parts.acceptRepair(channel);
       default:

@@ -27,6 +27,7 @@ import { LeaseRenewal } from './ownership/lease-renewal.ts';
 import { NodeSession } from './ownership/node-session.ts';
 import { ObeyedTiming } from './ownership/obeyed-timing.ts';
 import { type MoveAnswer, PlannedMove } from './ownership/planned-move.ts';
+import { reportFindings } from './ownership/report-findings.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
 import { type Taken, TakeOverDriver } from './ownership/take-over-driver.ts';
 import { closeFiles, growInSync, type OwnerClaim, shrinkInSync } from './register/changes.ts';
@@ -310,6 +311,8 @@ export class ClusterService implements CopyRequests {
       resource.tellCopies(peeked.document);
       if (!this.#session.isJoined) continue;
       this.#noteClosed(resource, peeked.document);
+      const reporting = { session: this.#session, wallMs: this.#clock.wallMs() };
+      this.#inBackground(resource, reportFindings(resource, peeked.document, reporting));
       const cared = this.#care.look(resource, peeked.document, nowMs);
       if (cared !== undefined) this.#inBackground(resource, cared);
       this.#consider(resource, peeked.document, nowMs);
@@ -398,18 +401,10 @@ export class ClusterService implements CopyRequests {
   ): Promise<void> {
     const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group.epoch);
     if (resource.isDetached || isGivenUp || this.#isStopped || this.#session.isSuperseded) return;
-    const { epoch, inSync, mode, lossy = null } = group;
+    const { epoch, inSync, mode, unverified, lossy = null } = group;
     const needsFirstHint = inSync.length === 1 && !group.sharedStorage;
-    resource.active = {
-      ...knownCopies(group),
-      epoch,
-      inSync,
-      mode,
-      formatLevel,
-      lossy,
-      previousActive,
-      needsFirstHint,
-    };
+    const history = { lossy, previousActive, needsFirstHint, ...(unverified && { unverified }) };
+    resource.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, ...history };
     resource.waitReason = undefined;
     this.#renewal.extend(resource, epoch, sent);
     try {

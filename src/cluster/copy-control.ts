@@ -3,6 +3,7 @@
  * (over IPC; in the simulator directly), and asks for what only the register can give through `CopyRequests`.
  */
 import type { KnownCopies, LogPosition, LossyTakeOver, ReplicationMode } from './register/register-document.ts';
+import type { ForkFinding, UnverifiedStart } from './register/rollback-findings.ts';
 
 /** Facts that the copy last reported; plain data. */
 export interface CopyView {
@@ -28,6 +29,10 @@ export interface CopyView {
   readonly mayTakeOver: boolean;
   /** It comes from a backup, so it may lack what was acknowledged although its log reaches the hint. */
   readonly restored?: boolean;
+  /** The last epoch in which it led, or caught up with the active copy. 0 or absent: none since its start (C15). */
+  readonly verifiedEpoch?: number;
+  /** The last one that its process has found (C17). */
+  readonly fork?: ForkFinding | undefined;
   /** Its host sees no progress of it, and says so here: all else may be old. `isHung`: it counts as failed. */
   readonly stall?: { readonly reason: string; readonly isHung: boolean };
   /** Hosts whose front ends are connected to it. Absent: it does not say. */
@@ -70,9 +75,28 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
    * run that died in between did not get to it.)
    */
   readonly lossy: LossyTakeOver | null;
+  /** As with `lossy`, the first epoch that a log begins after it leaves a gap of UIDs (C16). */
+  readonly unverified?: UnverifiedStart | undefined;
   readonly previousActive: string | null;
   /** No other copy has this epoch's log: the register must hear of it before anything is answered. */
   readonly needsFirstHint?: boolean;
+}
+
+export interface ComparisonRequest {
+  readonly peers: readonly string[];
+  /** Whatever such a peer has may have been acknowledged. Of the others, only committed records count. */
+  readonly areInSync: boolean;
+  /** For a peer's first response. */
+  readonly timeoutMs: number;
+  /** A peer that refuses the connection is tried again until the timeout. */
+  readonly retries: boolean;
+}
+
+export interface Comparison {
+  /** Peers that did not respond, or whose logs prove nothing. */
+  readonly silent: readonly string[];
+  /** Why the copy must not lead: an in-sync peer has committed records that could not be fetched. */
+  readonly lack?: string;
 }
 
 /**
@@ -81,6 +105,8 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
  */
 export interface CopyControl {
   view(): CopyView;
+  /** C15: compare logs with the peers, and fetch the records that they have beyond this copy's end. */
+  compareLogs(request: ComparisonRequest): Promise<Comparison>;
   /**
    * C2, C4: store `epoch` durably as promised, and stop acknowledging records of lower ones. True when done. False when
    * the copy already knows a higher epoch or cannot store it.

@@ -24,7 +24,13 @@ export const MAX_PAST_TAKEOVERS = 12;
 export const MAX_SWITCH_POINTS = 12;
 /** Earlier takeovers with a loss whose gaps of UIDs the last one lists. */
 export const MAX_UID_GAPS = 6;
-/** The same of tests of a takeover. */
+/** Of one storage group: the newest ones are kept. */
+export const MAX_FORKS = 4;
+/** Epochs that an unverified copy skips: more than an absent copy is likely to have used since the snapshot. */
+export const UNVERIFIED_EPOCH_SKIP = 64;
+/** How long a copy waits for its peers before it leads unverified, however long the takeover time is. */
+export const MAX_COMPARISON_WAIT_MS = 3_000;
+/** Tests of a takeover that the register lists. */
 export const MAX_FAILOVER_TESTS = 5;
 /** They stand in the register with the hashes of their passwords, and each has at most so many keys. */
 export const MAX_ADMINISTRATORS = 50;

@@ -35,6 +35,7 @@ export const copyServiceCallers: Readonly<Record<string, readonly CallerRole[]>>
   [LANES_SERVICE]: ['access'],
   replication: ['mailbox'],
   seed: ['mailbox'],
+  history: ['mailbox'],
   [REPAIR_SERVICE]: ['mailbox'],
 };
 

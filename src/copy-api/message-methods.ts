@@ -58,4 +58,9 @@ export const messageMethods = {
   }),
   /** From a copy's quarantine (mailbox/returned-mail.ts). */
   returnMessage: defineMethod('return-message', { ...byNodes, question: BYTES }),
+  renewUidValidity: defineMethod('renew-uid-validity', {
+    ...byNodes,
+    level: 8,
+    question: v.strictObject({ address, folderName }),
+  }),
 };

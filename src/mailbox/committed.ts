@@ -33,6 +33,7 @@ export type CopyStore = Pick<
   | 'deliver'
   | 'append'
   | 'returnMessage'
+  | 'renewUidValidity'
 >;
 
 /** What an active copy answers from. */

@@ -36,7 +36,7 @@ import { OutgoingWork } from './outgoing-work.ts';
 import { ownerAnswer } from './owner-answers.ts';
 import { peopleAnswers } from './people-answers.ts';
 import { placementAnswers } from './placement-answers.ts';
-import { returnAnswer } from './returned-mail.ts';
+import { renewalAnswer, returnAnswer } from './returned-mail.ts';
 import { ruleAnswers } from './rule-answers.ts';
 import { sendAsAnswers } from './send-as-answers.ts';
 import { settingsAnswers } from './sending-settings.ts';
@@ -68,6 +68,7 @@ export const copyAnswers: readonly CopyAnswer[] = [
   ...mergeAnswers,
   exportAnswer,
   returnAnswer,
+  renewalAnswer,
   ...movingAnswers,
   ...outgoingAnswers,
   ...settingsAnswers,

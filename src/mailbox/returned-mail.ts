@@ -41,6 +41,8 @@ export interface ReturnedMail {
     place: { readonly address: string; readonly folderName: string },
     message: Omit<ReturnedMessage, 'structure'>,
   ): Promise<void>;
+  /** The same problems. A folder that does not exist is left alone. */
+  renewUidValidity(place: { readonly address: string; readonly folderName: string }): Promise<void>;
   close(): void;
 }
 
@@ -58,9 +60,16 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
       const encoded = encodeImport({ ...place, messages: [message] });
       await ask(messageMethods.returnMessage, Buffer.concat([returnId, encoded]));
     },
+    renewUidValidity: (place) => call(rpc, messageMethods.renewUidValidity, place, answerTimeoutMs),
     close: () => channel.close('nothing more is to be brought back'),
   };
 }
+
+export const renewalAnswer = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
+  const mailbox = store.mailboxByAddress(address);
+  const folder = mailbox && store.folderByName(mailbox.id, folderName);
+  if (folder !== undefined) await store.renewUidValidity(folder.id);
+});
 
 export const returnAnswer = committed(messageMethods.returnMessage, async (store, body) => {
   const returnId = Buffer.from(body.subarray(0, deliveryLimits.idBytes));

@@ -24,3 +24,36 @@ export function lastCommonLsn(source: readonly EpochEnd[], target: readonly Epoc
   }
   return common;
 }
+
+export interface EpochRange extends EpochEnd {
+  /** LSN of the epoch's first record that the log still has. */
+  readonly firstLsn: number;
+}
+
+/**
+ * The same without trusting the numbers: after a rollback, one epoch may have had two writers. `agrees` compares the
+ * chain values of a record that both logs have. The chain covers all earlier records, so a binary search finds the
+ * last one that agrees.
+ */
+export async function searchCommonLsn(
+  own: readonly EpochRange[],
+  other: readonly EpochRange[],
+  agrees: (lsn: number) => Promise<boolean>,
+): Promise<number> {
+  const others = new Map(other.map((range) => [range.epoch, range]));
+  for (const range of own.toReversed()) {
+    const match = others.get(range.epoch);
+    if (match === undefined) continue;
+    let [low, high] = [Math.max(range.firstLsn, match.firstLsn), Math.min(range.lastLsn, match.lastLsn)];
+    if (low > high) continue;
+    if (await agrees(high)) return high;
+    if (!(await agrees(low))) continue;
+    while (high - low > 1) {
+      const middle = low + Math.floor((high - low) / 2);
+      if (await agrees(middle)) low = middle;
+      else high = middle;
+    }
+    return low;
+  }
+  return 0;
+}

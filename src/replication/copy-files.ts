@@ -61,7 +61,7 @@ export interface CopyFilesOptions extends Pick<CopyOptions, SharedOptions> {
   readonly onPutAside?: () => void;
 }
 
-type TailPlace = Pick<Tail, 'folder' | 'returns'>;
+type TailPlace = Pick<Tail, 'folder' | 'returns' | 'fork' | 'forkUids'>;
 
 export interface Store {
   readonly database: Database;

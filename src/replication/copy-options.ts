@@ -70,5 +70,7 @@ export interface Serving {
   readonly store: StorageGroup;
   readonly epoch: number;
   readonly lossy: boolean;
+  /** The epoch began with a gap of UIDs, because the copy could not rule out a rollback. No loss is known. */
+  readonly isUnverified?: boolean;
   readonly mode: ActivationGrant['mode'];
 }

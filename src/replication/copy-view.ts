@@ -2,12 +2,14 @@
 import { epochOf } from '../base/lsn.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { CopyFiles } from './copy-files.ts';
+import type { CopyHistory } from './history/copy-history.ts';
 import type { Follower } from './passive/follower.ts';
 import { fileFacts } from './upkeep/log-marks.ts';
 
 export interface CopySituation {
   readonly state: CopyView['state'];
   readonly files: CopyFiles;
+  readonly history: Pick<CopyHistory, 'verifiedEpoch' | 'fork'>;
   readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'hold'> | undefined;
   /** Why it cannot be used, whoever is active. */
   readonly failure: string | null;
@@ -19,7 +21,7 @@ export interface CopySituation {
 }
 
 export function viewOf(situation: CopySituation): CopyView {
-  const { state, files, failure, isSuspended, isSeeding, isDatabaseDamaged } = situation;
+  const { state, files, history, failure, isSuspended, isSeeding, isDatabaseDamaged } = situation;
   const follower = situation.follower?.state;
   const applyFailure = situation.follower?.applyFailure ?? null;
   const progress = follower?.progress ?? null;
@@ -33,6 +35,8 @@ export function viewOf(situation: CopySituation): CopyView {
     state: failedMessage !== null && isPassive ? 'failed' : state,
     ...fileFacts(files),
     logEpoch: epochOf(files.endLsn),
+    verifiedEpoch: history.verifiedEpoch,
+    ...(history.fork && { fork: history.fork }),
     generation,
     copyQueueLength: isPassive && progress !== null ? Math.max(0, progress.generation - generation) : 0,
     replayQueueLength: isPassive ? Math.max(0, generation - files.appliedGeneration) : 0,

@@ -9,20 +9,21 @@
 import type { Cancel } from '../base/clock.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import type { Channel } from '../base/wire/network.ts';
-import type { ActivationGrant, CopyControl, CopyView } from '../cluster/copy-control.ts';
+import type { ActivationGrant, Comparison, ComparisonRequest, CopyControl, CopyView } from '../cluster/copy-control.ts';
 import { LeaseHolder } from '../cluster/lease.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
 import { StorageGroup } from '../store/storage-group.ts';
 import { ActiveCopy } from './active/active-copy.ts';
 import { EarlyFollowers } from './active/early-followers.ts';
-import { publishHint } from './active/hints.ts';
 import { roleOf } from './archive/copy-role.ts';
 import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
 import { viewOf } from './copy-view.ts';
-import { beginEpoch, cutAtSwitchPoint } from './epoch-start.ts';
+import { enterEpoch } from './epoch-start.ts';
 import { checkReads } from './format-gate.ts';
+import { completeLog } from './history/complete-log.ts';
+import { CopyHistory } from './history/copy-history.ts';
 import { replicationLimits } from './limits.ts';
 import { followedCopy, helloOf } from './passive/followed-copy.ts';
 import { Follower } from './passive/follower.ts';
@@ -30,21 +31,24 @@ import { Quarantine } from './passive/quarantine.ts';
 import { ReplayLag } from './passive/replay-lag.ts';
 import type { ReplicationHello } from './protocol.ts';
 import { CopySeeding, type SeedOrder } from './seeding/copy-seeding.ts';
-import { OwnSeed } from './seeding/own-seed.ts';
-import { type CopyCondition, damageOf, obstacleOf, seedNeedOf } from './upkeep/copy-condition.ts';
-import { CopyRepair } from './upkeep/copy-repair.ts';
+import type { OwnSeed } from './seeding/own-seed.ts';
+import { commitServed } from './upkeep/commit-served.ts';
+import { type CopyCondition, obstacleOf, seedNeedOf } from './upkeep/copy-condition.ts';
+import type { CopyRepair } from './upkeep/copy-repair.ts';
 import { CopyUpkeep } from './upkeep/copy-upkeep.ts';
 import { DeletedItemPurge } from './upkeep/deleted-item-purge.ts';
 import { explainLogFiles, type LogFileNeed } from './upkeep/explain-truncation.ts';
 import { type LogMarks, logMarksOf } from './upkeep/log-marks.ts';
 import { migrate } from './upkeep/migrate.ts';
 import { othersNeeds } from './upkeep/others-needs.ts';
+import { selfRepair } from './upkeep/self-repair.ts';
 
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
   /** Backups, the content index, work on the database. */
   readonly upkeep: CopyUpkeep;
   readonly parts: CopyParts;
+  readonly history: CopyHistory;
   readonly #files: CopyFiles;
   readonly #seeding: CopySeeding;
   readonly #repair: CopyRepair;
@@ -82,6 +86,7 @@ export class Copy implements CopyControl {
       onLogFailed: (failure) => this.#logFailed(failure),
       onPutAside: () => this.quarantine.look(),
     });
+    this.history = new CopyHistory({ ...options, files: this.#files, active: () => this.#active });
     this.upkeep = new CopyUpkeep({
       ...options,
       files: this.#files,
@@ -98,34 +103,26 @@ export class Copy implements CopyControl {
       files: this.#files,
       activeHost: () => this.#activeHost(),
       inTurn: (work) => this.upkeep.inTurn(work),
+      onFork: (fork) => this.history.noteFork(fork),
       replayLagMs: () => this.#settings.standby?.replayLagMs ?? 0,
     });
     this.parts = new CopyParts(this.#files, options.storage.disk, (step) => this.#inOrder(step));
     this.#seeding = new CopySeeding({
       ...options,
       files: this.#files,
+      heldFork: () => this.history.heldFork,
       holdLog: (host, lsn) => {
         if (this.#active === undefined) throw new Problem('NotActive', 'Cannot give a seed: this copy is not active');
         return this.#active.holdLog(host, lsn);
       },
     });
-    this.#repair = new CopyRepair({
-      ...options,
+    ({ repair: this.#repair, ownSeed: this.#ownSeed } = selfRepair(options, {
+      files: this.#files,
       seeding: this.#seeding,
-      damage: () => damageOf(this.#condition),
-      hello: () => ({ ...helloOf(options, this.#files, []), logSignature: '', seededLsn: 0 }),
-      logReachesBack: () => this.#files.generation > 0 && this.#files.log.firstReadableLsn === 0,
+      condition: () => this.#condition,
       replaceFiles: (work, isNew) => this.#replaceFiles(work, isNew),
-      closeFiles: () => this.#files.close(),
-      onMended: (what) => options.onMended?.(what),
-    });
-    this.#ownSeed = new OwnSeed({
-      ...options,
-      need: () => (this.upkeep.room.isShort ? undefined : seedNeedOf(this.#condition)),
-      isFollowing: () => this.#follower?.state.following === true,
-      seed: (order) =>
-        this.#replaceFiles(() => this.#seeding.receive(order, (line) => options.logger.info({ line }, 'seed'))),
-    });
+      isShortOfRoom: () => this.upkeep.room.isShort,
+    }));
     this.#lease = new LeaseHolder(options);
     this.#lag = new ReplayLag({ ...options, files: this.#files, lag: () => this.#settings.standby });
   }
@@ -164,8 +161,7 @@ export class Copy implements CopyControl {
     await this.#inOrder(async () => {
       await this.#endServing(reason);
       await this.upkeep.archiving.stop();
-      await this.#follower?.stop(reason);
-      this.#follower = undefined;
+      await this.#stopFollowing(reason);
       this.#state = 'stopped';
       await this.#files.close();
     });
@@ -177,6 +173,7 @@ export class Copy implements CopyControl {
     return viewOf({
       state: this.#state,
       files: this.#files,
+      history: this.history,
       follower: this.#follower,
       failure: this.#failure,
       isSuspended: this.isSuspended,
@@ -199,6 +196,16 @@ export class Copy implements CopyControl {
   /** Each closed log file with why it is still there. */
   logFileNeeds(): readonly LogFileNeed[] {
     return explainLogFiles(this.#files, this.#active, this.#follower, this.upkeep.archiving.neededLsn);
+  }
+
+  compareLogs(request: ComparisonRequest): Promise<Comparison> {
+    return this.#inOrder(async () => {
+      if (this.#state !== 'passive')
+        throw new Problem('NotPassive', `Cannot compare logs: this copy is ${this.#state}.`);
+      const stopFollowing = (): Promise<void> => this.#stopFollowing('this copy completes its log');
+      const options = { ...this.#options, files: this.#files, stopFollowing };
+      return completeLog(request, options).finally(() => this.#startFollowing());
+    });
   }
 
   async fence(epoch: number): Promise<boolean> {
@@ -276,8 +283,7 @@ export class Copy implements CopyControl {
       this.#suspended = comment;
       if (this.#state !== 'passive' || wasSuspended === (comment !== null)) return;
       if (comment === null) return this.#startFollowing();
-      await this.#follower?.stop('suspended by an administrator');
-      this.#follower = undefined;
+      await this.#stopFollowing('suspended by an administrator');
     });
   }
 
@@ -297,13 +303,13 @@ export class Copy implements CopyControl {
       if (this.#state === 'active') throw new Problem('CannotSeed', 'Cannot seed this copy: it is the active one');
       this.#isSeeding = true;
       try {
-        await this.#follower?.stop('this copy is reseeded');
-        this.#follower = undefined;
+        await this.#stopFollowing('this copy is reseeded');
         await work();
         this.#databaseDamage = undefined;
         if (isNew) await this.#files.epochs.resetIfDamaged();
       } finally {
         this.#isSeeding = false;
+        this.history.reset();
         await this.#openFiles();
         this.quarantine.look();
         if (this.#state !== 'failed') this.#startFollowing();
@@ -335,7 +341,13 @@ export class Copy implements CopyControl {
   // ── channels of other copies ─────────────────────────────────────────────────────────────────────────────────────
 
   accept(channel: Channel, hello: ReplicationHello): void {
-    if (this.#active !== undefined) return this.#active.subscribe(channel, hello);
+    const active = this.#active;
+    if (active !== undefined) {
+      active.subscribe(channel, hello);
+      // The next epoch must exceed that copy's, which a rolled-back register lacks. The view reports a failed write.
+      if (active.hasEnded) this.#files.epochs.use(hello.ends.at(-1)?.epoch ?? 0).catch(() => undefined);
+      return;
+    }
     this.#early.accept(channel, hello, this.#files.isOpen && this.#files.epochSeen > this.#files.log.epoch);
   }
 
@@ -357,9 +369,15 @@ export class Copy implements CopyControl {
         () => helloOf(this.#options, this.#files, this.#files.log.epochEnds),
         () => this.#lag.limitLsn,
       ),
+      history: this.history,
       isShortOfRoom: () => this.upkeep.room.isShort,
     });
     this.#follower.start();
+  }
+
+  async #stopFollowing(reason: string): Promise<void> {
+    await this.#follower?.stop(reason);
+    this.#follower = undefined;
   }
 
   /** Of the copy that takes mail now, as far as this one knows. */
@@ -380,17 +398,10 @@ export class Copy implements CopyControl {
     }
     checkReads(this.#options.formats, grant.formatLevel);
     await this.#endServing('it is activated again');
-    await this.#follower?.stop('this copy becomes active');
-    this.#follower = undefined;
+    await this.#stopFollowing('this copy becomes active');
     const files = this.#files;
-    await files.epochs.use(grant.epoch);
-    await cutAtSwitchPoint(files, grant);
-    await files.applyAll();
-    this.#options.copies.become(grant);
-    if (files.isRestored) await files.recordsAreBack();
-    // The register keeps the last lossy takeover; it counts once, for the first epoch that this log begins after it.
-    const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
-    await beginEpoch(files, { ...this.#options, ...grant, loss });
+    const gap = await enterEpoch(files, grant, this.#options);
+    this.history.activated(grant);
     const active = new ActiveCopy({
       ...this.#options,
       ...grant,
@@ -406,7 +417,7 @@ export class Copy implements CopyControl {
     this.#active = active;
     this.#state = 'active';
     const store = new StorageGroup({ ...files.mount(), journal: active, ...this.#options });
-    this.#serving = { store, epoch: grant.epoch, lossy: loss !== null, mode: grant.mode };
+    this.#serving = { store, epoch: grant.epoch, ...gap, mode: grant.mode };
     const { epoch, inSync } = grant;
     this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
     this.#early.passOn((channel, hello) => active.subscribe(channel, hello));
@@ -438,6 +449,7 @@ export class Copy implements CopyControl {
     active.end(reason);
     this.#serving?.store.stop(reason);
     this.upkeep.archiving.servedUpTo(active.committedLsn);
+    this.history.noteCommitted(active.committedLsn);
     this.#active = undefined;
     this.#serving = undefined;
     this.#options.onServing(undefined);
@@ -465,23 +477,13 @@ export class Copy implements CopyControl {
     await this.upkeep.room.look();
     this.upkeep.archiving.look();
     this.#follower?.look();
-    const serving = this.#serving;
-    if (serving === undefined) {
-      if (this.#suspended !== null) return;
-      await this.#files.commitDatabase();
+    const [serving, active, files] = [this.#serving, this.#active, this.#files];
+    if (serving !== undefined && active !== undefined) {
+      const truncateLog = (): Promise<number> => this.#truncateLog();
+      await commitServed(this.#options, { files, serving, active, purge: this.#purge, truncateLog });
+    } else if (this.#suspended === null) {
+      await files.commitDatabase();
       await this.#truncateLog();
-      return;
-    }
-    try {
-      await migrate(serving.store, this.#options.onFatal);
-      await this.#purge?.run(serving.store.deletedItems);
-      await this.#files.commitMounted(serving.store);
-      const lsn = this.#active?.committedLsn;
-      if (lsn !== undefined) publishHint(this.#options, serving.epoch, { lsn, generation: this.#files.generation });
-      if ((await this.#truncateLog()) > 0) this.#active?.logTruncated();
-    } catch (error) {
-      if (!isProblem(error, 'NotActive')) throw error;
-      if (this.#active?.hasEnded === false) this.#active.lose(error.message);
     }
   }
 

@@ -5,6 +5,7 @@
  * a database, or a log of which nobody can say what it shares with today's.
  */
 import { decodeNote, encodeNote } from '../base/checked-note.ts';
+import type { ForkFinding } from '../cluster/register/rollback-findings.ts';
 import { type Disk, joinName, readFile } from '../log/disk.ts';
 import { type CutReport, truncateAfter } from '../log/divergence.ts';
 import { listLogFiles } from '../log/folder.ts';
@@ -13,7 +14,8 @@ import type { LogRecord } from '../log/record.ts';
 import { scanRecords } from '../log/scan.ts';
 import { GatheredPieces } from '../store/bodies/gathered-pieces.ts';
 import type { TailRecord } from '../store/delivery/divergent-tail.ts';
-import { factIfKnown } from '../store/facts.ts';
+import { type Fact, factIfKnown } from '../store/facts.ts';
+import { readExport } from './history/branch-export.ts';
 
 export const QUARANTINE = 'quarantine';
 const TAIL_NOTE = 'tail.json';
@@ -30,7 +32,20 @@ export interface TailCounts {
   readonly changes: number;
 }
 
-export interface TailNote {
+/** Of a tail with acknowledged records that the served history lacks, although no loss is on record (C17). */
+export interface ForkNote {
+  /** Where the records were found. */
+  readonly fork?: ForkFinding['evidence'];
+  /**
+   * Absent: the served history may give the tail's UIDs to other messages. `skipped`: it began with a gap of UIDs.
+   * `renewed`: the tail's folders have a new UIDVALIDITY.
+   */
+  readonly forkUids?: 'skipped' | 'renewed';
+  /** The log did not reach back to the fork, so the mail up to this record was exported (history/branch-export.ts). */
+  readonly exportedLsn?: number;
+}
+
+export interface TailNote extends ForkNote {
   /** The last record that the new history has too. */
   readonly behindLsn: number;
   /** Cut off because of damage before it: the new history may have its records too. */
@@ -51,10 +66,14 @@ export interface Tail extends TailNote {
 /**
  * Before anything is put into `folder`, while the copy's log is closed: nobody takes a part of the tail for the whole.
  */
-export async function noteTail(disk: Disk, folder: string, { behindLsn, isDamaged, returns }: TailNote): Promise<void> {
+export async function noteTail(disk: Disk, folder: string, note: TailNote): Promise<void> {
+  const { behindLsn, isDamaged, returns } = note;
   await disk.makeFolder(folder);
   await disk.remove(joinName(folder, SETTLED_NOTE));
-  await disk.writeAtomically(joinName(folder, TAIL_NOTE), encodeNote({ behindLsn, isDamaged, returns }));
+  await disk.writeAtomically(
+    joinName(folder, TAIL_NOTE),
+    encodeNote({ behindLsn, isDamaged, returns, ...forkNoteOf(note) }),
+  );
 }
 
 /**
@@ -97,17 +116,28 @@ export async function listTails(disk: Disk): Promise<readonly Tail[]> {
   const tails: Tail[] = [];
   for (const name of (await disk.list(QUARANTINE)).sort()) {
     const folder = joinName(QUARANTINE, name);
-    const { behindLsn, isDamaged, returns } = (await readNote(disk, joinName(folder, TAIL_NOTE))) ?? {};
+    const note = (await readNote(disk, joinName(folder, TAIL_NOTE))) ?? {};
+    const { behindLsn, isDamaged, returns } = note;
     if (typeof behindLsn !== 'number' || typeof isDamaged !== 'boolean' || typeof returns !== 'boolean') continue;
     tails.push({
       folder,
       behindLsn,
       isDamaged,
       returns,
+      ...forkNoteOf(note),
       settled: countsOf(await readNote(disk, joinName(folder, SETTLED_NOTE))),
     });
   }
   return tails;
+}
+
+function forkNoteOf({ fork, forkUids, exportedLsn }: { readonly [K in keyof ForkNote]?: unknown }): ForkNote {
+  if (fork !== 'copy' && fork !== 'archive') return {};
+  return {
+    fork,
+    ...((forkUids === 'skipped' || forkUids === 'renewed') && { forkUids }),
+    ...(typeof exportedLsn === 'number' && { exportedLsn }),
+  };
 }
 
 /** A note that is damaged counts for none: then the tail is looked at again, which changes nothing. */
@@ -126,7 +156,8 @@ async function readNote(disk: Disk, path: string): Promise<Readonly<Record<strin
  * The whole records behind `behindLsn`, file by file, large messages in one. What is damaged ends its file's part and
  * no other. A message that began to come before `behindLsn` counts as damaged.
  */
-export async function* readTail(disk: Disk, { folder, behindLsn }: Tail): AsyncGenerator<TailRecord> {
+export async function* readTail(disk: Disk, { folder, behindLsn, exportedLsn = 0 }: Tail): AsyncGenerator<TailRecord> {
+  if (exportedLsn > 0) yield* readExport(disk, folder);
   const pieces = new GatheredPieces();
   for (const { name, header } of await listLogFiles(disk, folder)) {
     if (header === undefined) continue;
@@ -138,7 +169,12 @@ export async function* readTail(disk: Disk, { folder, behindLsn }: Tail): AsyncG
     for (const record of records) {
       const fact = factIfKnown(record);
       if (fact?.type === 'MessagePiece') pieces.add(fact);
+      else if (record.lsn <= exportedLsn && addsMessages(fact)) continue;
       else yield { lsn: record.lsn, fact: fact && pieces.whole(fact), signature, fileCreatedMs };
     }
   }
+}
+
+function addsMessages(fact: Fact | undefined): boolean {
+  return fact?.type === 'MessageDelivered' || fact?.type === 'MessagesAppended' || fact?.type === 'MessagesMerged';
 }

@@ -12,6 +12,7 @@ import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
 import { type Publisher, publishFirstHint } from './active/hints.ts';
 import type { CopyFiles } from './copy-files.ts';
+import type { CopyOptions, Serving } from './copy-options.ts';
 import { QUARANTINE } from './divergent-tails.ts';
 import { type RepairParts, repairMoves } from './upkeep/move-repairs.ts';
 
@@ -24,6 +25,8 @@ export interface EpochStart {
   readonly epoch: number;
   /** Of a takeover that may have left records behind. */
   readonly loss: LossyTakeOver | null;
+  /** The copy may have been rolled back, so another log may have used the next UIDs (C16). */
+  readonly isUnverified?: boolean;
   readonly log: { readonly endLsn: number; readonly chain: number };
   readonly formatLevel: number;
   readonly host: string;
@@ -31,8 +34,26 @@ export interface EpochStart {
   readonly clock: Clock;
 }
 
+/** Takes the files of a passive copy into the granted epoch, and says why it began with a gap. As `beginEpoch`. */
+export async function enterEpoch(
+  files: CopyFiles,
+  grant: ActivationGrant,
+  options: CopyOptions,
+): Promise<Pick<Serving, 'lossy' | 'isUnverified'>> {
+  await files.epochs.use(grant.epoch);
+  await cutAtSwitchPoint(files, grant);
+  await files.applyAll();
+  options.copies.become(grant);
+  if (files.isRestored) await files.recordsAreBack();
+  // The register keeps both for longer; each counts once, for the first epoch that this log begins after it.
+  const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
+  const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;
+  await beginEpoch(files, { ...options, ...grant, loss, isUnverified });
+  return { lossy: loss !== null, isUnverified };
+}
+
 /** Mail in what is cut off comes back from quarantine, under new UIDs. What is applied was committed, and stays. */
-export async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGrant): Promise<void> {
+async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGrant): Promise<void> {
   const point = lossy?.switchPoint;
   if (lossy === null || point === undefined || point.epoch <= files.log.epoch) return;
   await files.log.durable(files.endLsn);
@@ -46,7 +67,7 @@ export async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGr
 type Beginning = Omit<EpochStart, 'log'> & RepairParts & Publisher & Pick<ActivationGrant, 'needsFirstHint'>;
 
 /** Resolves when its first records are durable and applied. Problem('CannotActivate') */
-export async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
+async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
   const { kind, payload } = epochStart({ ...start, log: files.log });
   files.startEpoch(start.epoch, kind, payload);
   if (start.needsFirstHint) {
@@ -65,7 +86,8 @@ export async function beginEpoch(files: CopyFiles, start: Beginning): Promise<vo
 
 export function epochStart(start: EpochStart): { kind: number; payload: Buffer } {
   const { epoch, loss, log, host, incarnation, clock, formatLevel } = start;
-  const steps = loss === null ? 0 : gapSteps(loss, epoch, epochOf(log.endLsn));
+  const unverifiedSteps = start.isUnverified === true ? 1 : 0;
+  const steps = loss === null ? unverifiedSteps : gapSteps(loss, epoch, epochOf(log.endLsn));
   return encodeFact({
     type: 'EpochStarted',
     epoch,

@@ -50,6 +50,12 @@ export const replicationLimits = {
   /** So often in a row the pause is the shortest: after a move, people wait until the copy that led follows. */
   quickReconnects: 10,
   connectTimeoutMs: 2_000,
+  /** For one response of the history service. */
+  historyRequestMs: 5_000,
+  /** Between two attempts to reach a peer that may be starting too. */
+  comparisonRetryMs: 100,
+  /** Epochs that one log may list. */
+  epochsInLog: 100_000,
   /** Received records kept in memory until they are applied; beyond it they are read from the log again. */
   pendingBytes: 64 * 1024 * 1024,
   /**

@@ -13,8 +13,8 @@ import {
 } from './protocol.ts';
 
 const sourceFrames: SourceFrame[] = [
-  { type: 'start', epoch: 3, commonLsn: 3 * 2 ** 32 + 7, chain: 0xdeadbeef, isSetBack: true },
-  { type: 'seed-needed', epoch: 3, reason: 'its log is of another stream', isUndisputed: true },
+  { type: 'start', epoch: 3, commonLsn: 3 * 2 ** 32 + 7, chain: 0xdeadbeef, isSetBack: true, canCompare: true },
+  { type: 'seed-needed', epoch: 3, reason: 'its log is of another stream', isUndisputed: true, canCompare: true },
   { type: 'file', epoch: 4, header: Buffer.alloc(4096, 7) },
   { type: 'records', epoch: 4, committedLsn: 12, frames: Buffer.from('records') },
   {

@@ -9,6 +9,7 @@ import { Problem } from '../base/problem.ts';
 import type { Checked } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
 import { isOn, placeOf } from '../cluster/copy-name.ts';
+import { replicationLimits } from './limits.ts';
 
 /**
  * Which copy speaks. Absent for a host's first one, whose name is that of the certificate; and always where the cluster
@@ -29,8 +30,6 @@ export function speakerOf(remoteHost: string, hello: object): string {
   throw new Problem('Malformed', `Cannot accept a channel of ${remoteHost}: it speaks for a copy on another host`);
 }
 
-const MAX_EPOCH_ENDS = 100_000;
-
 const helloSchema = v.object({
   copy: v.exactOptional(v.string()),
   storageGroup: v.string(),
@@ -39,7 +38,7 @@ const helloSchema = v.object({
   epoch: count,
   /** Hex; empty while the copy has no log. */
   logSignature: v.string(),
-  ends: v.pipe(v.array(v.object({ epoch: count, lastLsn: count })), v.maxLength(MAX_EPOCH_ENDS)),
+  ends: v.pipe(v.array(v.object({ epoch: count, lastLsn: count })), v.maxLength(replicationLimits.epochsInLog)),
   /** LSN of the database, when the copy was seeded and its log has still to begin; else 0. */
   seededLsn: count,
   /** What its software reads. Absent: it is older than levels. */
@@ -73,17 +72,20 @@ const progress = b.struct({
   ),
 });
 
+/** The cluster is at format level 8 or later: before the target gives up a record, it compares logs (history/). */
+const canCompare = b.added(b.boolean, false);
+
 const sourceFrame = b.union(
   'a replication frame',
   { tag: 'type', first: 1 },
   {
     /** The log continues behind `commonLsn`, whose chain value is `chain` (0 for the log's beginning). */
-    start: { epoch, commonLsn: b.u64, chain: b.u32, isSetBack: b.added(b.boolean, false) },
+    start: { epoch, commonLsn: b.u64, chain: b.u32, isSetBack: b.added(b.boolean, false), canCompare },
     /**
      * This copy cannot continue from its log; `reason` says why, for the administrator. `isUndisputed`: nobody has to
      * decide first which of the two histories is wanted, so it may be seeded by itself.
      */
-    'seed-needed': { epoch, reason: b.string, isUndisputed: b.added(b.boolean, false) },
+    'seed-needed': { epoch, reason: b.string, isUndisputed: b.added(b.boolean, false), canCompare },
     file: { epoch, header: b.rest },
     /** Whole record frames, one behind the other, as they lie in the log file. */
     records: { epoch, committedLsn: b.u64, frames: b.rest },

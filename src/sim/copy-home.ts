@@ -73,6 +73,20 @@ export class CopyHome {
     this.#durableLsn = 0;
   }
 
+  /** Of all its files, as a hypervisor takes it. Returns the function that puts it back while no process runs. */
+  takeSnapshot(): () => void {
+    const { disk } = this;
+    const read = (name: string): Buffer => Buffer.from(disk.read(name, 0, disk.size(name) ?? 0));
+    const files = filesBelow(disk, COPY_FOLDER).map((name) => [name, read(name)] as const);
+    const database = this.#images.committed;
+    return () => {
+      this.loseEverything();
+      for (const [name, bytes] of files) disk.putDurably(name, Buffer.from(bytes));
+      this.#images.committed = database;
+      this.#images.checkpointed = database;
+    };
+  }
+
   takeBackup(endLsn: number): CopyBackup {
     return takeBackup(this.disk, COPY_FOLDER, this.#images, endLsn);
   }
@@ -105,4 +119,9 @@ export class CopyHome {
   rotDatabase(): boolean {
     return this.#images.rot();
   }
+}
+
+function filesBelow(disk: SimulatedDisk, folder: string): readonly string[] {
+  const names = disk.list(folder).map((name) => `${folder}/${name}`);
+  return names.flatMap((name) => (disk.has(name) ? [name] : filesBelow(disk, name)));
 }

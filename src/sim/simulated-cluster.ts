@@ -19,11 +19,11 @@ import {
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
-import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
+import { type Checker, Violation } from './checkers/checker.ts';
 import { DOMAIN, SimulatedClient } from './client.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { CopyHome } from './copy-home.ts';
@@ -59,36 +59,7 @@ const IDENTITY = { clusterId: 'simulated', incarnation: 1 };
 
 type HostBasics = 'timing' | 'fileSizeBytes' | 'nodes' | 'locals';
 
-/** A promise of docs/guarantees.md or docs/invariants.md that was broken. */
-export class Violation extends Error {
-  override name = 'Violation';
-  readonly invariant: string;
-
-  constructor(invariant: string, what: string) {
-    super(`${invariant}: ${what}`);
-    this.invariant = invariant;
-  }
-}
-
-/** Looks at everything that happens; throws a Violation. */
-export interface Checker {
-  readonly name: string;
-  serving?(host: SimulatedHost, serving: Serving | undefined): void;
-  /** Its copy holds the lease for so long from now on, on its own clock. */
-  leased?(host: SimulatedHost, forMs: number): void;
-  /** Everything up to `lsn` was promised to somebody, right now. */
-  answered?(host: SimulatedHost, epoch: number, lsn: number): void;
-  /** A majority of the votes has a new value; `before` is the one that was seen before it. */
-  chosen?(before: RegisterDocument | undefined, after: RegisterDocument): void;
-  /** One transaction has changed the register in etcd. */
-  writtenInEtcd?(before: RegisterDocument, after: RegisterDocument): void;
-  /** A vote has stored another state than the one it had. */
-  voted?(before: AcceptorState, after: AcceptorState): void;
-  /** From time to time, while anything may happen. */
-  sampled?(): void;
-  /** After the faults are over, everything has healed and come to rest. */
-  ended?(): Promise<void> | void;
-}
+export { type Checker, Violation };
 
 export class SimulatedCluster {
   readonly seed: number;
@@ -116,12 +87,13 @@ export class SimulatedCluster {
   readonly mode: ReplicationMode;
   readonly timing: ClusterTiming;
   readonly #options: ClusterOptions;
-  readonly #checkers: Checker[] = [];
+  #checkers: Checker[] = [];
   readonly #broken = Promise.withResolvers<never>();
   /** Activations that were seen: the first one and every failover or move after it. */
   activations = 0;
   /** An administrator has taken a loss upon himself: what was acknowledged may be gone from then on. */
   isLossAccepted = false;
+  readonly revertedCopies = new Set<string>();
 
   constructor(options: ClusterOptions) {
     const { seed, nodes = ['node1', 'node2'], timing = defaultTiming, fileSizeBytes = 32 * 1024 } = options;
@@ -297,6 +269,18 @@ export class SimulatedCluster {
 
   watch(...checkers: Checker[]): void {
     this.#checkers.push(...checkers);
+  }
+
+  registerWentBack(newCheckers: () => readonly Checker[]): void {
+    this.register.forget();
+    const kept = this.#checkers.filter((checker) => checker.registerWentBack !== undefined);
+    for (const checker of kept) checker.registerWentBack?.();
+    this.#checkers = newCheckers().map((fresh) => kept.find(({ name }) => name === fresh.name) ?? fresh);
+  }
+
+  /** C16: a reverted copy may lack acknowledged changes only if it says that it could not compare its log. */
+  mayLackChanges({ name }: SimulatedHost): boolean {
+    return this.revertedCopies.has(name) && this.group?.unverified !== undefined;
   }
 
   /** Lets the world turn until `work` has ended, or a promise is broken. */

@@ -60,6 +60,14 @@ export class TrueRegister {
     return this.#last?.document;
   }
 
+  /** A majority of the votes was rolled back: what they had chosen since is no longer the register. */
+  forget(): void {
+    this.#stamps = [];
+    this.#last = undefined;
+    this.#told = undefined;
+    this.#acceptances = [];
+  }
+
   /** Of a vote by its number: it has accepted something, and whoever asks it is told. */
   isReadable(vote: number): boolean {
     const disk = this.disks[vote];

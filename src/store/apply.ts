@@ -159,6 +159,7 @@ function mailHandlers(
     MailboxCreated: (fact, lsn) => folders.mailboxCreated(fact, lsn),
     CredentialSet: (fact) => folders.credentialSet(fact),
     FoldersCreated: (fact, lsn) => folders.foldersCreated(fact, lsn),
+    UidValidityRenewed: (fact, lsn) => folders.uidValidityRenewed(fact, lsn),
     FoldersRenamed: (fact, lsn) => folders.foldersRenamed(fact, lsn),
     FoldersDeleted: (fact, lsn) => {
       settings.foldersDeleted(fact);

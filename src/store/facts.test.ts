@@ -69,6 +69,7 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
   }),
   CredentialSet: fc.record({ type: type('CredentialSet'), mailboxId: id, credential: fc.option(text) }),
   FoldersCreated: fc.record({ type: type('FoldersCreated'), mailboxId: id, folders: newFolders }),
+  UidValidityRenewed: fc.record({ type: type('UidValidityRenewed'), folderId: id, uidValidity: fc.nat() }),
   FoldersRenamed: fc.record({
     type: type('FoldersRenamed'),
     mailboxId: id,
@@ -338,6 +339,7 @@ test('facts: numbers of kinds: never change', () => {
     ['MailboxCreated', 2],
     ['CredentialSet', 3],
     ['FoldersCreated', 4],
+    ['UidValidityRenewed', 131],
     ['FoldersRenamed', 5],
     ['FoldersDeleted', 6],
     ['SubscriptionSet', 7],

@@ -121,7 +121,8 @@ export type FolderEvent =
   | { readonly type: 'added'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
   | { readonly type: 'flags'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
   | { readonly type: 'expunged'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
-  | { readonly type: 'deleted' | 'renamed'; readonly folderId: number; readonly lsn: number };
+  /** `invalidated`: it has a new UIDVALIDITY. */
+  | { readonly type: 'deleted' | 'renamed' | 'invalidated'; readonly folderId: number; readonly lsn: number };
 
 export interface MailStore {
   settled(mailboxId?: number): Promise<void>;
@@ -224,6 +225,9 @@ export interface MailStore {
 
   /** False when it came back already. Problem('FolderNotFound' | 'MailboxFull' | …) */
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean>;
+
+  /** Clients discard what they have cached of the folder. Problem('FolderNotFound') */
+  renewUidValidity(folderId: number): Promise<void>;
 
   /** Returns the undo. Listeners are called synchronously, in log order, before the change is committed. */
   listen(folderId: number, listener: (event: FolderEvent) => void): () => void;

@@ -73,6 +73,7 @@ import {
   type Present,
   planCredential,
   planMailbox,
+  planRenewal,
   planSubscription,
 } from './messages/plan-folders.ts';
 import { planRemoval } from './messages/plan-messages.ts';
@@ -378,6 +379,12 @@ export class StorageGroup implements MailStore {
       const facts = planReturn(present, folderOrProblem(present, folderId), message);
       return { facts: facts ?? [], result: facts !== undefined };
     });
+  }
+
+  renewUidValidity(folderId: number): Promise<void> {
+    return this.#change(
+      () => void this.#record([planRenewal(this.#present(), folderOrProblem(this.#present(), folderId))]),
+    );
   }
 
   listen(folderId: number, listener: FolderListener): () => void {

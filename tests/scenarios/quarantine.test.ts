@@ -249,7 +249,7 @@ function refusingWhile(isRefusing: () => boolean): (returnMail: ReturnMail) => R
   return (returnMail) => async (host) => {
     const mail = await returnMail(host);
     return {
-      close: () => mail.close(),
+      ...mail,
       deliver: (delivery) => (isRefusing() ? refuse() : mail.deliver(delivery)),
       put: (place, message) => (isRefusing() ? refuse() : mail.put(place, message)),
     };

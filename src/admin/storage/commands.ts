@@ -1,5 +1,6 @@
 /** The commands on storage groups, their copies and databases. */
 export { backupStorageGroup } from './commands/backup-storage-group.ts';
+export { confirmLossReport } from './commands/confirm-loss-report.ts';
 export { disableStorageGroupCopy } from './commands/disable-storage-group-copy.ts';
 export { dismountDatabase } from './commands/dismount-database.ts';
 export { enableDatabaseCopy } from './commands/enable-database-copy.ts';

@@ -1,6 +1,7 @@
 /** What a copy lacks, or lacked when it took over, in words and figures. */
 import { formatLsn } from '../../base/lsn.ts';
 import type { LogPosition, LossyTakeOver } from '../../cluster/register/register-document.ts';
+import type { Fork } from '../../cluster/register/rollback-findings.ts';
 
 export const lossCauses: Readonly<Record<LossyTakeOver['cause'], string>> = {
   dial: 'automatically, within AutoDatabaseMountDial',
@@ -24,4 +25,12 @@ export function describeMissing({ missingGenerations: count, lastKept, hint }: M
   }
   const files = count === 0 ? 'no whole log file' : `${count} whole log file${count === 1 ? '' : 's'}`;
   return `${ends}, but record ${formatLsn(hint.lsn)} in log file ${hint.generation} was acknowledged: ${files} and the rest of the open one are missing, and perhaps what came after`;
+}
+
+/** Without a full stop. */
+export function describeFork({ evidence, holder, commonLsn }: Fork): string {
+  const source = evidence === 'archive' ? 'the archive' : holder;
+  const point = commonLsn === 0 ? '' : ` after record ${formatLsn(commonLsn)}`;
+  const mail = commonLsn === 0 ? `Restore-QuarantinedMail on ${holder} merges their mail` : 'their mail is merged back';
+  return `a machine was reverted to a snapshot: ${source} had acknowledged changes${point} that the active copy lacked; ${mail}, and Get-QuarantinedChange lists the rest`;
 }

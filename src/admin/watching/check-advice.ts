@@ -59,6 +59,16 @@ const advice: Readonly<Record<string, Advice>> = {
     'passive-node-dead',
     'Bring the other copy back: it rejoins automatically. If there is none, add one.',
   ),
+  HistoryVerified: failures(
+    'A copy serves unverified',
+    'reverted-machine',
+    'Bring the absent copy back, and do not reseed it: if this machine was reverted, that copy has the missing mail.',
+  ),
+  HistoryFork: failures(
+    'A machine was reverted, and changes were lost',
+    'reverted-machine',
+    'Review Get-QuarantinedChange, repeat the changes that matter, then run Confirm-LossReport.',
+  ),
   PassiveNodeUp: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
   ReplayService: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
   NodeMaintenance: {

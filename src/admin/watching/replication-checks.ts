@@ -5,6 +5,7 @@ import { HEALTHY_COPY_QUEUE } from '../../cluster/copy-status.ts';
 import { checkNetworks } from '../../cluster/networks/check-networks.ts';
 import { unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
+import { openForks, uncomparedCopies } from '../../cluster/register/rollback-findings.ts';
 import { FORCE_QUORUM_ADVICE } from '../../cluster/votes/acceptor-places.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
@@ -12,6 +13,7 @@ import type { AcceptorReport, ClusterNetworks, HostReport } from '../context.ts'
 import { adminLimits } from '../limits.ts';
 import { lostNetworks } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { describeFork } from '../storage/loss.ts';
 import { clockFault } from './clock-check.ts';
 
 /**
@@ -101,6 +103,8 @@ export function serverChecks(facts: ServiceFacts): readonly CheckResult[] {
       { server, check: 'CmsGroup', error: serverFault(facts, server) },
       { server, check: 'DBMountedFailover', ...each(groups, (group) => mountFault(facts, group)) },
       { server, check: 'DatabaseRedundancy', ...each(groups, (group) => redundancyFault(facts, group)) },
+      { server, check: 'HistoryVerified', ...each(groups, unverifiedFault) },
+      { server, check: 'HistoryFork', ...each(groups, ({ record }) => joined(openForks(record).map(describeFork))) },
     ];
   });
 }
@@ -114,6 +118,11 @@ function mountFault(facts: ServiceFacts, group: StorageGroup): string | undefine
   const state = serviceStateOf(facts, group);
   if (!group.record.mounted || state.kind === 'online') return undefined;
   return `not served now (${state.cause ?? 'it is being mounted'})`;
+}
+
+function unverifiedFault({ record }: StorageGroup): string | undefined {
+  const absent = uncomparedCopies(record);
+  return absent.length === 0 ? undefined : `it was mounted without comparing its log with ${absent.join(', ')}`;
 }
 
 function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | undefined {

@@ -13,6 +13,7 @@ export interface MountFacts {
   readonly group: StorageGroupRecord;
   readonly server: ClusteredMailboxServerRecord | undefined;
   readonly view: CopyView | undefined;
+  readonly lack?: string | undefined;
 }
 
 export type MountObstacle =
@@ -24,6 +25,7 @@ export type MountObstacle =
   | 'seeding'
   | 'not-verified'
   | 'behind-hint'
+  | 'behind-peer'
   | 'restored';
 
 export interface MayNotMount {
@@ -36,7 +38,8 @@ export interface MayNotMount {
 
 /** undefined: nothing stands in the way. */
 export function mountObstacle(facts: MountFacts): MayNotMount | undefined {
-  return wishAgainst(facts) ?? copyUnfit(facts.view) ?? behindHint(facts);
+  const behindPeer = facts.lack === undefined ? undefined : lasting('behind-peer', facts.lack);
+  return wishAgainst(facts) ?? copyUnfit(facts.view) ?? behindHint(facts) ?? behindPeer;
 }
 
 function wishAgainst({ copy, group, server }: MountFacts): MayNotMount | undefined {

@@ -44,6 +44,8 @@ export interface TakeOverFacts {
   readonly ownedIdleMs: number;
   /** It gave the group up a moment ago, for others to take. */
   readonly isAbstaining: boolean;
+  /** A peer has just proved that this copy lacks acknowledged records (C15). */
+  readonly lack?: string | undefined;
   /** The owner is another copy of the same host, and surely serves nobody: its lease need not be waited for. */
   readonly isOwnerIdle?: boolean;
   /** By an administrator's word the copy was set back to an earlier point. */
@@ -96,7 +98,7 @@ function decideOwnership(facts: TakeOverFacts, timing: ClusterTiming): TakeOverD
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (group === undefined || !group.copies.includes(facts.copy)) return { kind: 'nothing' };
   const server = serverOf(facts.document, facts.storageGroup)?.record;
-  const obstacle = mountObstacle({ copy: facts.copy, group, server, view: facts.view });
+  const obstacle = mountObstacle({ ...facts, group, server });
   if (group.active === facts.copy) return decideAsOwner(facts, group, obstacle, timing);
   if (!isFree(facts, group, timing)) return { kind: 'nothing' };
   if (obstacle !== undefined) return { kind: 'wait', reason: obstacle.reason };

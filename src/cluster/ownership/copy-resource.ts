@@ -28,6 +28,10 @@ export class CopyResource {
   /** Why nothing happens, for the status. */
   waitReason: string | undefined;
   isDetached = false;
+  /** A change that records its findings is in progress. */
+  isReporting = false;
+  /** Why its last comparison forbade it to lead, and until when that holds without asking the peers again. */
+  lack: { readonly reason: string; readonly untilMs: number } | undefined;
   /** Who has a copy, as it was told last. */
   #toldCopies = '';
 
@@ -91,6 +95,7 @@ export class CopyResource {
       stoodStillMs: this.watcher.stoodStillForMs(nowMs),
       ownedIdleMs: this.ownedIdleSinceMs === undefined ? 0 : nowMs - this.ownedIdleSinceMs,
       isAbstaining: nowMs < this.abstainUntilMs,
+      lack: this.lack !== undefined && nowMs < this.lack.untilMs ? this.lack.reason : undefined,
     };
   }
 }

@@ -48,7 +48,16 @@ export class NodeSession {
   }
 
   isCurrentIn(document: RegisterDocument): boolean {
-    return member(document.nodes, this.host)?.incarnation === this.#incarnation;
+    return member(document.nodes, this.host)?.incarnation === this.#incarnation && !this.#wasRolledBack(document);
+  }
+
+  /**
+   * The register has a lease number of this run that this process has not drawn: the machine was reverted to a snapshot
+   * with its memory. All that its processes believe is outdated, so they have to start again (C15).
+   */
+  #wasRolledBack(document: RegisterDocument): boolean {
+    const node = member(document.nodes, this.host);
+    return node !== undefined && node.incarnation === this.#incarnation && node.lease > this.#lease;
   }
 
   /** Draws an incarnation. Tried again until it is known which one: until then this run does nothing else. */
@@ -74,7 +83,10 @@ export class NodeSession {
     { isRenewal = false } = {},
   ): Promise<ChangeOutcome> {
     const { register, timeoutMs } = this.#options;
-    const outcome = await register.change((document) => document && decide(document), { timeoutMs, isRenewal });
+    const outcome = await register.change(
+      (document) => (document === undefined || this.#wasRolledBack(document) ? undefined : decide(document)),
+      { timeoutMs, isRenewal },
+    );
     const document = documentOf(outcome);
     if (document !== undefined) this.#chosen(document);
     return outcome;

@@ -6,7 +6,7 @@
  *
  * To the cluster service it is a copy like any other, and the process behind it is one: it knows of no other copies.
  */
-import { type ActivationGrant, type CopyControl, type CopyView, STOPPED } from '../copy-control.ts';
+import { type ActivationGrant, type Comparison, type CopyControl, type CopyView, STOPPED } from '../copy-control.ts';
 
 /** The process that has the files. */
 export interface OpenFiles {
@@ -44,6 +44,11 @@ export class SharedCopy implements CopyControl {
   view(): CopyView {
     if (this.#files !== undefined) return this.#files.control.view();
     return this.#isOpening ? { ...CLOSED, state: 'starting', initializing: true, isClosed: false } : CLOSED;
+  }
+
+  /** There is only one log. */
+  async compareLogs(): Promise<Comparison> {
+    return { silent: [] };
   }
 
   /** Without a process there is nobody who acknowledges anything. */

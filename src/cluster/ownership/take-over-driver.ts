@@ -1,21 +1,23 @@
 /**
- * Performs a takeover: fence, change, and only then lead (C4). What makes it safe is what it does not do: it never acts
- * on a document that it has not changed itself, decides afresh on what the register really holds, and never lifts a
- * fence while a change that was sent may still come true.
+ * Performs a takeover: compare logs (C15), fence, change, and only then lead (C4). What makes it safe is what it does
+ * not do: it never acts on a document that it has not changed itself, decides afresh on what the register really holds,
+ * and never lifts a fence while a change that was sent may still come true.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { AddressKeeper } from '../addresses/address-keeper.ts';
+import { decideComparison, mustSkipAhead, unverifiedStart } from '../decisions/compare.ts';
 import type { decideTakeOver } from '../decisions/take-over.ts';
 import type { ClockReading } from '../lease.ts';
-import { MAX_EPOCH } from '../limits.ts';
+import { MAX_EPOCH, UNVERIFIED_EPOCH_SKIP } from '../limits.ts';
 import { type TakeOverClaim, takeOver } from '../register/changes.ts';
 import { endStandby, resumeCopy } from '../register/configuration-changes.ts';
 import { formatLevelOf } from '../register/format-level.ts';
 import { type TakeOverKind, withTakeOver } from '../register/past-takeovers.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
+import { withUnverifiedStart } from '../register/rollback-findings.ts';
 import { withSwitchPoint } from '../register/switch-points.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { withinTime } from '../within-time.ts';
@@ -84,9 +86,12 @@ export class TakeOverDriver {
     const group = member(seen.storageGroups, resource.storageGroup);
     const expected = resource.watcher.mark;
     if (group === undefined || expected?.epoch !== group.epoch) return undefined;
+    const silent = await this.#compare(resource, seen, decide);
+    if (silent === undefined) return undefined;
+    const skips = mustSkipAhead(group, silent);
     // The copy may have promised more than the register ever got to know: in a
     // run that died before its change was made.
-    const epoch = Math.max(group.epoch, resource.control.view().epochSeen) + 1;
+    const epoch = Math.max(group.epoch + (skips ? UNVERIFIED_EPOCH_SKIP : 0), resource.control.view().epochSeen) + 1;
     if (epoch > MAX_EPOCH || !(await this.#fence(resource, epoch))) return undefined;
     const draws = this.#session.leaseDraws();
     let how = 'nothing';
@@ -98,7 +103,9 @@ export class TakeOverDriver {
       const decision = decide(facts, this.#timing);
       how = decision.kind === 'take' ? decision.how : decision.kind;
       if (decision.kind !== 'take' || resource.isDetached) return undefined;
-      const { inSync, lossy } = decision;
+      const { lossy } = decision;
+      // The first commit would only wait for the silent copies a second time.
+      const inSync = decision.inSync.filter((each) => group.mode !== 'sync' || !silent.includes(each));
       const { copy, storageGroup } = resource;
       const isAlone = how === 'administrator';
       const claim = { ...draws.next(), copy, storageGroup, expected, epoch, inSync, lossy, isAlone };
@@ -107,13 +114,33 @@ export class TakeOverDriver {
       // One change: nobody who leads is taken for a late or a suspended copy, whoever dies after it.
       const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
       const led = endStandby(resumed, storageGroup, copy) ?? resumed;
-      const noted = withSwitchPoint(document, led, storageGroup, resource.control.view());
+      const view = resource.control.view();
+      const start = unverifiedStart(group, { epoch, fromLsn: view.durableLsn, absent: silent });
+      const marked = skips ? withUnverifiedStart(led, storageGroup, start) : led;
+      const noted = withSwitchPoint(document, marked, storageGroup, view);
       const told = this.#told(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
       return { ...(this.#addresses?.takenAlong(told) ?? told), version: taken.version };
     });
     this.#logger.info({ storageGroup: resource.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');
     const taken = await this.#conclude(resource, epoch, outcome, draws, group.active);
     return taken && { ...taken, calledMs };
+  }
+
+  /** The peers that the copy leads without (C16); undefined if it must not lead. Only an administrator overrides that. */
+  async #compare(
+    resource: CopyResource,
+    seen: RegisterDocument,
+    decide: typeof decideTakeOver,
+  ): Promise<readonly string[] | undefined> {
+    const facts = resource.facts(seen, this.#clock.monotonicMs());
+    const decision = decide(facts, this.#timing);
+    const request = decideComparison(facts, decision, this.#timing);
+    if (request === undefined) return [];
+    const { silent, lack } = await resource.control.compareLogs(request);
+    if (silent.length > 0) this.#logger.warn({ storageGroup: resource.storageGroup, silent }, 'logs were not compared');
+    if (lack === undefined || (decision.kind === 'take' && decision.how === 'administrator')) return silent;
+    resource.lack = { reason: lack, untilMs: this.#clock.monotonicMs() + this.#timing.abstainMs };
+    return undefined;
   }
 
   /** `taken` with its story. An owner that goes on where it was has none. */

@@ -20,6 +20,7 @@ import {
   MAX_DOMAIN_ADMINISTRATORS,
   MAX_EPOCH,
   MAX_FAILOVER_TESTS,
+  MAX_FORKS,
   MAX_LIMITED_DOMAINS,
   MAX_NETWORK_PRIORITY,
   MAX_NODES,
@@ -99,6 +100,13 @@ const lossy = fields({
   earlierGaps: optional(shortList(fields({ epoch, steps: count }), MAX_UID_GAPS)),
 });
 
+const fork = fields({
+  evidence: v.picklist(['copy', 'archive']),
+  holder: name,
+  ...each(['commonLsn', 'foundMs'], count),
+  isAcknowledged: optional(truth),
+});
+
 const groupFields = fields({
   epoch,
   active: nullable(name),
@@ -124,6 +132,8 @@ const groupFields = fields({
   givenUpFor: optional(fields({ epoch, reason: comment })),
   lossy: optional(lossy),
   switchPoints: optional(shortList(switchPoint, MAX_SWITCH_POINTS)),
+  unverified: optional(fields({ epoch, fromLsn: count, absent: names })),
+  forks: optional(shortList(fork, MAX_FORKS)),
 });
 
 const storageGroup = v.pipe(

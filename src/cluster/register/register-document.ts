@@ -30,6 +30,7 @@ import { checkDocument } from './document-schema.ts';
 import type { FailoverTest } from './failover-tests.ts';
 import type { SoftwareFormats } from './format-level.ts';
 import type { PastTakeOver } from './past-takeovers.ts';
+import type { Fork, UnverifiedStart } from './rollback-findings.ts';
 import type { VoteSet } from './vote-set.ts';
 
 export type ReplicationMode = 'sync' | 'sync-strict' | 'async';
@@ -152,6 +153,10 @@ export interface StorageGroupRecord {
   readonly lossy?: LossyTakeOver;
   /** Those that some copy may not have passed, the oldest first. Absent: none. */
   readonly switchPoints?: readonly SwitchPoint[];
+  /** Until the copies that it names have followed again. From format level 8 on. */
+  readonly unverified?: UnverifiedStart;
+  /** Oldest first. Absent: none. From format level 8 on. */
+  readonly forks?: readonly Fork[];
   /** The copy on the other disk, while a command makes it the active one. Given again, the command means the same. */
   readonly replacedBy?: string;
   /** Who gave it up, while `active` is null for that reason: others need not wait for that host. */

@@ -21,7 +21,7 @@ export function withSwitchPoint(
   const [was, group] = [before, taken].map(({ storageGroups }) => member(storageGroups, storageGroup));
   if (was === undefined || group === undefined || group.sharedStorage || group.copies.length === 1) return taken;
   const lsn = Math.max(end.durableLsn, group.hint.lsn);
-  const leavesGap = (group.lossy?.epoch ?? 0) > (end.logEpoch ?? 0);
+  const leavesGap = Math.max(group.lossy?.epoch ?? 0, group.unverified?.epoch ?? 0) > (end.logEpoch ?? 0);
   if (leavesGap || lsn === 0) return taken;
   const switchPoints = bounded([...stillNeeded(was), { epoch: group.epoch, lsn }]);
   return { ...taken, storageGroups: { ...taken.storageGroups, [storageGroup]: { ...group, switchPoints } } };

@@ -3,7 +3,7 @@
  * was told. Its facts are set by the story.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { ActivationGrant, CopyControl, CopyView } from '../copy-control.ts';
+import type { ActivationGrant, Comparison, CopyControl, CopyView } from '../copy-control.ts';
 import { LeaseHolder, readClock } from '../lease.ts';
 import type { KnownCopies } from '../register/register-document.ts';
 import { defaultTiming } from '../timing.ts';
@@ -20,6 +20,7 @@ export class FakeCopy implements CopyControl {
   usedEpoch = 0;
   isDead = false;
   canDrain = true;
+  comparison: Comparison = { silent: [] };
   activationError: Error | undefined;
   /** An activation lasts until it resolves. */
   recovery: Promise<void> | undefined;
@@ -54,6 +55,10 @@ export class FakeCopy implements CopyControl {
 
   view(): CopyView {
     return { ...this.facts, epochSeen: Math.max(this.fencedEpoch, this.usedEpoch) };
+  }
+
+  async compareLogs(): Promise<Comparison> {
+    return this.comparison;
   }
 
   async fence(epoch: number): Promise<boolean> {

@@ -146,6 +146,7 @@ export class FolderView {
         this.#noteGone(event.uids);
         break;
       case 'deleted':
+      case 'invalidated':
         this.#deleted = true;
         break;
       case 'renamed':

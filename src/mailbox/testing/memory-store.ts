@@ -273,6 +273,10 @@ export class MemoryStore implements CopyStore {
     return Promise.reject(noFolders());
   }
 
+  renewUidValidity(): Promise<void> {
+    return Promise.reject(noFolders());
+  }
+
   returnMessage(): Promise<boolean> {
     return Promise.reject(noFolders());
   }

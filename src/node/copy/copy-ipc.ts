@@ -14,6 +14,7 @@ import type { Channel } from '../../base/wire/network.ts';
 import { Rpc, type RpcOptions } from '../../base/wire/rpc.ts';
 import {
   type ActivationGrant,
+  type ComparisonRequest,
   type CopyControl,
   type CopyRequests,
   type CopyView,
@@ -118,6 +119,7 @@ export class RemoteCopy implements CopyControl {
   #news: CopyNews = { ...NO_NEWS, view: { ...STOPPED, state: 'starting', initializing: true } };
   #isListening = false;
 
+  readonly compareLogs = this.#copy.question('compareLogs', LONG_STEP_MS);
   readonly fence = this.#copy.question('fence', SHORT_STEP_MS);
   readonly unfence = this.#copy.question('unfence', SHORT_STEP_MS);
   readonly activate = this.#copy.question('activate', LONG_STEP_MS);
@@ -242,6 +244,7 @@ function ordersOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, t
     stepDown: (epoch: number, reason: string) => end.open?.copy.stepDown(epoch, reason),
     drain: (target: string, timeoutMs: number) => end.open?.copy.drain(target, timeoutMs) ?? false,
     setSuspended: async (comment: string | null) => (await end.opened.promise).setSuspended(comment),
+    compareLogs: (request: ComparisonRequest) => open().copy.compareLogs(request),
     activate: (grant: ActivationGrant) => open().copy.activate(grant),
     seed: (order: SeedOrder) => open().copy.seed(order, (line) => tell('seed', line)),
     /** Resolves with its last record. */

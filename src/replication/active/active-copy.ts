@@ -300,6 +300,10 @@ export class ActiveCopy implements Journal {
       channel.close('you have seen a higher epoch');
       return this.lose(`${copy} has seen epoch ${hello.epoch}`);
     }
+    if (hello.ends.some(({ epoch, lastLsn }) => epoch === this.epoch && lastLsn > this.#log.endLsn)) {
+      channel.close('you have records of this epoch that I lack');
+      return this.lose(`it was rolled back: ${copy} has records of its epoch that it lacks`);
+    }
     this.#subscriptions.get(copy)?.close('the copy connected again');
     const subscription = new Subscription({
       channel,
@@ -310,6 +314,7 @@ export class ActiveCopy implements Journal {
       recent: this.#recent,
       progress: (host) => this.#progressFor(host),
       lossy: this.#options.lossy,
+      formatLevel,
       onAcknowledged: (follower) => this.#onAcknowledged(follower),
       onHigherEpoch: (epoch) => this.lose(`${copy} has seen epoch ${epoch}`),
       onClosed: (follower, reason) => this.#onSubscriptionClosed(follower, reason),

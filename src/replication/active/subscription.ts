@@ -4,6 +4,7 @@
  * caught up, never more than a window ahead of what the copy has applied.
  */
 import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { Pace } from '../../base/pace.ts';
@@ -39,6 +40,8 @@ export interface SubscriptionOptions {
   readonly progress: (host: string) => SourceProgress;
   /** The last takeover that may have lost records. */
   readonly lossy: LossyEpoch | null;
+  /** Of the cluster, as of this epoch. */
+  readonly formatLevel: number;
   readonly onAcknowledged: (subscription: Subscription) => void;
   /** The other side has seen a higher epoch than ours. */
   readonly onHigherEpoch: (epoch: number) => void;
@@ -124,14 +127,20 @@ export class Subscription {
     this.#sentLsn = common;
     this.#sentGeneration = place?.generation ?? log.firstGeneration;
     const isSetBack = lossy?.isSetBack === true && epochOf(common) < lossy.epoch;
-    channel.send(encodeSourceFrame({ type: 'start', epoch, commonLsn: common, chain: place?.chain ?? 0, isSetBack }));
+    const end = { commonLsn: common, chain: place?.chain ?? 0, isSetBack };
+    channel.send(encodeSourceFrame({ type: 'start', epoch, ...end, canCompare: this.#canCompare }));
     if (isFresh) await this.#sendFirstFile();
     return true;
   }
 
   #sendSeedNeeded(reason: string): void {
     const { channel, epoch } = this.#options;
-    channel.send(encodeSourceFrame({ type: 'seed-needed', epoch, reason, isUndisputed: this.#isUndisputed() }));
+    const isUndisputed = this.#isUndisputed();
+    channel.send(encodeSourceFrame({ type: 'seed-needed', epoch, reason, isUndisputed, canCompare: this.#canCompare }));
+  }
+
+  get #canCompare(): boolean {
+    return this.#options.formatLevel >= neededLevel.rollbacks;
   }
 
   /**

@@ -7,7 +7,7 @@ import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { CopyHosts } from '../copy-hosts.ts';
 import { decodeTargetFrame, encodeSourceFrame, type SourceFrame } from '../protocol.ts';
 import { emptyHello } from '../testing/empty-hello.ts';
-import { type FollowedCopy, Follower } from './follower.ts';
+import { type FollowedCopy, Follower, type FollowerOptions } from './follower.ts';
 
 const EPOCH = 3;
 const PROGRESS = { committedLsn: 5, endLsn: 5, generation: 1, firstGeneration: 1, inSync: true };
@@ -33,7 +33,16 @@ function copyThatFails(failure: Problem): FollowedCopy {
   };
 }
 
-const START: SourceFrame = { type: 'start', epoch: EPOCH, commonLsn: 5, chain: 0, isSetBack: false };
+const START: SourceFrame = { type: 'start', epoch: EPOCH, commonLsn: 5, chain: 0, isSetBack: false, canCompare: false };
+
+/** Below format level 8 nothing is compared. tests/scenarios/rollback.test.ts covers the rest. */
+const history: FollowerOptions['history'] = {
+  isDoubtful: () => assert.fail('compared'),
+  examine: () => assert.fail('compared'),
+  continuing: () => undefined,
+  noteProgress: () => undefined,
+  noteCommitted: () => undefined,
+};
 
 function follow(cause: Problem): Promise<{ fatal: unknown[]; applyFailure: string | null }> {
   const copy = copyThatFails(new Problem('RecordNotApplied', `Cannot apply a record: ${cause.message}`, { cause }));
@@ -56,6 +65,7 @@ async function followFrames(
     storageGroup: 'g',
     copies: new CopyHosts('node2', { copies: ['node1', 'node2'] }),
     copy,
+    history,
     network: network.host('node2'),
     clock: new ManualClock(),
     logger: silentLogger,
@@ -121,7 +131,7 @@ test('follower: a higher epoch is promised while a record is synced, and withdra
   copy.epochFloor = () => floor;
   copy.durable = () => syncs[asked++]?.promise ?? Promise.resolve();
   const hosts = new CopyHosts('node2', { copies: ['node1', 'node2'] });
-  const options = { storageGroup: 'g', copies: hosts, copy, clock, logger: silentLogger };
+  const options = { storageGroup: 'g', copies: hosts, copy, history, clock, logger: silentLogger };
   const follower = new Follower({
     ...options,
     network: network.host('node2'),
@@ -159,6 +169,7 @@ test('follower: its disk is nearly full: it lets go, says so, and follows again 
     storageGroup: 'g',
     copies: new CopyHosts('node2', { copies: ['node1', 'node2'] }),
     copy: copyThatFails(new Problem('RecordNotApplied', 'Cannot apply a record')),
+    history,
     network: network.host('node2'),
     clock,
     logger: silentLogger,

@@ -16,6 +16,7 @@ import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import type { Channel, Network } from '../../base/wire/network.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
+import type { CopyHistory } from '../history/copy-history.ts';
 import { replicationLimits } from '../limits.ts';
 import {
   decodeSourceFrame,
@@ -64,6 +65,7 @@ export interface FollowerOptions {
   /** Any of the others may be the active one. */
   readonly copies: CopyHosts;
   readonly copy: FollowedCopy;
+  readonly history: Pick<CopyHistory, 'isDoubtful' | 'examine' | 'continuing' | 'noteProgress' | 'noteCommitted'>;
   readonly network: Network;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -236,17 +238,14 @@ export class Follower {
       case 'start': {
         this.#state = { ...IDLE, source: host, resynchronizing: true, failure: this.#state.failure };
         this.#channelEpoch = frame.epoch;
-        await this.#begin(frame);
+        await this.#whileBeginning(this.#begin(host, frame));
         if (this.#stopped) return;
         logger.info({ peer: host, epoch: frame.epoch, commonLsn: frame.commonLsn }, 'following the active copy');
         return this.#acknowledgeWhenDurable(channel, frame.epoch, copy.endLsn);
       }
       case 'seed-needed':
-        this.#seedNeed = { source: host, reason: frame.reason, isUndisputed: frame.isUndisputed };
-        throw new Problem(
-          'SeedNeeded',
-          `Cannot follow ${host}: ${frame.reason}. Seed this copy with Update-StorageGroupCopy.`,
-        );
+        if (frame.canCompare) await this.#whileBeginning(this.#examine(host, frame.epoch));
+        throw this.#needSeed({ source: host, reason: frame.reason, isUndisputed: frame.isUndisputed });
       case 'file':
         return copy.startFile(frame.header);
       case 'records': {
@@ -266,6 +265,7 @@ export class Follower {
           failure: null,
           resynchronizing: false,
         };
+        this.#options.history.noteProgress(frame.epoch, frame.progress);
         this.#onCommitted(frame.progress.committedLsn);
         if (copy.lacksRecords) void this.#acknowledgeWhenDurable(channel, frame.epoch, copy.endLsn);
         return;
@@ -273,11 +273,33 @@ export class Follower {
   }
 
   /** Whoever stops this follower waits for the end of it: until then the log may be closed. */
-  async #begin({ epoch, ...end }: Extract<SourceFrame, { type: 'start' }>): Promise<void> {
-    const { copy } = this.#options;
-    const run = copy.storeEpoch(epoch).then(() => (this.#stopped ? undefined : copy.continueFrom(end)));
+  async #whileBeginning(run: Promise<void>): Promise<void> {
     this.#beginning = run.catch(() => undefined);
     await run;
+  }
+
+  async #begin(host: string, { epoch, canCompare, ...end }: Extract<SourceFrame, { type: 'start' }>): Promise<void> {
+    const { copy, history } = this.#options;
+    await copy.storeEpoch(epoch);
+    if (canCompare && (await history.isDoubtful(end))) await this.#examine(host, epoch, end.commonLsn);
+    if (this.#stopped) return;
+    history.continuing();
+    await copy.continueFrom(end);
+  }
+
+  /** Returns if following can go on as the active copy has proposed. */
+  async #examine(source: string, epoch: number, proposedLsn?: number): Promise<void> {
+    const outcome = await this.#options.history.examine(source, epoch, proposedLsn);
+    if (outcome === 'needs-seed') {
+      throw this.#needSeed({ source, reason: 'its history has forked from that of this copy', isUndisputed: true });
+    }
+    if (outcome === 'cut') throw new Problem('LogCut', `Cannot follow ${source} yet: this log had to be cut first.`);
+  }
+
+  #needSeed(need: FollowerSeedNeed): Problem {
+    this.#seedNeed = need;
+    const message = `Cannot follow ${need.source}: ${need.reason}. Seed this copy with Update-StorageGroupCopy.`;
+    return new Problem('SeedNeeded', message);
   }
 
   async #acknowledgeWhenDurable(channel: Channel, epoch: number, lsn: number): Promise<void> {
@@ -319,6 +341,7 @@ export class Follower {
   }
 
   #onCommitted(lsn: number): void {
+    this.#options.history.noteCommitted(lsn);
     if (lsn <= this.#committedLsn) return;
     this.#committedLsn = lsn;
     if (this.#gatheredBytes >= replicationLimits.replayAtOnceBytes) this.#applyWanted.raise();

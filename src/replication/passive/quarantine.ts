@@ -13,6 +13,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { ForkFinding } from '../../cluster/register/rollback-findings.ts';
 import type { AppendedMessage } from '../../store/database/fact-fields.ts';
 import {
   DivergentTail,
@@ -36,6 +37,8 @@ export interface MailReturn {
   deliver(delivery: Delivery): Promise<readonly DeliveryResult[]>;
   /** To a folder. Problem('MailboxNotFound' | 'MailboxFull' | …) */
   put(place: MailPlace, message: Omit<ReturnedMessage, 'structure'>): Promise<void>;
+  /** Gives the folder a new UIDVALIDITY, if it exists. */
+  renewUidValidity(place: MailPlace): Promise<void>;
   close(): void;
 }
 
@@ -54,6 +57,8 @@ export interface QuarantineOptions {
   readonly inTurn: <T>(work: (store: Store) => T) => Promise<T>;
   /** How late this copy's database is: only then it shows what was brought back. */
   readonly replayLagMs: () => number;
+  /** Called for each tail of a fork that is not settled. */
+  readonly onFork: (fork: ForkFinding) => void;
   readonly onFatal: (error: unknown) => void;
 }
 
@@ -195,10 +200,12 @@ export class Quarantine {
     const { logger, storage } = this.#options;
     const { folder } = tail;
     const progress = this.#progressOf(folder);
+    if (tail.fork !== undefined) this.#options.onFork({ evidence: tail.fork, commonLsn: tail.behindLsn });
     let waiting = 0;
     for (let first = 0; ; first += replicationLimits.returnWindowMessages) {
       const found = await this.#survey(tail, first, replicationLimits.returnWindowMessages);
       const part = { tail, found, progress };
+      if (first === 0 && mayShareUids(tail, found)) await this.#renewFolders(part, host);
       await this.#bringBack(part, host);
       waiting += found.messages.filter((message) => !progress.seen.has(keyOf(message))).length;
       const { tooOld, placeless, broughtBack } = progress;
@@ -215,6 +222,26 @@ export class Quarantine {
       logger.warn({ folder, ...counts, broughtBack }, outcome);
       return counts;
     }
+  }
+
+  /** Before any mail returns: a client must not take another message for one that it has cached from the other branch. */
+  async #renewFolders({ tail, found }: Part, host: string): Promise<void> {
+    const places = await this.#ask((queries) => {
+      if (queries.tally.appliedLsn >= tail.behindLsn) return found.changedPlaces(queries);
+      throw new Problem('CopyBehind', 'Cannot merge a fork yet: this copy has not replayed the log up to it.');
+    });
+    const mail = await this.#options.returnMail(host);
+    this.#mail = mail;
+    try {
+      for (const place of places) await mail.renewUidValidity(place);
+    } finally {
+      mail.close();
+    }
+    await noteTail(this.#options.storage.disk, tail.folder, { ...tail, forkUids: 'renewed' });
+    this.#options.logger.warn(
+      { folder: tail.folder, folders: places.length },
+      'folders of a fork got a new UIDVALIDITY',
+    );
   }
 
   #progressOf(folder: string): Progress {
@@ -239,7 +266,8 @@ export class Quarantine {
       return end === undefined ? tail.isDamaged && epochOf(lsn) < oldest : lsn <= end;
     };
     for await (const record of readTail(storage.disk, tail)) {
-      if (!isInHistory(record.lsn)) found.add(record);
+      // After a fork, the history may have other records under the same LSNs.
+      if (tail.fork !== undefined || !isInHistory(record.lsn)) found.add(record);
     }
     this.#readMs += clock.monotonicMs() - startMs;
     return found;
@@ -380,6 +408,11 @@ export class Quarantine {
   #changeRows({ folder }: Tail, found: DivergentTail): Promise<readonly QuarantinedChange[]> {
     return this.#ask((queries) => found.changes.map((change) => ({ folder, ...changeRow(found, change, queries) })));
   }
+}
+
+/** A gap of UIDs does not help if the tail has skipped ahead too. */
+function mayShareUids({ fork, forkUids }: Tail, found: DivergentTail): boolean {
+  return fork !== undefined && (forkUids === undefined || (forkUids === 'skipped' && found.skipsUids));
 }
 
 function changeRow(

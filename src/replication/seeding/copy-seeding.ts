@@ -13,10 +13,13 @@ import { lastCommonLsn } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
+import { QUARANTINE } from '../divergent-tails.ts';
+import { exportBranch } from '../history/branch-export.ts';
+import type { HeldFork } from '../history/copy-history.ts';
 import { introductionOf } from '../protocol.ts';
 import { SeedFetch, type SeedOptions } from './seed-fetch.ts';
 import type { SeedManifest } from './seed-manifest.ts';
-import { logFileNames, type OldLog } from './seed-place.ts';
+import { type ForkedCopy, logFileNames, type OldLog } from './seed-place.ts';
 import type { SeedReport } from './seed-progress.ts';
 import { SeedSource } from './seed-source.ts';
 
@@ -34,6 +37,8 @@ export interface CopySeedingOptions {
    * ended. Problem when this copy is not active.
    */
   readonly holdLog: (host: string, lsn: number) => () => void;
+  readonly heldFork?: () => HeldFork | undefined;
+  readonly yieldTurn: () => Promise<void>;
 }
 
 export interface SeedOrder {
@@ -103,6 +108,7 @@ export class CopySeeding {
     const { copies, files, storage, storageGroup, network, clock } = this.#options;
     const gather = order.fromArchive === true ? this.#fromArchive(onProgress) : undefined;
     const own = ownLog(files);
+    const fork = await this.#prepareFork();
     await files.close();
     this.#fetch = new SeedFetch({
       introduction: introductionOf(copies.self),
@@ -113,7 +119,7 @@ export class CopySeeding {
       disk: storage.disk,
       freeBytes: () => storage.freeBytes?.(),
       maxBytesPerSecond: order.maxBytesPerSecond,
-      oldLog: (manifest) => this.#decide(manifest, own, order),
+      oldLog: (manifest) => this.#decide(manifest, own, order, fork),
       onProgress,
       gather,
       ...(order.byItselfBecause === undefined ? {} : { reason: order.byItselfBecause }),
@@ -123,6 +129,21 @@ export class CopySeeding {
     } finally {
       this.#fetch = undefined;
     }
+  }
+
+  /** Where the fork point is not known, all mail is exported, and an administrator decides whether it is merged. */
+  async #prepareFork(): Promise<ForkedCopy | undefined> {
+    const { heldFork, files, storage, clock, yieldTurn } = this.#options;
+    const held = heldFork?.();
+    if (held === undefined || !files.isOpen) return undefined;
+    const { isBeyondLog, ...found } = held;
+    const { behindLsn: commonLsn } = found;
+    const folder = `${QUARANTINE}/fork-${commonLsn}-to-${files.endLsn}`;
+    const note = { ...found, isDamaged: false, returns: commonLsn > 0 };
+    if (!isBeyondLog) return { folder, note };
+    const { disk } = storage;
+    await exportBranch({ store: files.openStore, disk, folder, commonLsn, wallMs: clock.wallMs(), yieldTurn });
+    return { folder, note: { ...note, exportedLsn: files.appliedLsn } };
   }
 
   /** Problem('ArchiveDisabled') */
@@ -140,12 +161,19 @@ export class CopySeeding {
    * The source's log may not reach back to where this copy stopped, and then they share no epoch. Of a copy that nobody
    * has to decide about, what its database was committed with is in the source's history all the same.
    */
-  async #decide(manifest: SeedManifest, own: OwnLog | undefined, order: SeedOrder): Promise<OldLog> {
+  async #decide(
+    manifest: SeedManifest,
+    own: OwnLog | undefined,
+    order: SeedOrder,
+    fork: ForkedCopy | undefined,
+  ): Promise<OldLog> {
     const { storage, logger } = this.#options;
     const { keepLog, byItselfBecause } = order;
     const isSameStream = own !== undefined && own.signature === manifest.signature;
     const knownLsn = byItselfBecause === undefined ? 0 : (own?.committedLsn ?? 0);
-    const commonLsn = isSameStream ? Math.max(lastCommonLsn(manifest.ends, own.ends), knownLsn) : 0;
+    const commonLsn = isSameStream
+      ? (fork?.note.behindLsn ?? Math.max(lastCommonLsn(manifest.ends, own.ends), knownLsn))
+      : 0;
     if (keepLog && isSameStream && manifest.lsn <= commonLsn && manifest.lsn >= own.firstReadableLsn) {
       return { keep: true, surplus: [] };
     }
@@ -153,7 +181,7 @@ export class CopySeeding {
     const surplus = await this.#surplus(commonLsn, isSameStream || isEmpty ? own.endLsn : Number.POSITIVE_INFINITY);
     if (surplus.length > 0)
       logger.warn({ commonLsn, surplus, from: storage.databasePath }, 'log files are quarantined');
-    return { keep: false, surplus, commonLsn: commonLsn > 0 ? commonLsn : undefined };
+    return { keep: false, surplus, commonLsn: commonLsn > 0 ? commonLsn : undefined, fork };
   }
 
   /** Files with records behind `commonLsn`, in a log that ends at `endLsn`. */

@@ -15,7 +15,7 @@ import { discard } from '../../base/discard.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
 import { LOG_FOLDER } from '../../log/folder.ts';
-import { noteTail, QUARANTINE } from '../divergent-tails.ts';
+import { noteTail, QUARANTINE, type TailNote } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import { forEachOverlapped } from '../overlapped.ts';
 import {
@@ -47,9 +47,18 @@ export interface OldLog {
   readonly surplus: readonly string[];
   /** The last record that the source has too; undefined when there is none, or nobody knows. */
   readonly commonLsn?: number | undefined;
+  readonly fork?: ForkedCopy | undefined;
+}
+
+/** The surplus is the other branch of a fork (C17). If its mail had to be exported, the database and packs are kept. */
+export interface ForkedCopy {
+  readonly folder: string;
+  readonly note: TailNote;
 }
 
 interface Exchange {
+  /** Files that are moved away first, because new ones take their names. */
+  readonly keeps?: readonly (readonly [from: string, to: string])[];
   readonly moves: readonly (readonly [from: string, to: string])[];
   readonly removes: readonly string[];
 }
@@ -164,14 +173,24 @@ export class SeedPlace {
     if (!oldLog.keep) await disk.writeAtomically(joinName(SEEDING, SEEDED_FILE), encodeNote({ lsn, signature }));
     await disk.syncFolder(joinName(SEEDING, PACKS));
     await disk.syncFolder(SEEDING);
-    const aside = oldLog.surplus.length === 0 ? undefined : await freshQuarantine(disk, `before-seed-at-${lsn}`);
-    const { commonLsn: behindLsn } = oldLog;
-    if (aside !== undefined && behindLsn !== undefined)
-      await noteTail(disk, aside, { behindLsn, isDamaged: false, returns: false });
+    const { commonLsn: behindLsn, fork, surplus } = oldLog;
+    const aside =
+      surplus.length === 0 ? undefined : (fork?.folder ?? (await freshQuarantine(disk, `before-seed-at-${lsn}`)));
+    const note = fork?.note ?? (behindLsn === undefined ? undefined : { behindLsn, isDamaged: false, returns: false });
+    if (aside !== undefined && note !== undefined) await noteTail(disk, aside, note);
     const { moves, removes } = await this.#plan(manifest, oldLog, aside);
-    await disk.writeAtomically(COMPLETE, encodeNote({ moves, removes }));
+    const keeps = fork?.note.exportedLsn === undefined ? {} : { keeps: await this.#planKeeping(fork.folder) };
+    await disk.writeAtomically(COMPLETE, encodeNote({ ...keeps, moves, removes }));
     await finishSeed(disk);
     return aside;
+  }
+
+  async #planKeeping(aside: string): Promise<Exchange['moves']> {
+    const packs = (await packNames(this.#disk, PACKS)).map((name) => joinName(PACKS, name));
+    const databases = (await this.#disk.list('')).filter((name) =>
+      [DATABASE_FILE, `${DATABASE_FILE}-wal`].includes(name),
+    );
+    return [...databases, ...packs].map((name) => [name, `${aside}/${name}`] as const);
   }
 
   async #plan(manifest: SeedManifest, oldLog: OldLog, aside: string | undefined): Promise<Exchange> {
@@ -211,7 +230,8 @@ export function windowsOf(sizeBytes: number): FileRange[] {
 export async function finishSeed(disk: Disk): Promise<void> {
   const size = await disk.size(COMPLETE);
   if (size === undefined) return;
-  const { moves, removes } = parseExchange(await disk.read(COMPLETE, 0, size));
+  const { keeps = [], moves, removes } = parseExchange(await disk.read(COMPLETE, 0, size));
+  await keepOldFiles(disk, keeps);
   const folders = new Set(['', SEEDING, joinName(SEEDING, PACKS)]);
   for (const path of [...moves.map(([, to]) => to), ...moves.map(([from]) => from), ...removes])
     folders.add(folderOf(path));
@@ -225,9 +245,19 @@ export async function finishSeed(disk: Disk): Promise<void> {
   await disk.syncFolder(SEEDING);
 }
 
+/** Durable before a new file takes one of their names, which a repetition must not move away in its turn. */
+async function keepOldFiles(disk: Disk, keeps: Exchange['moves']): Promise<void> {
+  for (const [from, to] of keeps) {
+    if ((await disk.size(to)) !== undefined) continue;
+    await disk.makeFolder(folderOf(to));
+    await disk.rename(from, to);
+  }
+  for (const folder of new Set(keeps.flat().map(folderOf))) await disk.syncFolder(folder);
+}
+
 function parseExchange(bytes: Buffer): Exchange {
-  const { moves, removes } = (decodeNote(bytes) ?? {}) as Partial<Exchange>;
-  if (Array.isArray(moves) && Array.isArray(removes)) return { moves, removes };
+  const { keeps = [], moves, removes } = (decodeNote(bytes) ?? {}) as Partial<Exchange>;
+  if (Array.isArray(moves) && Array.isArray(removes)) return { keeps, moves, removes };
   throw new Problem(
     'SeedDamaged',
     `Cannot open this copy: ${COMPLETE}, the note of a seed to be finished, is damaged. Seed this copy again with Update-StorageGroupCopy.`,

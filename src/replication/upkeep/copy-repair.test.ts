@@ -61,7 +61,15 @@ class RepairWorld {
       channel.onFrame(() => {
         if (epoch === undefined) channel.close('this copy is not active');
         else
-          channel.send(encodeSourceFrame({ type: 'seed-needed', epoch, reason: 'it has no log', isUndisputed: true }));
+          channel.send(
+            encodeSourceFrame({
+              type: 'seed-needed',
+              epoch,
+              reason: 'it has no log',
+              isUndisputed: true,
+              canCompare: false,
+            }),
+          );
       }),
     );
   }

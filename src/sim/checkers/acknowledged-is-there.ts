@@ -34,6 +34,10 @@ export class AcknowledgedIsThere implements Checker {
   /** The last epoch under which the hubs were seen to have nothing more to deliver. */
   #drainedEpoch = 0;
   #servedEpoch = 0;
+  /** A reverted copy has led without the records of another one. */
+  #isForked = false;
+  /** Every machine was reverted, and no copy has served since. */
+  #isReverted = false;
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
@@ -46,8 +50,20 @@ export class AcknowledgedIsThere implements Checker {
     const lossyEpoch = this.#cluster.group?.lossy?.epoch ?? 0;
     const wasNeverServed = lossyEpoch > this.#servedEpoch && lossyEpoch < serving.epoch;
     this.#servedEpoch = serving.epoch;
-    if (serving.lossy || wasNeverServed) this.#acceptLoss(serving.store);
+    const mayLack = this.#cluster.mayLackChanges(host);
+    this.#isForked ||= mayLack;
+    if (serving.lossy || wasNeverServed || mayLack || this.#isReverted) this.#acceptLoss(serving.store);
+    this.#isReverted = false;
     this.#compare(`${host.name} at the start of epoch ${serving.epoch}`, serving.store);
+  }
+
+  registerWentBack(): void {
+    this.#servedEpoch = 0;
+    this.#isReverted = this.#cluster.isLossAccepted;
+    if (!this.#isReverted) return;
+    // No machine can know which UIDs were used after the snapshot.
+    this.#uids.clear();
+    this.#seen = this.#cluster.history.seen.length;
   }
 
   sampled(): void {
@@ -58,7 +74,7 @@ export class AcknowledgedIsThere implements Checker {
     const excused = excusedMessages(hubs, serving.epoch);
     if (excused === undefined) return;
     if (excused === 0) this.#drainedEpoch = serving.epoch;
-    if (this.#lossyMs > 0 && !isLossAccepted)
+    if (this.#lossyMs > 0 && !isLossAccepted && !this.#isForked)
       this.#compareMail(`${host?.name} in epoch ${serving.epoch}`, serving.store, excused);
   }
 
@@ -129,6 +145,8 @@ export class AcknowledgedIsThere implements Checker {
   /** What the hub acknowledged stands in its queue or dumpster until the end, in async mode too. */
   #mustBeThere({ kind, outcome, endedMs }: Operation): boolean {
     if (outcome !== 'acknowledged') return false;
+    // C17: the copy that was not reverted has it, and merges it back.
+    if (this.#isForked && this.#hasEnded && !this.#cluster.isLossAccepted) return true;
     // An administrator who accepts a loss accepts it for what the queue no longer keeps, too.
     return kind === 'mail' && !this.#cluster.isLossAccepted ? this.#hasEnded : this.#isSure(endedMs);
   }

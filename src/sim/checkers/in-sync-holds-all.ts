@@ -1,8 +1,9 @@
 /**
- * S10, S11, C10: whoever the register names in sync, and says of itself that it could lead, has everything in its log
- * that was promised to anybody; and whoever is given an epoch reaches the hint.
+ * S10, S11, C10: a verified copy that is in sync and could lead has every acknowledged record in its log, and a copy
+ * that is given an epoch reaches the hint.
  */
-import { epochOf, formatLsn } from '../../base/lsn.ts';
+import { formatLsn } from '../../base/lsn.ts';
+import { isVerified } from '../../cluster/decisions/compare.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Checker, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -27,12 +28,10 @@ export class InSyncHoldsAll implements Checker {
       const view = this.#cluster.host(name).liveView;
       // One that comes from a backup may lead by an administrator's word only.
       if (view?.mayTakeOver !== true || view.restored === true || view.durableLsn === 0) continue;
-      if (view.durableLsn >= this.#promisedLsn) continue;
-      // A new disk was filled by a copy that was active once: the hint keeps it from leading.
-      if (epochOf(view.durableLsn) < epochOf(group.hint.lsn)) continue;
+      if (!isVerified(view, group) || view.durableLsn >= this.#promisedLsn) continue;
       throw new Violation(
         'C10',
-        `${name} is in sync and could lead, with a log up to ${formatLsn(view.durableLsn)}; promised was ${formatLsn(this.#promisedLsn)}`,
+        `${name} is verified, in sync and could lead, with a log up to ${formatLsn(view.durableLsn)}; promised was ${formatLsn(this.#promisedLsn)}`,
       );
     }
   }

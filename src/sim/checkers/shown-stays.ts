@@ -17,16 +17,30 @@ export class ShownStays implements Checker {
   readonly #uidValidity = new Map<string, number>();
   #looked = 0;
   #servedEpoch = 0;
+  #isForked = false;
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
   }
 
-  serving({ name }: SimulatedHost, serving: Serving | undefined): void {
+  serving(host: SimulatedHost, serving: Serving | undefined): void {
     // A host that stood still may begin an epoch that is over. Its lease has run out, so it answers nobody (S5).
     if (serving === undefined || serving.epoch < this.#servedEpoch) return;
     this.#servedEpoch = serving.epoch;
-    this.#compare(`${name} at the start of epoch ${serving.epoch}`, serving.store);
+    if (this.#cluster.mayLackChanges(host)) this.#forget();
+    this.#compare(`${host.name} at the start of epoch ${serving.epoch}`, serving.store);
+  }
+
+  registerWentBack(): void {
+    this.#servedEpoch = 0;
+    if (this.#cluster.isLossAccepted) this.#forget();
+  }
+
+  /** After a fork, mail returns under new UIDs, and its folders may get a new UIDVALIDITY (C17). */
+  #forget(): void {
+    this.#looked = this.#cluster.history.seen.length;
+    this.#shown.clear();
+    this.#isForked = true;
   }
 
   ended(): void {
@@ -53,7 +67,7 @@ export class ShownStays implements Checker {
       const { folder, uid, uidValidity } = sighting;
       const known = this.#uidValidity.get(folder) ?? uidValidity;
       this.#uidValidity.set(folder, known);
-      if (uidValidity !== known) {
+      if (uidValidity !== known && !this.#isForked) {
         throw new Violation('M2', `a client was shown UIDVALIDITY ${uidValidity} of ${folder}, which had ${known}`);
       }
       this.#shown.set(`${folder}:${uid}`, sighting);

@@ -14,6 +14,7 @@ import { faults } from './faults.ts';
 import { frontEndFaults } from './front-end-faults.ts';
 import { hangFaults } from './hang-faults.ts';
 import { recoveryFaults } from './recovery-faults.ts';
+import { rollbackFaults } from './rollback-faults.ts';
 import { versionFaults } from './version-faults.ts';
 import { voteFaults } from './vote-faults.ts';
 
@@ -22,6 +23,7 @@ const allFaults = {
   ...faults,
   ...versionFaults,
   ...recoveryFaults,
+  ...rollbackFaults,
   ...voteFaults,
   ...frontEndFaults,
   ...hangFaults,

@@ -76,11 +76,12 @@ export function limitDisks({ hosts }: SimulatedCluster): void {
 
 /** L2: a copy is reseeded only for a reason. */
 export function checkSeeds(
-  { story }: SimulatedCluster,
+  { story, group }: SimulatedCluster,
   plan: NemesisPlan,
   truncation: TruncationPlan | undefined,
 ): void {
   if (truncation?.isTight === true || plan.faults.some(({ kind }) => COSTS_A_SEED.has(kind))) return;
+  if (group?.forks !== undefined) return;
   const line = story.lines.find(
     (each) => each.includes('reseeded by itself') || each.includes('of this copy is reseeded'),
   );

@@ -6,6 +6,8 @@ import { temporaryProblem } from '../../base/problem.ts';
 import type { Watchdog } from '../../base/watchdog.ts';
 import type {
   ActivationGrant,
+  Comparison,
+  ComparisonRequest,
   CopyControl,
   CopyRequests,
   CopyView,
@@ -118,6 +120,10 @@ export class PipedCopy implements CopyControl {
 
   view(): CopyView {
     return watchedView(this.#view, this.#process.isAlive ? this.#watchdog.stall : undefined, 'its copy');
+  }
+
+  compareLogs(request: ComparisonRequest): Promise<Comparison> {
+    return this.#step(() => this.#copy.compareLogs(request));
   }
 
   fence(epoch: number): Promise<boolean> {

@@ -52,6 +52,8 @@ export interface TailRecord {
   /** Of the log file that it stands in. */
   readonly signature: Buffer;
   readonly fileCreatedMs: number;
+  /** Of mail that was exported from a database: the folder that the fact's id stood for. */
+  readonly place?: MailPlace;
 }
 
 export interface MailPlace {
@@ -88,9 +90,14 @@ export class DivergentTail {
   /** Of the whole tail. */
   messageCount = 0;
   changeCount = 0;
+  /** One of its epochs began with a gap of UIDs. */
+  skipsUids = false;
+  /** Folders in which it used UIDs or MODSEQs. */
+  readonly #changedFolders = new Set<number>();
   readonly #window: TailWindow;
   readonly #madeMailboxes = new Map<number, string>();
   readonly #madeFolders = new Map<number, { readonly mailboxId: number; readonly name: string }>();
+  readonly #namedFolders = new Map<number, MailPlace>();
   /** Where the tail's messages are: by folder and UID. */
   readonly #places = new Map<number, Map<number, TailMessage>>();
   /** In how many places each of them is. */
@@ -105,11 +112,14 @@ export class DivergentTail {
   add(record: TailRecord): void {
     const { lsn, fact } = record;
     if (fact === undefined) return this.#unknown(lsn);
+    if (fact.type === 'EpochStarted' && fact.uidJump > 0) this.skipsUids = true;
     if (isSilent(fact)) return;
+    for (const folderId of foldersOf(fact)) this.#changedFolders.add(folderId);
     if (fact.type === 'AnnotationsSet' && isAboutToldMessages(fact)) return;
     if (fact.type === 'SendingSet' && fact.name === VERSION_SETTING) return;
     if (fact.type === 'MessageDelivered') return this.#delivered(lsn, fact);
     if (fact.type === 'MessagesAppended' || fact.type === 'MessagesMerged') {
+      if (record.place !== undefined) this.#namedFolders.set(fact.folderId, record.place);
       for (const [index, message] of fact.messages.entries()) this.#added(record, fact.folderId, index, message);
       return;
     }
@@ -267,8 +277,14 @@ export class DivergentTail {
     return isThere ? undefined : { recipients: [], place };
   }
 
+  changedPlaces(queries: Queries): readonly MailPlace[] {
+    return [...this.#changedFolders].flatMap((folderId) => this.placeOf(folderId, queries) ?? []);
+  }
+
   /** Undefined when the new history does not have it and the tail did not make it. */
   placeOf(folderId: number, queries: Queries): MailPlace | undefined {
+    const named = this.#namedFolders.get(folderId);
+    if (named !== undefined) return named;
     const folder = this.#madeFolders.get(folderId) ?? queries.folderById(folderId);
     const address = folder && this.addressOf(folder.mailboxId, queries);
     return folder === undefined || address === undefined ? undefined : { address, folderName: folder.name };
@@ -299,6 +315,13 @@ type SilentFact = FactOf<(typeof SILENT_TYPES)[number]>;
 
 function isSilent(fact: Fact): fact is SilentFact {
   return SILENT_TYPES.some((type) => type === fact.type);
+}
+
+function foldersOf(fact: Fact): readonly number[] {
+  if (fact.type === 'MessageDelivered') return fact.targets.map(({ folderId }) => folderId);
+  if (fact.type === 'MessagesMoved') return [fact.sourceFolderId, fact.targetFolderId];
+  if ('targetFolderId' in fact) return [fact.targetFolderId];
+  return 'folderId' in fact && fact.type !== 'AnnotationsSet' && fact.type !== 'RightsSet' ? [fact.folderId] : [];
 }
 
 /** Undefined when everybody has it who was to get it. */
@@ -347,6 +370,8 @@ function describe(fact: OtherFact): string {
       return `folders were created: ${fact.folders.map(({ name }) => name).join(', ')}`;
     case 'FoldersRenamed':
       return `folders were renamed, to ${fact.folders.map(({ name }) => name).join(', ')}`;
+    case 'UidValidityRenewed':
+      return 'the folder got a new UIDVALIDITY';
     case 'FoldersDeleted':
       return `${fact.folderIds.length} folders were deleted`;
     case 'SubscriptionSet':

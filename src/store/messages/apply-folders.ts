@@ -15,6 +15,7 @@ const SQL = {
   insertFolder: 'INSERT INTO folder VALUES (?, ?, ?, ?, 1, ?, 0, 0, 0, 0, ?, 0, ?)',
   folderName: 'SELECT name FROM folder WHERE id = ? AND mailbox = ?',
   renameFolder: 'UPDATE folder SET name = ? WHERE id = ?',
+  renewFolder: 'UPDATE folder SET uid_validity = ? WHERE id = ?',
   subscribe: 'INSERT OR IGNORE INTO subscription VALUES (?, ?)',
   unsubscribe: 'DELETE FROM subscription WHERE mailbox = ? AND name = ?',
   moveSubscription: 'UPDATE OR REPLACE subscription SET name = ? WHERE mailbox = ? AND name = ?',
@@ -63,6 +64,13 @@ export class FolderWriter {
   foldersRenamed(fact: FactOf<'FoldersRenamed'>, lsn: number): FolderEvent[] {
     for (const folder of fact.folders) this.#rename(fact.mailboxId, folder.id, folder.name);
     return fact.folders.map(({ id }) => ({ type: 'renamed', folderId: id, lsn }));
+  }
+
+  uidValidityRenewed({ folderId, uidValidity }: FactOf<'UidValidityRenewed'>, lsn: number): FolderEvent[] {
+    expectRows(1, this.#sql.renewFolder.run(uidValidity, folderId), 'the folder');
+    const { tally } = this.#database;
+    tally.lastUidValidity = Math.max(tally.lastUidValidity, uidValidity);
+    return [{ type: 'invalidated', folderId, lsn }];
   }
 
   subscriptionSet(fact: FactOf<'SubscriptionSet'>): FolderEvent[] {

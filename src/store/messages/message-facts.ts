@@ -27,6 +27,8 @@ export const messageKinds = {
   /** A subscription to the old name follows to the new one. */
   FoldersRenamed: { kind: 5, fields: { mailboxId: id, folders: b.list(b.struct({ id, name: b.string })) } },
   FoldersDeleted: { kind: 6, fields: { folderIds: b.list(id) } },
+  /** After a fork: another history has used the folder's UIDs or MODSEQs. */
+  UidValidityRenewed: { kind: 131, level: neededLevel.rollbacks, fields: { folderId: id, uidValidity: b.u32 } },
   SubscriptionSet: { kind: 7, fields: { mailboxId: id, name: b.string, subscribed: b.boolean } },
   /** The flags that the messages now have, not what was added or removed. */
   FlagsChanged: { kind: 10, fields: { folderId: id, groups: b.list(flagsGroup) } },

@@ -225,15 +225,24 @@ export function validityAfterGap(last: number, timeMs: number, jump: number): nu
 }
 
 /** UIDVALIDITY is the time in seconds, but grows with every folder made, so that no name and value come twice. */
+function nextValidity({ tally, wallMs }: Present, count: number): number {
+  const seconds = Math.floor(wallMs / 1000);
+  const first = Math.max(seconds < LAST_DATED_UIDVALIDITY ? seconds : 1, tally.lastUidValidity + 1);
+  if (first + count > MAX_UID) throw tooMany('folders');
+  return first;
+}
+
+export function planRenewal(present: Present, { id: folderId }: Folder): FactOf<'UidValidityRenewed'> {
+  return { type: 'UidValidityRenewed', folderId, uidValidity: nextValidity(present, 1) };
+}
+
 function newFolders(
-  { tally, wallMs }: Present,
+  present: Present,
   folders: readonly { name: string; specialUse: SpecialUse | null }[],
 ): NewFolder[] {
-  const seconds = Math.floor(wallMs / 1000);
-  const firstValidity = Math.max(seconds < LAST_DATED_UIDVALIDITY ? seconds : 1, tally.lastUidValidity + 1);
-  if (firstValidity + folders.length > MAX_UID) throw tooMany('folders');
+  const firstValidity = nextValidity(present, folders.length);
   return folders.map(({ name, specialUse }, index) => ({
-    id: tally.nextFolderId + index,
+    id: present.tally.nextFolderId + index,
     name,
     uidValidity: firstValidity + index,
     specialUse,

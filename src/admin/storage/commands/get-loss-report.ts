@@ -5,19 +5,20 @@
  */
 import { z } from 'zod';
 import { formatLsn } from '../../../base/lsn.ts';
-import type { LossyTakeOver } from '../../../cluster/register/register-document.ts';
+import type { LossyTakeOver, StorageGroupRecord } from '../../../cluster/register/register-document.ts';
+import { uncomparedCopies } from '../../../cluster/register/rollback-findings.ts';
 import type { QuarantineFacts } from '../../../replication/passive/quarantine.ts';
 import { type ClusterFacts, gatherFacts, reportOf } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
-import { describeMissing, lossCauses } from '../loss.ts';
+import { describeFork, describeMissing, lossCauses } from '../loss.ts';
 
 export const getLossReport = declareCommand({
   name: 'Get-LossReport',
-  synopsis: 'Shows possible data loss from recent failovers.',
+  synopsis: 'Shows possible data loss from recent failovers and reverted machines.',
   description:
-    "Shows each storage group's last failover to a copy that may have lacked acknowledged changes: the old and new host, why it was allowed, and what is missing as far as it can be counted. A lossless failover does not clear the report; the next lossy one replaces it. The missing data is on the old host's disk; when that host returns, Get-QuarantinedChange lists it record by record.",
+    "Shows each storage group's last failover to a copy that may have lacked acknowledged changes: the old and new host, why it was allowed, and what is missing as far as it can be counted. A lossless failover does not clear the report; the next lossy one replaces it. The missing data is on the old host's disk; when that host returns, Get-QuarantinedChange lists it record by record. It also shows the last fork, which a machine that was reverted to a snapshot has caused.",
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
@@ -47,6 +48,8 @@ export const getLossReport = declareCommand({
       type: 'number',
       description: 'Other quarantined changes. Get-QuarantinedChange lists both.',
     },
+    { name: 'ForkFound', type: 'time', description: 'When the last fork was found; empty when there was none.' },
+    { name: 'UncomparedCopies', type: 'list', description: 'Copies that have been absent since an unverified start.' },
   ],
   table: ['Identity', 'Report'],
   defaultFormat: 'List',
@@ -60,9 +63,10 @@ export const getLossReport = declareCommand({
 function rowOf(facts: ClusterFacts, { identity, name, record }: StorageGroup): Row {
   const quarantines = record.copies.map((host) => reportOf(facts, name, host)?.upkeep?.quarantine);
   const { lossy } = record;
+  const fork = record.forks?.at(-1);
   return {
     Identity: identity,
-    Report: lossy === undefined ? 'No failover with possible data loss is on record' : sentence(lossy),
+    Report: summaryOf(record),
     Epoch: lossy?.epoch ?? null,
     From: lossy?.from ?? null,
     To: lossy?.to ?? null,
@@ -75,11 +79,22 @@ function rowOf(facts: ClusterFacts, { identity, name, record }: StorageGroup): R
     QuarantinedMessages: quarantines.reduce((sum, found) => sum + (found?.messages ?? 0), 0),
     UnreturnedMessages: quarantines.reduce((sum, found) => sum + (found === undefined ? 0 : unreturned(found)), 0),
     QuarantinedChanges: quarantines.reduce((sum, found) => sum + (found?.changes ?? 0), 0),
+    ForkFound: fork === undefined ? null : new Date(fork.foundMs).toISOString(),
+    UncomparedCopies: [...uncomparedCopies(record)],
   };
 }
 
 function unreturned({ waiting, aside, tooOld, placeless = 0 }: QuarantineFacts): number {
   return waiting + aside + tooOld + placeless;
+}
+
+function summaryOf({ lossy, forks }: StorageGroupRecord): string {
+  const fork = forks?.at(-1);
+  const parts = [
+    ...(lossy ? [sentence(lossy)] : []),
+    ...(fork ? [`The history has forked, because ${describeFork(fork)}`] : []),
+  ];
+  return parts.length === 0 ? 'No failover with possible data loss is on record' : parts.join('. ');
 }
 
 function sentence(lossy: LossyTakeOver): string {

@@ -1,0 +1,60 @@
+/**
+ * A disk cannot tell that it was rolled back to a snapshot, and the hint is too old to tell in every case. So a copy
+ * that has not caught up with an active copy since its start compares logs before it leads (C15). These functions
+ * decide which copies it asks, and what follows if some do not respond (C16).
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { epochOf } from '../../base/lsn.ts';
+import type { ComparisonRequest, CopyView } from '../copy-control.ts';
+import { MAX_COMPARISON_WAIT_MS } from '../limits.ts';
+import { formatLevelOf } from '../register/format-level.ts';
+import { member, type StorageGroupRecord } from '../register/register-document.ts';
+import { type UnverifiedStart, uncomparedCopies } from '../register/rollback-findings.ts';
+import type { ClusterTiming } from '../timing.ts';
+import type { TakeOverDecision, TakeOverFacts } from './take-over.ts';
+
+/** An active copy that is older than the hint has been deposed, so catching up with it proves nothing. */
+export function isVerified({ verifiedEpoch = 0 }: CopyView, { hint }: StorageGroupRecord): boolean {
+  return verifiedEpoch > 0 && verifiedEpoch >= epochOf(hint.lsn);
+}
+
+/** Undefined if the takeover needs no comparison. */
+export function decideComparison(
+  { copy, storageGroup, document, view }: TakeOverFacts,
+  decision: TakeOverDecision,
+  timing: ClusterTiming,
+): ComparisonRequest | undefined {
+  const group = member(document.storageGroups, storageGroup);
+  if (decision.kind !== 'take' || group === undefined || view === undefined) return undefined;
+  if (formatLevelOf(document) < neededLevel.rollbacks || group.sharedStorage || group.epoch === 0) return undefined;
+  // A takeover with a loss gives up the other logs on purpose, and leaves a gap of its own.
+  const hasLoss = decision.lossy !== null || (group.lossy?.epoch ?? 0) > (view.logEpoch ?? 0);
+  if (hasLoss || isVerified(view, group)) return undefined;
+  const inSync = group.inSync.filter((other) => other !== copy);
+  // The register may have been rolled back too, to a time when this copy was alone in the set.
+  const peers = inSync.length > 0 ? inSync : group.copies.filter((other) => other !== copy);
+  if (peers.length === 0) return undefined;
+  return {
+    peers,
+    areInSync: inSync.length > 0,
+    timeoutMs: Math.min(timing.graceMs, MAX_COMPARISON_WAIT_MS),
+    // After a power cut the peers are starting too. Any other successor has already waited for the grace.
+    retries: inSync.length > 0 && decision.how === 'owner-restart',
+  };
+}
+
+/**
+ * Whether a copy that leads without a response from `silent` has to skip epochs and UIDs. One skip covers a whole
+ * absence: a copy that crashes again and again must not use up the UIDs of its folders.
+ */
+export function mustSkipAhead(group: StorageGroupRecord, silent: readonly string[]): boolean {
+  const covered = uncomparedCopies(group);
+  return silent.some((copy) => !covered.includes(copy));
+}
+
+export function unverifiedStart(
+  group: StorageGroupRecord,
+  { epoch, fromLsn, absent }: UnverifiedStart,
+): UnverifiedStart {
+  return { epoch, fromLsn, absent: [...new Set([...uncomparedCopies(group), ...absent])] };
+}

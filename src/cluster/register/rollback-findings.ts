@@ -1,0 +1,85 @@
+/**
+ * What the register records about copies that may have been rolled back to a snapshot (C15 to C17): an epoch that began
+ * without a comparison of logs, and forks that another copy or the archive has proved. From format level 8 on.
+ */
+import { MAX_FORKS } from '../limits.ts';
+import { withGroup } from './changes.ts';
+import { member, type RegisterDocument, type StorageGroupRecord } from './register-document.ts';
+
+/** An activation by a copy that could not compare its log with every peer since its start. */
+export interface UnverifiedStart {
+  /** The first log that continues in this epoch or a later one leaves a gap of UIDs. */
+  readonly epoch: number;
+  /** The end of the log at that time. */
+  readonly fromLsn: number;
+  /** The copies that did not respond, and have not followed since. */
+  readonly absent: readonly string[];
+}
+
+/** Committed records that the served history lacks, although no loss is on record. */
+export interface ForkFinding {
+  /** Where the records were found. */
+  readonly evidence: 'copy' | 'archive';
+  /** The last record of both histories; 0 if the log no longer reaches back to it. */
+  readonly commonLsn: number;
+}
+
+export interface Fork extends ForkFinding {
+  /** The copy that has the records. */
+  readonly holder: string;
+  /** Milliseconds since 1970, for display. */
+  readonly foundMs: number;
+  readonly isAcknowledged?: boolean;
+}
+
+/** The copies whose comparison is still outstanding. A copy that was removed is no longer expected. */
+export function uncomparedCopies({ unverified, copies }: StorageGroupRecord): readonly string[] {
+  return (unverified?.absent ?? []).filter((copy) => copies.includes(copy));
+}
+
+/** Part of the takeover that produced `taken`: the version is not raised again. */
+export function withUnverifiedStart(
+  taken: RegisterDocument,
+  storageGroup: string,
+  unverified: UnverifiedStart,
+): RegisterDocument {
+  const group = member(taken.storageGroups, storageGroup);
+  return group === undefined
+    ? taken
+    : { ...withGroup(taken, storageGroup, { ...group, unverified }), version: taken.version };
+}
+
+/** `copy` has caught up with an active copy of `epoch`, so it holds nothing that the served history lacks. */
+export function noteCompared(
+  document: RegisterDocument,
+  { storageGroup, copy, epoch }: { readonly storageGroup: string; readonly copy: string; readonly epoch: number },
+): RegisterDocument | undefined {
+  const group = member(document.storageGroups, storageGroup);
+  if (group?.unverified === undefined || epoch < group.unverified.epoch) return undefined;
+  const { unverified, ...verified } = group;
+  if (!unverified.absent.includes(copy)) return undefined;
+  const absent = uncomparedCopies(group).filter((other) => other !== copy);
+  return withGroup(
+    document,
+    storageGroup,
+    absent.length === 0 ? verified : { ...group, unverified: { ...unverified, absent } },
+  );
+}
+
+export function recordFork(document: RegisterDocument, storageGroup: string, fork: Fork): RegisterDocument | undefined {
+  const group = member(document.storageGroups, storageGroup);
+  const isSame = (known: Fork): boolean => known.holder === fork.holder && known.commonLsn === fork.commonLsn;
+  if (group === undefined || group.forks?.some(isSame) === true) return undefined;
+  return withGroup(document, storageGroup, { ...group, forks: [...(group.forks ?? []), fork].slice(-MAX_FORKS) });
+}
+
+export function openForks(group: StorageGroupRecord): readonly Fork[] {
+  return (group.forks ?? []).filter(({ isAcknowledged }) => isAcknowledged !== true);
+}
+
+export function acknowledgeForks(document: RegisterDocument, storageGroup: string): RegisterDocument | undefined {
+  const group = member(document.storageGroups, storageGroup);
+  if (group?.forks === undefined || openForks(group).length === 0) return undefined;
+  const forks = group.forks.map((fork) => ({ ...fork, isAcknowledged: true }));
+  return withGroup(document, storageGroup, { ...group, forks });
+}

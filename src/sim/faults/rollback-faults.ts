@@ -1,0 +1,101 @@
+/**
+ * Machines that are reverted to a snapshot, without the product being told (C15 to C17, N21). Each fault takes the
+ * snapshot at its beginning and reverts at its end, so a short one stays within the age of the hint.
+ */
+import { type Random, SeededRandom } from '../../base/random.ts';
+import { allCheckers } from '../checkers/all.ts';
+import type { SimulatedCluster } from '../simulated-cluster.ts';
+import type { SimulatedHost } from '../simulated-host.ts';
+import { anyHost, type Fault, isSparable, nothing, oneOf } from './fault.ts';
+import type { FaultKind, PlannedFault } from './nemesis.ts';
+import { snapshotVote } from './vote-faults.ts';
+
+/** Returns the function that reverts the machine's copy and vote, and leaves the machine off. */
+export function snapshotMachine(cluster: SimulatedCluster, host: SimulatedHost): () => void {
+  const revertCopy = host.home.takeSnapshot();
+  const revertVote = cluster.etcd === undefined && !cluster.hasMovingVotes ? snapshotVote(cluster, host.name) : nothing;
+  return () => {
+    host.losePower();
+    revertCopy();
+    revertVote();
+    host.losses.disks += 1;
+    cluster.revertedCopies.add(host.name);
+    cluster.story.tell(host.name, 'its copy is rolled back');
+  };
+}
+
+/** The same for the share and several machines, which then form a majority with an earlier register. */
+export function snapshotMajority(cluster: SimulatedCluster, hosts: readonly SimulatedHost[]): () => void {
+  const reverts = [...hosts.map((host) => snapshotMachine(cluster, host)), snapshotVote(cluster, cluster.share)];
+  return () => {
+    for (const host of cluster.hosts) host.losePower();
+    for (const revert of reverts) revert();
+    // Without a surviving copy only an archive can prove anything.
+    if (hosts.length === cluster.hosts.length) cluster.isLossAccepted = true;
+    cluster.registerWentBack(() => allCheckers(cluster));
+  };
+}
+
+/** Long enough for the reverted machines to serve alone. */
+const ABSENCE_GRACES = 5;
+
+export const rollbackFaults = {
+  /** In one of three cases the other copies lose power at the same moment, and cannot be asked. */
+  'machine rolled back': (cluster, random) => {
+    const host = anyHost(cluster, random);
+    const revert = snapshotMachine(cluster, host);
+    return () => {
+      if (!isSparable(cluster, host)) return;
+      revert();
+      host.start();
+      if (random.below(3) === 0) keepOff(cluster, othersThan(cluster, host), random);
+    };
+  },
+  'majority rolled back': (cluster, random) => {
+    const host = oneOf(random, cluster.hosts);
+    const revert = snapshotMajority(cluster, [host]);
+    return () => {
+      if (!isSparable(cluster, host) || !hasPlainVotes(cluster)) return;
+      revert();
+      host.start();
+      keepOff(cluster, othersThan(cluster, host), random);
+    };
+  },
+  'all rolled back': (cluster) => {
+    const revert = snapshotMajority(cluster, cluster.hosts);
+    const wasWhole = cluster.isWell();
+    return () => {
+      if (!wasWhole || cluster.revertedCopies.size > 0 || !hasPlainVotes(cluster)) return;
+      revert();
+      for (const host of cluster.hosts) host.start();
+    };
+  },
+} as const satisfies Record<string, Fault>;
+
+function hasPlainVotes({ etcd, hasMovingVotes }: SimulatedCluster): boolean {
+  return etcd === undefined && !hasMovingVotes;
+}
+
+function othersThan({ hosts }: SimulatedCluster, host: SimulatedHost): readonly SimulatedHost[] {
+  return hosts.filter((other) => other !== host);
+}
+
+function keepOff({ time, timing }: SimulatedCluster, hosts: readonly SimulatedHost[], random: Random): void {
+  for (const host of hosts) {
+    host.losePower();
+    time.after(random.below(ABSENCE_GRACES * timing.graceMs), () => host.start());
+  }
+}
+
+/** One seed of so many has a single machine rolled back. */
+const ROLLBACKS = 4;
+/** The hint is at most this old, so only a comparison of logs detects a younger snapshot. */
+const HINT_AGE_MS = 1_400;
+
+export function planRollback(seed: number, durationMs: number): readonly Omit<PlannedFault, 'number'>[] {
+  const random = new SeededRandom(seed ^ 0x5a9b);
+  if (random.below(ROLLBACKS) !== 0) return [];
+  const kind: FaultKind = 'machine rolled back';
+  const lastsMs = random.below(random.below(3) === 0 ? durationMs / 2 : HINT_AGE_MS);
+  return [{ kind, atMs: random.below(durationMs / 2), lastsMs, seed: random.below(0x1_0000_0000) }];
+}
