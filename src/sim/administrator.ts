@@ -34,7 +34,6 @@ export class Administrator {
   /** One after the other: what is undone was done before. */
   #last: Promise<void> = Promise.resolve();
   #wanted = 0;
-  #openMoves = 0;
   #lastInsisted: Promise<void> = Promise.resolve();
 
   constructor(options: AdministratorOptions) {
@@ -52,18 +51,11 @@ export class Administrator {
     return service.force(this.#storageGroup, name, isSetBack);
   }
 
-  /** A move has not been answered. */
-  get isMoving(): boolean {
-    return this.#openMoves > 0;
-  }
-
   /** Move-ClusteredMailboxServer. */
   async move({ name, service }: SimulatedHost, target: SimulatedHost): Promise<MoveAnswer> {
     assert(service !== undefined, `${name} runs when somebody speaks to it`);
     this.#wantedActive.add(target.name);
-    this.#openMoves += 1;
     const answer = await service.handOff(this.#storageGroup, target.name);
-    this.#openMoves -= 1;
     // As the command does.
     if (answer.kind === 'moved') target.service?.nudge();
     return answer;

@@ -302,10 +302,8 @@ async function surviveInCore(
   if (core === undefined) return undefined;
   const outcome = await liveInCore(cluster, { core, random, limitMs: RECOVERY_LIMIT_MS * slowness });
   const isAlone = core.hosts.length < cluster.hosts.length;
-  // A move whose target is not in the core holds changes back until it gives up.
-  const movingMs = cluster.administrator.isMoving ? cluster.timing.drainTimeoutMs : 0;
   if (outcome === 'lived' && !(cluster.mode === 'sync-strict' && isAlone))
-    await probe(cluster, PROBE_LIMIT_MS * slowness + movingMs, 'the smallest core serves');
+    await probe(cluster, PROBE_LIMIT_MS * slowness, 'the smallest core serves');
   return outcome;
 }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scenario } from '../../src/sim/scenario.ts';
+import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
 
 test('case 16: a move while nothing happens: the other node serves at once, and both stay in sync', async () => {
   await scenario(async (stage) => {
@@ -30,3 +31,30 @@ test('case 16: moves to and fro under load: every delivery is answered, none wai
     assert(Math.max(...waitedMs) <= 300, `the longest wait was ${Math.max(...waitedMs)} ms`);
   });
 });
+
+const targetFailures = [
+  { what: 'loses power', fail: (target: SimulatedHost) => target.losePower(), limitMs: 5_000 },
+  { what: 'is killed', fail: (target: SimulatedHost) => target.kill(), limitMs: 1_000 },
+];
+
+for (const { what, fail, limitMs } of targetFailures) {
+  test(`case 16: the target of a move ${what}: the move is aborted, and mail waits ${limitMs} ms at most`, async () => {
+    for (const mode of ['sync', 'async'] as const) {
+      await scenario(
+        async (stage) => {
+          const { active, passive, cluster } = stage;
+          await stage.deliver();
+          fail(passive);
+          stage.startDelivery();
+          await stage.sleep(50);
+          const moved = cluster.administrator.move(active, passive);
+          await stage.sleep(50);
+          await stage.becomes(`${mode}: mail is accepted`, stage.startDelivery().isAnswered, limitMs);
+          assert.equal((await moved).kind, 'not-moved');
+          assert.equal(stage.active, active);
+        },
+        { mode },
+      );
+    }
+  });
+}

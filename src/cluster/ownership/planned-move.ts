@@ -48,7 +48,7 @@ export class PlannedMove {
       resume(resource, epoch);
       const { mayBeMounted, failedMessage } = control.view();
       const fault = mayBeMounted === true ? failedMessage?.replace(/\.$/, '') : undefined;
-      return { kind: 'not-moved', reason: fault ?? `${target} did not get everything in time` };
+      return { kind: 'not-moved', reason: fault ?? `${target} failed or did not receive the whole log in time` };
     }
     const { durableLsn: lsn, generation } = control.view();
     const claim = { storageGroup, host, epoch, target, hint: { lsn, generation } };

@@ -8,7 +8,7 @@
  *          └> subscriptions -> disks ──┴> commit point -> lease check -> answer
  *             of the other copies
  */
-import { type Clock, sleep } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { makeLsn } from '../../base/lsn.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -23,12 +23,13 @@ import { checkMayWrite, readsLevel } from '../format-gate.ts';
 import { replicationLimits } from '../limits.ts';
 import { type ReplicationHello, type SourceProgress, speakerOf } from '../protocol.ts';
 import { LogHolds } from '../upkeep/log-holds.ts';
-import { PacedWatch, WATCH_INTERVAL_MS } from '../upkeep/paced-watch.ts';
+import { PacedWatch } from '../upkeep/paced-watch.ts';
 import type { Shortage } from '../upkeep/room-watch.ts';
 import { CommitPoint, type ReplicationMode } from './commit-point.ts';
 import { type CommitTimeFacts, CommitTimes } from './commit-times.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import { DatabaseGate } from './database-gate.ts';
+import { drain } from './drain.ts';
 import { InSyncMembership } from './in-sync-membership.ts';
 import { notActive, notRedundant, shortOfRoom } from './journal-problems.ts';
 import { type LogMarks, RecentItems } from './recent-items.ts';
@@ -387,18 +388,15 @@ export class ActiveCopy implements Journal {
     this.#membership.considerLeaving(this.#waiters.oldest, now);
   }
 
-  /** Resolves true when `host` holds everything that was appended, durably; false after `timeoutMs`. */
-  async drainedTo(host: string, timeoutMs: number): Promise<boolean> {
-    const { clock } = this.#options;
-    const deadline = clock.monotonicMs() + timeoutMs;
-    while (this.#ended === undefined && clock.monotonicMs() < deadline) {
+  /** Resolves true when `host` holds everything that was appended, durably; false if it fails, or after `timeoutMs`. */
+  drainedTo(host: string, timeoutMs: number): Promise<boolean> {
+    return drain(this.#options.clock, timeoutMs, () => {
+      if (this.#ended !== undefined) return undefined;
       const { endLsn, durableLsn } = this.#log;
       // On shared storage the next host reads what this one wrote.
-      const heldLsn = host === this.#options.host ? durableLsn : (this.#subscriptions.get(host)?.durableLsn ?? 0);
-      if (Math.min(heldLsn, durableLsn) >= endLsn) return true;
-      await sleep(clock, WATCH_INTERVAL_MS / 5);
-    }
-    return false;
+      const targetLsn = host === this.#options.host ? durableLsn : this.#subscriptions.get(host)?.durableLsn;
+      return { endLsn, durableLsn, targetLsn, wasConnected: this.#membership.hasSeen(host) };
+    });
   }
 
   #pokeAll(): void {

@@ -172,7 +172,9 @@ export class InSyncMembership {
   #shrinkWithout(host: string, why: string): void {
     const { requests, storageGroup, epoch, logger } = this.#options;
     const smaller = this.#commit.inSync.filter((copy) => copy !== host);
-    logger.warn({ peer: host, why }, 'asking the register to take a copy out of the in-sync set');
+    // Without a majority the request is repeated several times a second, and stays undecided.
+    if (!this.#commit.isUndecided(host))
+      logger.warn({ peer: host, why }, 'asking the register to take a copy out of the in-sync set');
     this.#begin(host, smaller, () => requests.requestShrink(storageGroup, epoch, smaller));
   }
 
