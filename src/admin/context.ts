@@ -10,6 +10,7 @@ import type { CopyView } from '../cluster/copy-control.ts';
 import type { EtcdSettings } from '../cluster/etcd/etcd.ts';
 import type { LinkStatus } from '../cluster/heartbeat/heartbeats.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
+import type { OverloadReport } from '../cluster/ownership/overload-watch.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
@@ -226,6 +227,8 @@ export interface HostCondition {
   readonly addressFault?: string;
   /** A line for its log has been waiting for the disk for seconds. */
   readonly isLogHung?: boolean;
+  /** Set while a node is too slow to keep its lease. */
+  readonly overload?: OverloadReport | undefined;
   /** Load balancers are to lead nobody here. */
   readonly isInMaintenance?: boolean;
   /** Mailboxes that have left for a storage group that is active here, and cannot arrive: each with the reason. */

@@ -26,13 +26,15 @@ import { Fencing } from './ownership/fencing.ts';
 import { LeaseRenewal } from './ownership/lease-renewal.ts';
 import { NodeSession } from './ownership/node-session.ts';
 import { ObeyedTiming } from './ownership/obeyed-timing.ts';
+import { OverloadWatch } from './ownership/overload-watch.ts';
 import { type MoveAnswer, PlannedMove } from './ownership/planned-move.ts';
 import { reportFindings } from './ownership/report-findings.ts';
+import { answerOf } from './ownership/request-answer.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
 import { type Taken, TakeOverDriver } from './ownership/take-over-driver.ts';
-import { closeFiles, growInSync, type OwnerClaim, shrinkInSync } from './register/changes.ts';
+import { closeFiles, growInSync, shrinkInSync } from './register/changes.ts';
 import { formatLevelOf } from './register/format-level.ts';
-import type { ChangeOutcome, Register } from './register/register.ts';
+import type { Register } from './register/register.ts';
 import {
   isEvicted,
   knownCopies,
@@ -48,6 +50,8 @@ import { type ClusterTiming, checkTiming } from './timing.ts';
 
 /** A copy that is called to lead begins within this time, unless something is wrong with it. */
 const CALLED_MS = 1_000;
+/** A stopping service waits no longer for the register, whatever the takeover time. */
+const STOP_TIMEOUT_MS = 3_000;
 
 export class ClusterService implements CopyRequests {
   readonly #host: string;
@@ -63,6 +67,7 @@ export class ClusterService implements CopyRequests {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #obeyed: ObeyedTiming;
+  readonly #overload: OverloadWatch;
   readonly #timing: ClusterTiming;
   /** By copy and storage group. */
   readonly #resources = new Map<string, CopyResource>();
@@ -86,7 +91,8 @@ export class ClusterService implements CopyRequests {
     this.#session = new NodeSession({
       ...options,
       logger: this.#logger,
-      timeoutMs: options.timing.registerTimeoutMs,
+      timeoutMs: () => Math.min(this.#timing.registerTimeoutMs, this.#isStopped ? STOP_TIMEOUT_MS : Infinity),
+      onJoinTimedOut: () => this.#obeyed.joinTimedOut(),
       onChosen: (document) => this.#reconcile(document),
       onSuperseded: () => {
         this.#end('superseded by another run');
@@ -101,6 +107,7 @@ export class ClusterService implements CopyRequests {
     this.#obeyed = new ObeyedTiming({ ...options, session });
     const { timing } = this.#obeyed;
     this.#timing = timing;
+    this.#overload = new OverloadWatch({ ...options, timing });
     const { addresses: port } = options;
     const addresses = port && new AddressKeeper({ ...options, port, session, timing });
     this.#addresses = addresses;
@@ -221,19 +228,20 @@ export class ClusterService implements CopyRequests {
       isSuperseded: this.#session.isSuperseded,
       isEvicted: this.#isEvicted,
       resources: new Map(resources),
+      overload: this.#overload.report(this.#clock.monotonicMs()),
     };
   }
 
   async requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestAnswer> {
     const claim = { storageGroup, host: this.#host, epoch, inSync };
     const outcome = await this.#session.change((document) => shrinkInSync(document, claim));
-    return this.#answer(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
+    return answerOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
   }
 
   async requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestAnswer> {
     const claim = { storageGroup, host: this.#host, epoch, joiner };
     const outcome = await this.#session.change((document) => growInSync(document, claim));
-    return this.#answer(outcome, claim, (group) => group.inSync.includes(joiner));
+    return answerOf(outcome, claim, (group) => group.inSync.includes(joiner));
   }
 
   async publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
@@ -297,8 +305,9 @@ export class ClusterService implements CopyRequests {
     const peeked = await this.#register.peek({ timeoutMs: this.#timing.peekTimeoutMs, watcher: this.#host });
     this.#hasMajority = peeked !== undefined;
     this.#onPeeked?.(peeked?.document);
-    if (peeked === undefined || this.#session.isSuperseded) return;
     const nowMs = this.#clock.monotonicMs();
+    this.#overload.peeked(peeked?.document, [...this.#resources.values()], nowMs);
+    if (peeked === undefined || this.#session.isSuperseded) return;
     // The addresses wait for another host.
     if (this.#isStopped) return this.#addresses?.look(peeked.document, nowMs);
     this.#peeked = { document: peeked.document, seenAtMs: nowMs };
@@ -349,7 +358,7 @@ export class ClusterService implements CopyRequests {
     const group = member(document.storageGroups, resource.storageGroup);
     const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
     const mayTake = !isGivenUp && !this.#hasBusySibling(resource);
-    if (decision.kind === 'take' && mayTake)
+    if (decision.kind === 'take' && mayTake && !this.#overload.delays(resource, document, nowMs))
       this.#inBackground(resource, this.#take(resource, document, decideTakeOver));
     else if (decision.kind === 'fence' && group !== undefined)
       this.#inBackground(resource, this.#fencing.cutOff(resource, group, decision.copy));
@@ -457,17 +466,6 @@ export class ClusterService implements CopyRequests {
     if (group.mode !== active.mode) return `the mode is ${group.mode} from now on`;
     const formatLevel = formatLevelOf(document);
     return formatLevel === active.formatLevel ? undefined : `the format level is ${formatLevel} from now on`;
-  }
-
-  #answer(
-    outcome: ChangeOutcome,
-    claim: OwnerClaim,
-    isFulfilled: (group: StorageGroupRecord) => boolean,
-  ): RequestAnswer {
-    if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') return 'unknown';
-    const group = outcome.document && member(outcome.document.storageGroups, claim.storageGroup);
-    const isOwned = isOn(group?.active, claim.host) && group?.epoch === claim.epoch;
-    return group !== undefined && isOwned && isFulfilled(group) ? 'changed' : 'refused';
   }
 
   #end(reason: string): void {

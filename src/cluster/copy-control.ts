@@ -25,6 +25,8 @@ export interface CopyView {
   readonly seeding: boolean;
   readonly resynchronizing: boolean;
   readonly initializing: boolean;
+  /** It follows the active copy, or lost that connection to a timeout: nothing shows that the active copy has died. */
+  readonly sourceMayLive?: boolean;
   /** Its baseline is complete, its log verified and unbroken up to durableLsn: it could be made active. */
   readonly mayTakeOver: boolean;
   /** It comes from a backup, so it may lack what was acknowledged although its log reaches the hint. */

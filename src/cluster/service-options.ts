@@ -4,6 +4,7 @@ import type { Logger } from '../base/logger.ts';
 import type { Problem } from '../base/problem.ts';
 import type { AddressPort } from './addresses/address-keeper.ts';
 import type { FenceHost } from './ownership/fencing.ts';
+import type { OverloadReport } from './ownership/overload-watch.ts';
 import type { SoftwareFormats } from './register/format-level.ts';
 import type { Register } from './register/register.ts';
 import type { RegisterDocument } from './register/register-document.ts';
@@ -41,6 +42,8 @@ export interface ServiceStatus {
   readonly hasMajority: boolean;
   readonly isSuperseded: boolean;
   readonly isEvicted: boolean;
+  /** Set while this host is too slow to keep its lease. */
+  readonly overload?: OverloadReport | undefined;
   readonly resources: ReadonlyMap<
     string,
     { readonly activeEpoch: number | null; readonly waitReason: string | undefined }

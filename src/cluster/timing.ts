@@ -68,6 +68,14 @@ export const MAX_GRACE_MS = 60_000;
 /** Lease and grace are multiples of it, so that each follows from the other without a remainder. */
 export const TIME_STEP_MS = 100;
 
+/**
+ * The factor by which timeouts grow with the takeover time, at least 1. A longer takeover time is set for slow machines,
+ * and would not help them if a renewal still had to finish within a second. No safety rule depends on these timeouts.
+ */
+export function timeoutScale(graceMs: number, usualGraceMs = usualTimes.graceMs): number {
+  return Math.max(1, graceMs / usualGraceMs);
+}
+
 /** That is over when `graceMs` are, whatever the clocks do. */
 export function longestLeaseMs(graceMs: number): number {
   const leaseMs = (graceMs * (1 - CLOCK_DRIFT) - defaultTiming.clockJumpMs) / (1 + CLOCK_DRIFT);

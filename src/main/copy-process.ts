@@ -11,6 +11,7 @@ import { type SpamController, SpamTeacher } from '../access/spam-teacher.ts';
 import { AssembledCopy } from '../assembly/assembled-copy.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
+import { silenceReasons } from '../base/wire/network.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
 import { defaultTiming } from '../cluster/timing.ts';
 import { identityFolders, readIdentity } from '../host/certificates/identity.ts';
@@ -131,7 +132,7 @@ function openLink(
       logger.error({ method, reason: messageOf(error) }, 'a step asked by the cluster service failed'),
     rereadSettings,
     onHostsChanged: (latest) => adoptHosts(config, latest, network()),
-    onNetworkLost: (peer, name) => network().closeOver(peer, name, `${name} is lost`),
+    onNetworkLost: (peer, name) => network().closeOver(peer, name, silenceReasons.networkLost(name)),
     onNetworkBack: (peer, name) => network().returnTo(peer, name),
   });
 }

@@ -9,7 +9,7 @@ import { storageMethods } from '../admin/host-methods.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
-import type { Channel } from '../base/wire/network.ts';
+import { type Channel, silenceReasons } from '../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import type { AddressPort } from '../cluster/addresses/address-keeper.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
@@ -20,7 +20,7 @@ import type { RegisterDocument } from '../cluster/register/register-document.ts'
 import { RegisterNews } from '../cluster/register/register-news.ts';
 import type { Periodical } from '../cluster/run-periodically.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
-import { defaultTiming } from '../cluster/timing.ts';
+import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { hostFiles } from '../host/config/cluster-files.ts';
 import { type HostConfig, hostEntry, loadWrittenConfig } from '../host/config/config.ts';
 import { lockFolder } from '../host/disk/folder-lock.ts';
@@ -132,11 +132,11 @@ function stopEvicted(): void {
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterNews();
-  const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews);
+  const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews, () => cluster.timing);
   const { local, register, keptRegister } = votes;
   const onPeeked = peeksTo(onNews, () => admin);
   const ways = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
-  const cluster = openClusterService(parts, register, ways);
+  const cluster: ClusterService = openClusterService(parts, register, ways);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   onLost.push((peer, name) => copies.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
@@ -151,7 +151,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
   const asked = { links, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
-  const reports = reportsOf(register, () => admin);
+  const reports = reportsOf(register, cluster, () => admin);
   const conditions = new HostConditions({ config, dataFolder, ...asked, ...reports, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
@@ -201,8 +201,9 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
 }
 
 /** For the host's condition. */
-function reportsOf(register: HostRegister['register'], admin: () => AdminService) {
+function reportsOf(register: HostRegister['register'], cluster: ClusterService, admin: () => AdminService) {
   return {
+    overload: () => cluster.status().overload,
     etcdFault: () => etcdFault(register),
     internet: () => admin().internet.report,
     description: () => admin().description.report,
@@ -310,7 +311,11 @@ function mailboxOrders({
 
 type OnNetwork = (peer: string, network: string) => void;
 
-function openRegister({ config, dataFolder, identity, logger, fail }: HostParts, onChange: () => void) {
+function openRegister(
+  { config, dataFolder, identity, logger, fail }: HostParts,
+  onChange: () => void,
+  timing: () => ClusterTiming,
+) {
   const onLost: OnNetwork[] = [];
   const onBack: OnNetwork[] = [];
   const networks = openHostNetworks({
@@ -332,8 +337,9 @@ function openRegister({ config, dataFolder, identity, logger, fail }: HostParts,
     logger,
     onListenError: (_endpoint, problem) => fail(problem.message),
   });
-  onLost.push((peer, name) => network.closeOver(peer, name, `${name} is lost`));
-  const links = new HostLinks({ network, clock: machineClock });
+  onLost.push((peer, name) => network.closeOver(peer, name, silenceReasons.networkLost(name)));
+  const timeoutScale = (): number => timing().registerTimeoutMs / defaultTiming.registerTimeoutMs;
+  const links = new HostLinks({ network, clock: machineClock, timeoutScale });
   const votes = openHostRegister({
     config,
     dataFolder,

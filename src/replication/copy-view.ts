@@ -10,7 +10,7 @@ export interface CopySituation {
   readonly state: CopyView['state'];
   readonly files: CopyFiles;
   readonly history: Pick<CopyHistory, 'verifiedEpoch' | 'fork'>;
-  readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'hold'> | undefined;
+  readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'hold' | 'sourceMayLive'> | undefined;
   /** Why it cannot be used, whoever is active. */
   readonly failure: string | null;
   readonly isSuspended: boolean;
@@ -46,6 +46,7 @@ export function viewOf(situation: CopySituation): CopyView {
     initializing:
       state === 'starting' ||
       (isPassive && !isSuspended && !isSeeding && hold === null && follower?.following !== true),
+    sourceMayLive: isPassive && situation.follower?.sourceMayLive === true,
     mayTakeOver:
       (isPassive || state === 'active') &&
       !isSeeding &&

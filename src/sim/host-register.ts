@@ -6,6 +6,7 @@ import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
 import type { EtcdAccess } from '../cluster/quorum/etcd-votes.ts';
 import type { Decide, Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import type { ClusterTiming } from '../cluster/timing.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { KeptOnDisk } from './etcd/kept-on-disk.ts';
 import type { HostOptions } from './host-options.ts';
@@ -21,6 +22,8 @@ export interface HostRegisterOptions {
   readonly own: SimulatedVote;
   readonly disk: SimulatedDisk;
   readonly process: SimulatedProcess;
+  /** The host, whose service says how long requests may take. */
+  readonly node: { readonly service: { readonly timing: ClusterTiming } | undefined };
 }
 
 /** `acceptorSet`: where the set of votes changes. */
@@ -30,11 +33,13 @@ export function openHostRegister(options: HostRegisterOptions): {
 } {
   const { host, network, clock, own } = options;
   const { name, votes, identity, ports } = host;
+  const timeoutScale = (): number =>
+    (options.node.service ?? host).timing.registerTimeoutMs / host.timing.registerTimeoutMs;
   const asked = votes.map((vote) =>
-    vote === name ? own.as(vote, identity) : remoteVote(vote, identity, network, clock),
+    vote === name ? own.as(vote, identity) : remoteVote(vote, identity, network, clock, timeoutScale),
   );
   const acceptors = ports.wrapAcceptors?.(asked, name) ?? asked;
-  const user = { name, network, clock, random: options.random, own };
+  const user = { name, network, clock, random: options.random, own, timeoutScale };
   const acceptorSet = host.movingVotes?.open({ ...user, logger: host.story.logger(name), etcd: etcdAccess(options) });
   const held = acceptorSet && host.etcd && heldToItsWord(acceptorSet, host);
   const register = held ?? acceptorSet ?? new CasPaxosRegister({ ...user, acceptors, proposer: name });

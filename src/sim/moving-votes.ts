@@ -28,6 +28,7 @@ export interface VotesUser {
   /** On its own disk. */
   readonly own?: SimulatedVote;
   readonly etcd?: EtcdAccess | undefined;
+  readonly timeoutScale?: () => number;
 }
 
 type OnChosen = (before: RegisterDocument | undefined, after: RegisterDocument) => void;
@@ -65,7 +66,7 @@ export class MovingVotes {
         ask:
           place.name === name && own !== undefined
             ? (request) => own.ask(request)
-            : askRemoteVote(place.name, network, clock),
+            : askRemoteVote(place.name, network, clock, user.timeoutScale),
       }),
       onLearned: (set) => void this.#known.set(name, set),
       proposer: name,

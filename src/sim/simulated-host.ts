@@ -245,7 +245,7 @@ export class SimulatedHost {
   #register(service: SimulatedProcess, own: SimulatedVote): Register {
     const network = this.#options.network.of(this.name, service, this.#isDown);
     const common = { host: this.#options, network, clock: this.#clockOf(service), random: this.#derivedRandom(), own };
-    const { register, acceptorSet } = openHostRegister({ ...common, disk: this.disk, process: service });
+    const { register, acceptorSet } = openHostRegister({ ...common, disk: this.disk, process: service, node: this });
     this.acceptorSet = acceptorSet;
     return register;
   }

@@ -168,6 +168,11 @@ const advice: Readonly<Record<string, Advice>> = {
     page: 'docs/settings.md',
   },
   HostLog: failures('The log of a host cannot be written', 'hung', 'Check its disk. Mail is not affected.'),
+  HostOverload: failures(
+    'A host is overloaded',
+    'overload',
+    'Reduce its load, or allow more time with Set-Cluster -TakeoverTime.',
+  ),
   QueueDiskSpace: failures('A disk is nearly full', 'disk-full', 'Free space on that disk. Delete nothing in queues/.'),
   QueueRedundancy: failures(
     'Queued mail is not redundant',

@@ -3,6 +3,8 @@
  * queue room? Pure functions; undefined = nothing is wrong.
  */
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { overloadLimits } from '../../cluster/ownership/overload-watch.ts';
+import { MAX_GRACE_MS } from '../../cluster/timing.ts';
 import type { CertificateReport, FrontEndReport, FrontEndTraffic, HostCondition, HostReport } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { spamChecks } from '../mailflow/spam-filter.ts';
@@ -36,6 +38,7 @@ export function hostChecks(
       ...(condition.etcdFault === undefined ? [] : [{ server, check: 'EtcdAccess', error: condition.etcdFault }]),
       ...internetChecks(condition),
       ...moveChecks(condition),
+      ...overloadChecks(condition),
       ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
@@ -70,6 +73,20 @@ function internetChecks({ host: server, internet = {} }: HostCondition): readonl
 
 function moveChecks({ host: server, stuckMoves = [] }: HostCondition): readonly CheckResult[] {
   return stuckMoves.length === 0 ? [] : [{ server, check: 'MailboxMoves', error: joined(stuckMoves) }];
+}
+
+function overloadChecks({ host: server, overload }: HostCondition): readonly CheckResult[] {
+  if (overload === undefined) return [];
+  const { failovers, stalls, graceMs } = overload;
+  const facts = [
+    `failovers in the last ${overloadLimits.failoverWindowMs / 60_000} minutes: ${failovers}`,
+    `stalls in the last ${overloadLimits.stallWindowMs / 60_000}: ${stalls}`,
+  ];
+  const longerSeconds = Math.ceil(Math.min(4 * graceMs, MAX_GRACE_MS) / 1_000);
+  const setting = graceMs < MAX_GRACE_MS ? `, or run Set-Cluster -TakeoverTime ${longerSeconds}s` : '';
+  const state = `this host is overloaded, and has lost storage groups while it was running (${facts.join(', ')})`;
+  const error = `${state}. Reduce the load on its CPUs, disks and network${setting}`;
+  return [{ server, check: 'HostOverload', error }];
 }
 
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {

@@ -75,6 +75,16 @@ export function frameLength(frame: Frame): number {
   return frameParts(frame).reduce((sum, part) => sum + part.length, 0);
 }
 
+/** Reasons for which this end closes a channel whose peer may only be slow. A process that dies closes its channels. */
+export const silenceReasons = {
+  timeout: (limitMs: number) => `nothing was heard for ${limitMs} ms`,
+  networkLost: (network: string) => `${network} is lost`,
+};
+
+export function isSilenceReason(reason: string): boolean {
+  return /^nothing was heard for \d+ ms$| is lost$/.test(reason);
+}
+
 export const networkLimits = {
   /** A log record carries a whole message, so a frame must hold the largest one and its envelope. */
   maxFrameBytes: 192 * 1024 * 1024,

@@ -9,7 +9,7 @@ import type { AcceptorIdentity } from '../votes/acceptor.ts';
 import { withinTime } from '../within-time.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, Read, StoredKey, Transaction, TransactionResult } from './etcd.ts';
-import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS } from './limits.ts';
+import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS, scaledMs } from './limits.ts';
 import { HEAD, LEASES, OWNER, ownerText, parseHead, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
@@ -46,7 +46,11 @@ export class EtcdReader {
   }
 
   get isJustBack(): boolean {
-    return this.#options.clock.monotonicMs() - this.#outageEndedMs < AFTER_OUTAGE_MS;
+    return this.#options.clock.monotonicMs() - this.#outageEndedMs < this.#scaled(AFTER_OUTAGE_MS);
+  }
+
+  #scaled(usualMs: number): number {
+    return scaledMs(usualMs, this.cache.document ?? this.#options.memory.document);
   }
 
   distrust(): void {
@@ -70,7 +74,7 @@ export class EtcdReader {
       this.distrust();
       throw error;
     } finally {
-      this.#timeoutMs = nextTimeoutMs(this.#timeoutMs, clock.monotonicMs() - sentMs);
+      this.#timeoutMs = nextTimeoutMs(this.#timeoutMs, clock.monotonicMs() - sentMs, this.#scaled(LONG_TIMEOUT_MS));
     }
   }
 
@@ -144,7 +148,7 @@ export class EtcdReader {
 
   #answered(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    if (nowMs - (this.#answeredMs ?? nowMs) >= OUTAGE_MS) this.#outageEndedMs = nowMs;
+    if (nowMs - (this.#answeredMs ?? nowMs) >= this.#scaled(OUTAGE_MS)) this.#outageEndedMs = nowMs;
     this.#answeredMs = nowMs;
     this.#answeredWallMs = this.#options.clock.wallMs();
   }
@@ -155,8 +159,8 @@ function changedJustNow(): Problem {
 }
 
 /** It grows at once with a slow answer, and shrinks slowly. A fixed one would turn a slow etcd into none. */
-function nextTimeoutMs(timeoutMs: number, tookMs: number): number {
-  return Math.min(LONG_TIMEOUT_MS, Math.max(REQUEST_TIMEOUT_MS, 2 * tookMs, 0.9 * timeoutMs));
+function nextTimeoutMs(timeoutMs: number, tookMs: number, longestMs: number): number {
+  return Math.min(longestMs, Math.max(REQUEST_TIMEOUT_MS, 2 * tookMs, 0.9 * timeoutMs));
 }
 
 export function leaseReads(hosts: readonly string[]): readonly Read[] {

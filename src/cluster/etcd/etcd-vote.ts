@@ -31,7 +31,7 @@ import { type AcceptorState, stepAcceptor } from '../votes/acceptor-state.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, KeyValue, Read, TransactionResult } from './etcd.ts';
 import { valueIn } from './etcd-reader.ts';
-import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS } from './limits.ts';
+import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS, scaledMs } from './limits.ts';
 import { changedKeys, HEAD, OWNER, ownerText, parseHead, parseKey, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
@@ -78,12 +78,16 @@ export class EtcdVote {
     this.#memory = memory;
   }
 
+  get #longTimeoutMs(): number {
+    return scaledMs(LONG_TIMEOUT_MS, this.#memory.document);
+  }
+
   /** A peek shows no value. Problem('EtcdWentBack' | 'EtcdTaken' | 'EtcdDamaged' | 'AcceptorRace'), or of the port. */
   async ask(request: AcceptorRequest): Promise<AcceptorReply> {
     assert(request.kind !== 'accept', 'etcd is changed by transactions');
     const isCheck = request.kind === 'peek' && !asksToWrite(request);
     for (let attempt = 0; attempt < MAX_VOTE_ATTEMPTS; attempt++) {
-      const loaded = await (isCheck ? this.#loadQuickly() : this.#load(LONG_TIMEOUT_MS));
+      const loaded = await (isCheck ? this.#loadQuickly() : this.#load(this.#longTimeoutMs));
       const reply = await this.#step(loaded, request);
       if (reply !== undefined) return reply;
     }
@@ -92,7 +96,7 @@ export class EtcdVote {
 
   /** Whether the register of this identity is here, perhaps known by other URLs or credentials. */
   async hasRegister(identity: AcceptorIdentity): Promise<boolean> {
-    const loaded = await this.#load(LONG_TIMEOUT_MS);
+    const loaded = await this.#load(this.#longTimeoutMs);
     const { record } = loaded;
     return isOf(record, identity) && isLive(record) && faultOf(loaded) === undefined;
   }
@@ -107,7 +111,7 @@ export class EtcdVote {
     known: { readonly incarnation: number; readonly version: number },
   ): Promise<void> {
     const identity = { clusterId: document.clusterId, incarnation: document.votes.incarnation };
-    const loaded = await this.#load(LONG_TIMEOUT_MS);
+    const loaded = await this.#load(this.#longTimeoutMs);
     this.#mustBeOurs(loaded.record, identity);
     const state = { identity, promised: NO_BALLOT, accepted: { ballot: NO_BALLOT, value: '' }, set: document.votes };
     const { record } = loaded;
@@ -144,7 +148,7 @@ export class EtcdVote {
   /** One member that hangs must not hold a check up. After two failures it is more likely that all are slow. */
   async #loadQuickly(): Promise<Loaded> {
     try {
-      const loaded = await this.#load(this.#failedChecks < 2 ? REQUEST_TIMEOUT_MS : LONG_TIMEOUT_MS);
+      const loaded = await this.#load(this.#failedChecks < 2 ? REQUEST_TIMEOUT_MS : this.#longTimeoutMs);
       this.#failedChecks = 0;
       return loaded;
     } catch (error) {
@@ -201,7 +205,7 @@ export class EtcdVote {
   }
 
   #transact(expected: readonly KeyValue[], writes: readonly KeyValue[], reads: readonly Read[] = []) {
-    return this.etcd.transact({ expected, writes, reads, otherwise: [] }, LONG_TIMEOUT_MS);
+    return this.etcd.transact({ expected, writes, reads, otherwise: [] }, this.#longTimeoutMs);
   }
 
   async #mustNotHaveGoneBack(loaded: Loaded): Promise<void> {

@@ -1,4 +1,11 @@
 /** Every bound of the register in etcd. */
+import type { RegisterDocument } from '../register/register-document.ts';
+import { timeoutScale } from '../timing.ts';
+
+/** LONG_TIMEOUT_MS, and the length of an outage and of the wait after it, grow with the takeover time of `document`. */
+export function scaledMs(usualMs: number, document: RegisterDocument | undefined): number {
+  return Math.round(usualMs * timeoutScale(document?.takeoverMs ?? 0));
+}
 
 /** Of one request, while etcd is quick. A member that hangs must leave time to ask another one before a lease ends. */
 export const REQUEST_TIMEOUT_MS = 500;

@@ -16,7 +16,8 @@ export interface NodeSessionOptions {
   readonly register: Register;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly timeoutMs: number;
+  readonly timeoutMs: () => number;
+  readonly onJoinTimedOut: () => void;
   /** A document that was certainly the register's, never older than the one before. */
   readonly onChosen: (document: RegisterDocument) => void;
   readonly onSuperseded: () => void;
@@ -62,13 +63,19 @@ export class NodeSession {
 
   /** Draws an incarnation. Tried again until it is known which one: until then this run does nothing else. */
   async join(): Promise<void> {
+    const { clock, timeoutMs, onJoinTimedOut } = this.#options;
+    const startMs = clock.monotonicMs();
     const drawn = new Set<number>();
     const outcome = await this.change((document) => {
       const joined = startNode(document, this.host, this.#options.formats);
       if (joined !== undefined) drawn.add(joined.nodes[this.host]?.incarnation ?? 0);
       return joined;
     });
-    if (outcome.kind !== 'changed') return;
+    if (outcome.kind !== 'changed') {
+      // A timer may fire slightly early.
+      if (clock.monotonicMs() - startMs >= 0.9 * timeoutMs()) onJoinTimedOut();
+      return;
+    }
     const incarnation = member(outcome.document.nodes, this.host)?.incarnation ?? 0;
     if (!drawn.has(incarnation)) {
       this.#supersede();
@@ -82,7 +89,8 @@ export class NodeSession {
     decide: (document: RegisterDocument) => RegisterDocument | undefined,
     { isRenewal = false } = {},
   ): Promise<ChangeOutcome> {
-    const { register, timeoutMs } = this.#options;
+    const { register } = this.#options;
+    const timeoutMs = this.#options.timeoutMs();
     const outcome = await register.change(
       (document) => (document === undefined || this.#wasRolledBack(document) ? undefined : decide(document)),
       { timeoutMs, isRenewal },

@@ -2,14 +2,14 @@
  * The times that this host goes by, as parts of one ClusterTiming that is read whenever it is needed. What is in use is
  * never a longer lease nor a shorter grace than the register has of this host (takeover-times.ts): what is safe at once
  * is done before it is said, the rest after. A change whose outcome is not known is obeyed as if it had happened, until
- * the register answers again.
+ * the register answers again. The register's timeouts grow with the grace.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import { obeyedBy, obeyTimes, reachableTimes } from '../register/takeover-times.ts';
-import type { ClusterTiming, TakeoverTimes } from '../timing.ts';
+import { type ClusterTiming, MAX_GRACE_MS, type TakeoverTimes, timeoutScale } from '../timing.ts';
 import { documentOf, type NodeSession } from './node-session.ts';
 
 export interface ObeyedTimingOptions {
@@ -32,11 +32,14 @@ export class ObeyedTiming {
   #aim: TakeoverTimes | undefined;
   #aimedMs = 0;
   #isBusy = false;
+  /** The factor of the timeouts until the register has answered once. */
+  #guessedScale: number | undefined = 1;
 
   constructor(options: ObeyedTimingOptions) {
     this.#options = options;
     this.#said = options.timing;
     const inUse = (): TakeoverTimes => this.#inUse();
+    const scaled = (ms: number): number => Math.round(ms * this.#scale);
     this.timing = {
       ...options.timing,
       get leaseMs() {
@@ -45,7 +48,26 @@ export class ObeyedTiming {
       get graceMs() {
         return inUse().graceMs;
       },
+      get registerTimeoutMs() {
+        return scaled(options.timing.registerTimeoutMs);
+      },
+      get peekTimeoutMs() {
+        return scaled(options.timing.peekTimeoutMs);
+      },
+      get ownerPatienceMs() {
+        return Math.max(options.timing.ownerPatienceMs, 2 * inUse().graceMs);
+      },
     };
+  }
+
+  get #scale(): number {
+    return this.#guessedScale ?? timeoutScale(this.#inUse().graceMs, this.#options.timing.graceMs);
+  }
+
+  /** A starting host cannot read the takeover time if the votes are too slow for the usual timeouts, so it doubles them. */
+  joinTimedOut(): void {
+    if (this.#guessedScale !== undefined)
+      this.#guessedScale = Math.min(2 * this.#guessedScale, timeoutScale(MAX_GRACE_MS));
   }
 
   #inUse(): TakeoverTimes {
@@ -54,6 +76,7 @@ export class ObeyedTiming {
 
   /** `document` is certainly the register's. */
   chosen(document: RegisterDocument): void {
+    this.#guessedScale = undefined;
     const node = member(document.nodes, this.#options.host);
     const isUsual = document.takeoverMs === undefined && node?.times === undefined;
     this.#said = isUsual ? this.#options.timing : obeyedBy(node);

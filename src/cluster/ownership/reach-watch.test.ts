@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { copyView, documentOf, GROUP } from '../testing/documents.ts';
+import { defaultTiming } from '../timing.ts';
 import { ReachWatch } from './reach-watch.ts';
 
 /**
@@ -14,6 +15,7 @@ function storyOf(frontEndsAtA: readonly string[], frontEndsAtB: readonly string[
   const watch = new ReachWatch({
     frontEndHosts: () => ['hub1'],
     cluster: {
+      timing: defaultTiming,
       status: () => ({ document: documentOf({ sharedStorage }) }) as never,
       handOff: async (_storageGroup, target) => {
         moves.push(target);

@@ -9,10 +9,11 @@ import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import { type Periodical, runPeriodically } from '../run-periodically.ts';
+import { timeoutScale } from '../timing.ts';
 import { betterReached, heirsOf, isCloseBehind, reachOf } from './reach.ts';
 
 const LOOK_INTERVAL_MS = 500;
-/** A front end that is started again finds its copies one after the other. */
+/** A front end that is started again finds its copies one after the other. Grows with the takeover time. */
 const PATIENCE_MS = 1_000;
 
 /** A copy of a storage group. */
@@ -24,7 +25,7 @@ export interface WatchedCopy {
 export interface ReachWatchOptions {
   /** Hosts that have front ends. */
   readonly frontEndHosts: () => readonly string[];
-  readonly cluster: Pick<ClusterService, 'status' | 'handOff'>;
+  readonly cluster: Pick<ClusterService, 'status' | 'handOff' | 'timing'>;
   /** Of this host. */
   readonly copies: {
     readonly all: readonly WatchedCopy[];
@@ -78,7 +79,7 @@ export class ReachWatch {
     const nowMs = clock.monotonicMs();
     const sinceMs = this.#sinceMs.get(storageGroup) ?? nowMs;
     this.#sinceMs.set(storageGroup, sinceMs);
-    if (nowMs - sinceMs < PATIENCE_MS) return;
+    if (nowMs - sinceMs < PATIENCE_MS * timeoutScale(cluster.timing.graceMs)) return;
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
     if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
     logger.warn({ storageGroup, target }, 'clients cannot reach this copy: handing over');

@@ -74,6 +74,8 @@ export interface AcceptorSetOptions {
   readonly openVote: (place: Exclude<AcceptorPlace, EtcdPlace>) => Vote;
   /** Absent: etcd is never among its votes. */
   readonly etcd?: EtcdAccess | undefined;
+  /** The factor for the timeout of one request (timing.ts). Absent: 1. */
+  readonly timeoutScale?: () => number;
   readonly onLearned?: (set: KnownSet) => void;
   /** As for a register. */
   readonly proposer: string;
@@ -372,9 +374,9 @@ export class AcceptorSet implements Register {
   }
 
   #ask(place: AcceptorPlace, request: Parameters<AskAcceptor>[0]): Promise<AcceptorReply> {
-    const { clock } = this.#options;
+    const { clock, timeoutScale = () => 1 } = this.#options;
     const answer = this.#voteAt(place).ask(request);
-    return withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS, `ask ${place.name}`, answer);
+    return withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS * timeoutScale(), `ask ${place.name}`, answer);
   }
 
   #peekRaw(place: AcceptorPlace): Promise<AcceptorReply> {

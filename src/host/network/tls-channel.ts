@@ -11,7 +11,14 @@ import { hold } from '../../base/discard.ts';
 import { messageOf } from '../../base/problem.ts';
 import { ReusedBlocks } from '../../base/reused-blocks.ts';
 import { DrainWaiters } from '../../base/wire/drain-waiters.ts';
-import { type Channel, type Frame, frameLength, frameParts, networkLimits } from '../../base/wire/network.ts';
+import {
+  type Channel,
+  type Frame,
+  frameLength,
+  frameParts,
+  networkLimits,
+  silenceReasons,
+} from '../../base/wire/network.ts';
 import { keyOfCertificate } from '../certificates/identity.ts';
 import { ByteQueue } from '../disk/byte-queue.ts';
 import { FrameDecoder } from './frame-decoder.ts';
@@ -275,7 +282,7 @@ export class TlsChannel implements Channel {
   #beat(): void {
     if (!this.#paused && performance.now() - this.#heardAt > SILENCE_LIMIT_MS) {
       this.#socket.destroy();
-      return this.#end(`nothing was heard for ${SILENCE_LIMIT_MS} ms`);
+      return this.#end(silenceReasons.timeout(SILENCE_LIMIT_MS));
     }
     // A heartbeat in the middle of a frame would be taken for a part of it.
     if (!this.#sentSinceHeartbeat && this.unsentBytes === 0) this.#socket.write(Buffer.alloc(4));

@@ -38,6 +38,7 @@ export interface HostConditionsOptions {
   readonly etcdFault: () => Promise<string | undefined>;
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
+  readonly overload: () => HostCondition['overload'];
   readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
   readonly clock: Clock;
 }
@@ -100,6 +101,7 @@ export class HostConditions {
       internet: this.#options.internet(),
       description: this.#options.description(),
       ...this.#options.balancing(),
+      overload: this.#options.overload(),
       turns: this.#turns.report(),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };

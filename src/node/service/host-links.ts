@@ -9,8 +9,11 @@ import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
+import { withinTime } from '../../cluster/within-time.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
+/** The other host ends a handshake after this time. */
+const LONGEST_CONNECT_MS = 5_000;
 /** After a failed attempt, questions to that host fail at once for this long. */
 const REST_MS = 100;
 const POLL_MS = 200;
@@ -27,11 +30,14 @@ interface Link {
 }
 
 export class HostLinks {
+  /** The factor for timeouts on which a lease depends (cluster/timing.ts). */
+  readonly timeoutScale: () => number;
   readonly #network: Network;
   readonly #clock: Clock;
   readonly #links = new Map<string, Link>();
 
-  constructor(options: { network: Network; clock: Clock }) {
+  constructor(options: { network: Network; clock: Clock; timeoutScale?: () => number }) {
+    this.timeoutScale = options.timeoutScale ?? (() => 1);
     this.#network = options.network;
     this.#clock = options.clock;
   }
@@ -118,12 +124,19 @@ export class HostLinks {
       throw temporaryProblem('Unreachable', `Cannot reach ${host}: it did not answer a moment ago`);
     }
     link.connecting ??= this.#connect(host, link);
-    return link.connecting;
+    if (this.timeoutScale() === 1) return link.connecting;
+    // A slow handshake goes on for the next caller. This one may be a status command that must not wait for a dead host.
+    const deadlineMs = this.#clock.monotonicMs() + CONNECT_TIMEOUT_MS;
+    return withinTime(this.#clock, deadlineMs, `reach ${host}`, link.connecting).catch((error: unknown) => {
+      if (!isProblem(error, 'TimedOut')) throw error;
+      throw temporaryProblem('Unreachable', `Cannot reach ${host}: no answer within ${CONNECT_TIMEOUT_MS} ms`);
+    });
   }
 
   async #connect(host: string, link: Link): Promise<Rpc> {
     try {
-      const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS);
+      const timeoutMs = Math.min(CONNECT_TIMEOUT_MS * this.timeoutScale(), LONGEST_CONNECT_MS);
+      const channel = await this.#network.connect(`${host}/cluster`, timeoutMs);
       link.rpc = new Rpc(channel, { clock: this.#clock });
       return link.rpc;
     } catch (error) {

@@ -20,10 +20,13 @@ import { voteCallers } from '../service/host-callers.ts';
 import type { HostLinks } from '../service/host-links.ts';
 import type { ShareVotes } from './share-votes.ts';
 
+/** With the default takeover time. */
+const ASK_TIMEOUT_MS = 1_000;
+
 /** Both are read by cluster/votes/acceptor-message.ts, and who may ask depends on what it is. */
 const acceptorMethod = defineMethod('acceptor', {
   callers: voteCallers.look,
-  timeoutMs: 1_000,
+  timeoutMs: ASK_TIMEOUT_MS,
   question: unchecked<unknown>(),
   answer: unchecked<unknown>(),
 });
@@ -48,7 +51,8 @@ export function openVote(
     return { name, ask: (request) => shares.ask({ name, clusterId: config.cluster.id, path, request }) };
   }
   if (name === config.host && local !== undefined) return { name, ask: (request) => local.ask(request) };
-  const ask: Vote['ask'] = async (request) => parseAcceptorReply(await links.ask(name, acceptorMethod, request));
+  const ask: Vote['ask'] = async (request) =>
+    parseAcceptorReply(await links.ask(name, acceptorMethod, request, ASK_TIMEOUT_MS * links.timeoutScale()));
   return { name, ask };
 }
 

@@ -14,7 +14,7 @@ import type { Logger } from '../../base/logger.ts';
 import { Pace } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
-import type { Channel, Network } from '../../base/wire/network.ts';
+import { type Channel, isSilenceReason, type Network } from '../../base/wire/network.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyHistory } from '../history/copy-history.ts';
 import { replicationLimits } from '../limits.ts';
@@ -111,6 +111,8 @@ export class Follower {
   /** Of the active copy at the other end of it. */
   #channelEpoch = 0;
   #stopped = false;
+  /** The last connection that it followed on ended with a timeout, and not by the peer's close. */
+  #isSourceSilent = false;
   #committedLsn = 0;
   #failures = 0;
   #applyFailure: string | null = null;
@@ -135,6 +137,10 @@ export class Follower {
   /** Why this copy does not follow although it could. No failure: with what it has it may lead. */
   get hold(): string | null {
     return this.#options.isShortOfRoom() ? NO_ROOM : null;
+  }
+
+  get sourceMayLive(): boolean {
+    return this.#state.following || this.#isSourceSilent;
   }
 
   /** Why the database of this copy takes no further record. */
@@ -207,6 +213,7 @@ export class Follower {
     } catch (error) {
       this.#onFailure(host, error);
     } finally {
+      if (this.#state.following) this.#isSourceSilent = isSilenceReason(frames.closeReason ?? '');
       channel.close('no longer following');
       this.#channel = undefined;
     }
@@ -404,7 +411,7 @@ export class Follower {
 /** Turns a channel's frames into something to await; its bound is the source's window. */
 class FrameQueue {
   readonly #frames: Buffer[] = [];
-  #closed = false;
+  closeReason: string | undefined;
   readonly #arrived = new Signal();
 
   constructor(channel: Channel) {
@@ -412,8 +419,8 @@ class FrameQueue {
       this.#frames.push(frame);
       this.#arrived.raise();
     });
-    channel.onClose(() => {
-      this.#closed = true;
+    channel.onClose((reason) => {
+      this.closeReason = reason;
       this.#arrived.raise();
     });
   }
@@ -421,7 +428,7 @@ class FrameQueue {
   /** undefined when the channel has closed: what came before and was not taken is dropped, nobody waits for it. */
   async next(): Promise<Buffer | undefined> {
     for (;;) {
-      if (this.#closed) return undefined;
+      if (this.closeReason !== undefined) return undefined;
       const frame = this.#frames.shift();
       if (frame !== undefined) return frame;
       await this.#arrived.wait();

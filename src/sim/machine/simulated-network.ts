@@ -10,7 +10,7 @@
 import { assert } from '../../base/assert.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
-import type { Channel, EndpointName, Network } from '../../base/wire/network.ts';
+import { type Channel, type EndpointName, type Network, silenceReasons } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import type { Datagrams } from '../../cluster/heartbeat/datagrams.ts';
 import { SimulatedChannel, type Wire } from './simulated-channel.ts';
@@ -157,7 +157,7 @@ export class SimulatedNetwork {
     for (const channel of this.#channels) {
       const isMeant = channel.localHost === host && channel.remoteHost === peer;
       if (isMeant && this.#networkOf.get(channel) === network && !channel.isClosed)
-        channel.process.run(() => channel.giveUp(`${network} is lost`));
+        channel.process.run(() => channel.giveUp(silenceReasons.networkLost(network)));
     }
   }
 
@@ -271,7 +271,8 @@ export class SimulatedNetwork {
       this.#time.after(limitMs, () => {
         const speaker = channel.peer?.process;
         const isSilent = this.#isCutFor(channel, 'in') || speaker?.isRunning !== true;
-        if (isSilent && !channel.isClosed) channel.process.run(() => channel.giveUp('nothing heard for too long'));
+        if (isSilent && !channel.isClosed)
+          channel.process.run(() => channel.giveUp(silenceReasons.timeout(SILENCE_LIMIT_MS)));
       });
     }
   }

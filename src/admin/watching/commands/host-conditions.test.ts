@@ -115,3 +115,13 @@ test('Get-ExchangeCertificate: by host, with what is wrong', async () => {
   assert.equal((await run(cluster, 'Get-ExchangeCertificate')).length, 4);
   await assert.rejects(run(cluster, 'Get-ExchangeCertificate', { Server: 'nobody' }), { code: 'HostNotFound' });
 });
+
+test('health: an overloaded node: it is named, with a longer takeover time where one can be set', async () => {
+  const cluster = new FakeCluster();
+  cluster.conditions['mbx01-node1'] = { overload: { failovers: 2, stalls: 14, graceMs: 1_900 } };
+  const [row, ...others] = await failed(cluster);
+  assert.match(row ?? '', /^mbx01-node1 HostOverload: this host is overloaded.*: 2, .*: 14\).* -TakeoverTime 8s$/);
+  assert.deepEqual(others, []);
+  cluster.conditions['mbx01-node1'] = { overload: { failovers: 2, stalls: 14, graceMs: 60_000 } };
+  assert.match((await failed(cluster)).join(), /CPUs, disks and network$/);
+});
