@@ -92,6 +92,7 @@ export class ClusterService implements CopyRequests {
       ...options,
       logger: this.#logger,
       timeoutMs: () => Math.min(this.#timing.registerTimeoutMs, this.#isStopped ? STOP_TIMEOUT_MS : Infinity),
+      retryMs: options.timing.registerTimeoutMs,
       onJoinTimedOut: () => this.#obeyed.joinTimedOut(),
       onChosen: (document) => this.#reconcile(document),
       onSuperseded: () => {

@@ -69,7 +69,7 @@ export const MAX_GRACE_MS = 60_000;
 export const TIME_STEP_MS = 100;
 
 /**
- * The factor by which timeouts grow with the takeover time, at least 1. A longer takeover time is set for slow machines,
+ * The factor by which timeouts grow with the takeover time, at least 1. A longer one is set for slow machines,
  * and would not help them if a renewal still had to finish within a second. No safety rule depends on these timeouts.
  */
 export function timeoutScale(graceMs: number, usualGraceMs = usualTimes.graceMs): number {

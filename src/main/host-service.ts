@@ -204,7 +204,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
 function reportsOf(register: HostRegister['register'], cluster: ClusterService, admin: () => AdminService) {
   return {
     overload: () => cluster.status().overload,
-    etcdFault: () => etcdFault(register),
+    etcdFault: () => etcdFault(register, machineClock),
     internet: () => admin().internet.report,
     description: () => admin().description.report,
     balancing: () => admin().balancing,

@@ -61,7 +61,8 @@ export class EtcdReader {
   async transact(transaction: Transaction, deadlineMs: number): Promise<TransactionResult> {
     const { etcd, identity, clock } = this.#options;
     const sentMs = clock.monotonicMs();
-    const timeoutMs = Math.max(1, Math.ceil(Math.min(this.#timeoutMs, deadlineMs - sentMs)));
+    const wantedMs = Math.max(this.#timeoutMs, this.#scaled(REQUEST_TIMEOUT_MS));
+    const timeoutMs = Math.max(1, Math.ceil(Math.min(wantedMs, deadlineMs - sentMs)));
     const expected = [[OWNER, ownerText(identity)] as const, ...transaction.expected];
     const { newestRevision } = this.cache;
     try {

@@ -51,6 +51,7 @@ interface Call {
   readonly decide: Decide;
   readonly isRenewal: boolean;
   readonly deadlineMs: number;
+  readonly retryUntilMs: number;
   /** Ids of its writes that may still happen. */
   readonly writes: Set<string>;
   isWritten: boolean;
@@ -94,11 +95,12 @@ export class EtcdRegister implements Register {
     this.#writerKey = `writers/${options.proposer}`;
   }
 
-  async change(decide: Decide, { timeoutMs, isRenewal = false }: ChangeOptions): Promise<ChangeOutcome> {
+  async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
+    const { timeoutMs, retryMs = timeoutMs, isRenewal = false } = options;
     if (this.#calls.size >= MAX_WAITING_CHANGES) return { kind: 'unavailable', reason: 'too many changes are waiting' };
     const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs;
     const progress = { writes: new Set<string>(), isWritten: false, attempts: 0, failure: 'etcd took too long' };
-    const call: Call = { decide, isRenewal, deadlineMs, ...progress };
+    const call: Call = { decide, isRenewal, deadlineMs, retryUntilMs: deadlineMs - timeoutMs + retryMs, ...progress };
     this.#calls.add(call);
     try {
       return await (isRenewal ? this.#change(call) : this.#changes.run(() => this.#change(call)));
@@ -136,6 +138,7 @@ export class EtcdRegister implements Register {
     while (clock.monotonicMs() < call.deadlineMs && !this.#isClosed) {
       const outcome = await this.#attempts.run(() => this.#attempt(call));
       if (typeof outcome === 'object') return outcome;
+      if (outcome === 'failed' && !call.isRenewal && clock.monotonicMs() >= call.retryUntilMs) break;
       const boundMs = Math.min(CONFLICT_BACKOFF_FIRST_MS * 2 ** Math.min(call.attempts, 10), CONFLICT_BACKOFF_MAX_MS);
       const pauseMs = outcome === 'failed' ? RETRY_PAUSE_MS : random.below(boundMs);
       if (call.attempts++ > 0)

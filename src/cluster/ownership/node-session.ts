@@ -17,6 +17,8 @@ export interface NodeSessionOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timeoutMs: () => number;
+  /** The timeout with the default takeover time. */
+  readonly retryMs: number;
   readonly onJoinTimedOut: () => void;
   /** A document that was certainly the register's, never older than the one before. */
   readonly onChosen: (document: RegisterDocument) => void;
@@ -63,7 +65,7 @@ export class NodeSession {
 
   /** Draws an incarnation. Tried again until it is known which one: until then this run does nothing else. */
   async join(): Promise<void> {
-    const { clock, timeoutMs, onJoinTimedOut } = this.#options;
+    const { clock, retryMs, onJoinTimedOut } = this.#options;
     const startMs = clock.monotonicMs();
     const drawn = new Set<number>();
     const outcome = await this.change((document) => {
@@ -73,7 +75,7 @@ export class NodeSession {
     });
     if (outcome.kind !== 'changed') {
       // A timer may fire slightly early.
-      if (clock.monotonicMs() - startMs >= 0.9 * timeoutMs()) onJoinTimedOut();
+      if (clock.monotonicMs() - startMs >= 0.9 * retryMs) onJoinTimedOut();
       return;
     }
     const incarnation = member(outcome.document.nodes, this.host)?.incarnation ?? 0;
@@ -89,11 +91,11 @@ export class NodeSession {
     decide: (document: RegisterDocument) => RegisterDocument | undefined,
     { isRenewal = false } = {},
   ): Promise<ChangeOutcome> {
-    const { register } = this.#options;
+    const { register, retryMs } = this.#options;
     const timeoutMs = this.#options.timeoutMs();
     const outcome = await register.change(
       (document) => (document === undefined || this.#wasRolledBack(document) ? undefined : decide(document)),
-      { timeoutMs, isRenewal },
+      { timeoutMs, retryMs, isRenewal },
     );
     const document = documentOf(outcome);
     if (document !== undefined) this.#chosen(document);

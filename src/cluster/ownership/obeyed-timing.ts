@@ -64,7 +64,7 @@ export class ObeyedTiming {
     return this.#guessedScale ?? timeoutScale(this.#inUse().graceMs, this.#options.timing.graceMs);
   }
 
-  /** A starting host cannot read the takeover time if the votes are too slow for the usual timeouts, so it doubles them. */
+  /** A starting host doubles its timeouts: the votes may be too slow for it to even read the takeover time. */
   joinTimedOut(): void {
     if (this.#guessedScale !== undefined)
       this.#guessedScale = Math.min(2 * this.#guessedScale, timeoutScale(MAX_GRACE_MS));

@@ -2,8 +2,8 @@
  * Damps failovers between live hosts, and gathers the facts for the health check HostOverload. On overloaded machines
  * each failover adds work (an activation, a resynchronization, new sessions) and so causes the next one.
  *
- * A host that loses a storage group while it is merely slow knows that the failover was needless, and it is the host that
- * would take the group back. So it remembers the failover, and waits longer than the grace period before it takes over
+ * A host that loses a storage group while it is merely slow knows that the failover was needless, and it would be the
+ * one to take the group back. So it remembers the failover, and waits longer than the grace period before it takes over
  * from an owner that is only silent. A dead process closes its replication connection, so a failover after a kill is
  * not delayed. Waiting longer is always safe (C7), and needs no agreement between hosts.
  */

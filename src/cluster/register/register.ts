@@ -34,6 +34,11 @@ export interface PeekedDocument {
 export interface ChangeOptions {
   readonly timeoutMs: number;
   /**
+   * A failed request is not repeated after this time, so that a long timeout, meant for a slow register, does not hold
+   * up other changes while the register is down. Absent: `timeoutMs`. A renewal holds nobody up, and ignores it.
+   */
+  readonly retryMs?: number;
+  /**
    * It need not wait for changes that were begun earlier. If it alters only leases and hints, it may have been decided
    * on an older document, and the version may stay. The document that it returns is as new as any.
    */

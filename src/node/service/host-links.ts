@@ -125,7 +125,7 @@ export class HostLinks {
     }
     link.connecting ??= this.#connect(host, link);
     if (this.timeoutScale() === 1) return link.connecting;
-    // A slow handshake goes on for the next caller. This one may be a status command that must not wait for a dead host.
+    // A slow handshake goes on for the next caller. This one may be a status command, which must not wait.
     const deadlineMs = this.#clock.monotonicMs() + CONNECT_TIMEOUT_MS;
     return withinTime(this.#clock, deadlineMs, `reach ${host}`, link.connecting).catch((error: unknown) => {
       if (!isProblem(error, 'TimedOut')) throw error;

@@ -11,6 +11,8 @@ import { type AcceptorPlace, etcdAmong, pathOf } from '../../cluster/votes/accep
 import { withinTime } from '../../cluster/within-time.ts';
 
 const ANSWER_TIMEOUT_MS = 1_500;
+/** Below the timeout of the host's report, whatever the takeover time makes of etcd's own timeouts. */
+const ETCD_FAULT_TIMEOUT_MS = 2_000;
 
 /** The look at the register first: by it a host learns that the set of acceptors has changed. */
 export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<readonly AcceptorReport[]> {
@@ -27,9 +29,11 @@ export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<
 }
 
 /** Why this host cannot read in etcd. The others may reach it well, and nothing else would show that. */
-export async function etcdFault({ places, acceptors }: AcceptorSet): Promise<string | undefined> {
-  if (etcdAmong(places) === undefined) return undefined;
-  return await acceptors[0]?.peek().then(() => undefined, messageOf);
+export async function etcdFault({ places, acceptors }: AcceptorSet, clock: Clock): Promise<string | undefined> {
+  const [etcd] = acceptors;
+  if (etcdAmong(places) === undefined || etcd === undefined) return undefined;
+  const answer = withinTime(clock, clock.monotonicMs() + ETCD_FAULT_TIMEOUT_MS, 'ask etcd', etcd.peek());
+  return await answer.then(() => undefined, messageOf);
 }
 
 async function reportVote(acceptor: Acceptor, place: AcceptorPlace | undefined, clock: Clock): Promise<AcceptorReport> {
