@@ -278,6 +278,8 @@ export interface AcceptorReport {
   readonly etcd?: EtcdSettings;
   /** Null = it answered with its state; otherwise why its vote does not count now. */
   readonly failure: string | null;
+  /** Present while the vote is unverified: the votes with which it has yet to be compared. */
+  readonly awaitedVotes?: readonly string[];
 }
 
 /** Who gives the command. */

@@ -105,6 +105,8 @@ export const neededLevel = {
   rollbacks: 8,
   /** A loss says that a forced quorum caused it, and holdfast.yaml that a witness was evicted. */
   forcedQuorum: 8,
+  /** Rolled-back votes heal. Hosts of an earlier version would drop the branches from the register's value. */
+  comparedVotes: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -61,6 +61,12 @@ export const CONFLICT_BACKOFF_MAX_MS = 200;
 export const CONFLICT_ROUND_MAX_MS = 300;
 /** By how much the ballot of a proposer who keeps losing may exceed the highest one that he has seen. */
 export const MAX_BALLOT_LEAP = 64;
+/** A vote that a proposer has not observed for this long, plus the request's timeout, may have been rolled back. */
+export const MAX_UNOBSERVED_VOTE_MS = 500;
+/** A vote that is needed for a comparison is awaited for half the timeout of the change, up to this. */
+export const MAX_VOTE_WAIT_MS = 2_000;
+/** Branches that the register's value lists. They are written again with every renewal. */
+export const MAX_REGISTER_BRANCHES = 12;
 /** Changes that may wait for the one under way in one register. Beyond it a caller is told 'unavailable' at once. */
 export const MAX_WAITING_CHANGES = 256;
 /** Ballot counters stay far inside the safe integers; one that is larger is damage. */

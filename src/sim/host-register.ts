@@ -39,8 +39,17 @@ export function openHostRegister(options: HostRegisterOptions): {
     vote === name ? own.as(vote, identity) : remoteVote(vote, identity, network, clock, timeoutScale),
   );
   const acceptors = ports.wrapAcceptors?.(asked, name) ?? asked;
-  const user = { name, network, clock, random: options.random, own, timeoutScale };
-  const acceptorSet = host.movingVotes?.open({ ...user, logger: host.story.logger(name), etcd: etcdAccess(options) });
+  const user = {
+    name,
+    network,
+    clock,
+    random: options.random,
+    own,
+    timeoutScale,
+    logger: host.story.logger(name),
+    rules: ports.voteComparison,
+  };
+  const acceptorSet = host.movingVotes?.open({ ...user, etcd: etcdAccess(options) });
   const held = acceptorSet && host.etcd && heldToItsWord(acceptorSet, host);
   const register = held ?? acceptorSet ?? new CasPaxosRegister({ ...user, acceptors, proposer: name });
   return { register: ports.wrapRegister?.(register, { host: name, clock }) ?? register, acceptorSet };

@@ -197,7 +197,9 @@ function planStartChecks(seed: number, truncation: TruncationPlan | undefined): 
 const VOTES_MOVE = 8;
 
 function movesVotes(seed: number, world: SeedWorld | undefined): boolean {
-  if (world !== undefined) return world.faults?.some((kind) => Object.hasOwn(voteFaults, kind)) === true;
+  const changesSet = (kind: FaultKind): boolean =>
+    Object.hasOwn(voteFaults, kind) || kind === 'vote rolled back to an earlier set';
+  if (world !== undefined) return world.faults?.some(changesSet) === true;
   return new SeededRandom(seed ^ 0x70e5).below(VOTES_MOVE) === 0;
 }
 
@@ -224,6 +226,7 @@ function planFurther(
   return [
     ...planApart('copy removed', durationMs, new SeededRandom(seed ^ 0xc0_97)),
     ...planApart('old owner wakes', durationMs, new SeededRandom(seed ^ 0x01d0)),
+    ...planApart('vote rolled back', durationMs, new SeededRandom(seed ^ 0x70e7)),
     ...planApart('noisy link', durationMs, new SeededRandom(seed ^ 0x2015e)),
     ...planApart('swizzle', durationMs, new SeededRandom(seed ^ 0x5f12)),
     ...planApart('disk nearly full', durationMs, new SeededRandom(seed ^ 0xd15c)),

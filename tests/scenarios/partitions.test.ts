@@ -86,25 +86,18 @@ test('case 12: the share is lost: nobody notices; the passive node too: the acti
   });
 });
 
-test('case 13: the share comes back from an old backup, or empty: its vote does not count', async () => {
-  for (const isEmpty of [false, true]) {
-    await scenario(async (stage) => {
-      const { active, passive, cluster } = stage;
-      const share = cluster.register.disks[2];
-      assert(share !== undefined);
-      const backup = share.read('cluster/vote', 0, share.size('cluster/vote') ?? 0);
-      await stage.sleep(2_000);
-      stage.startLoad();
-      if (isEmpty) share.remove('cluster/vote');
-      else share.create('cluster/vote', backup);
-      await stage.stays('all is well', () => cluster.isWell(), 5_000);
-      passive.kill();
-      await stage.sleep(2_000);
-      const delivery = stage.startDelivery();
-      await stage.stays('nobody answers without two votes', () => !delivery.isAnswered(), 10_000);
-      passive.start();
-      await stage.servesOn(active, 10_000);
-      await delivery.ended;
-    });
-  }
+test('case 13: the share comes back empty: its vote does not count', async () => {
+  await scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    stage.startLoad();
+    cluster.register.disks[2]?.remove('cluster/vote');
+    await stage.stays('all is well', () => cluster.isWell(), 7_000);
+    passive.kill();
+    await stage.sleep(2_000);
+    const delivery = stage.startDelivery();
+    await stage.stays('nobody answers without two votes', () => !delivery.isAnswered(), 10_000);
+    passive.start();
+    await stage.servesOn(active, 10_000);
+    await delivery.ended;
+  });
 });

@@ -47,16 +47,20 @@ import {
   pathOf,
 } from '../votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
+import type { ComparisonRules } from '../votes/vote-comparison.ts';
 import { withinTime } from '../within-time.ts';
 import { type EtcdAccess, EtcdVotes } from './etcd-votes.ts';
 import { type ForcedDocument, forceRequest } from './forced-set.ts';
 import { moveVotes } from './move-votes.ts';
+import { OutdatedVotes } from './outdated-votes.ts';
 
 const ANSWER_TIMEOUT_MS = 3_000;
 const REGISTER_TIMEOUT_MS = 3_000;
 const RUN_ID_BYTES = 8;
 /** Between two tries to complete a set on what this host sees by the way. */
 const COMPLETE_PAUSE_MS = 1_000;
+const HOW_TO_EMPTY =
+  'Stop its host, remove the file "acceptor" from the folder "acceptor" there (for the share: all files), start the host, do it again';
 
 /** One acceptor, without an incarnation: each request names its own. */
 export interface Vote {
@@ -82,12 +86,20 @@ export interface AcceptorSetOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly rules?: ComparisonRules | undefined;
+}
+
+/** A vote of the present set that is admitted again, and the incarnation at which it was found. */
+interface Renewed {
+  readonly name: string;
+  readonly incarnation: number;
 }
 
 interface Present {
   readonly set: KnownSet;
   readonly acceptors: readonly Acceptor[];
   readonly register: Register;
+  readonly outdated?: OutdatedVotes;
 }
 
 export class AcceptorSet implements Register {
@@ -125,6 +137,7 @@ export class AcceptorSet implements Register {
         ? await this.#present.register.change(decide, options)
         : outcome;
     this.#completeByTheWay(last);
+    if (last.kind === 'changed') this.#present.outdated?.noteDecided(last.document);
     return last;
   }
 
@@ -139,16 +152,21 @@ export class AcceptorSet implements Register {
     return used === this.#present ? undefined : this.#present.register.peek(options);
   }
 
+  /** Below format level 8: this host has seen the vote go back, and does not count it until it is admitted again. */
+  isExcluded(name: string): boolean {
+    const { register } = this.#present;
+    return register instanceof CasPaxosRegister && register.isExcluded(name);
+  }
+
   /**
-   * Gives its vote back to the acceptor `name`, which is empty; a majority of the others has to answer.
+   * Gives its vote back to the acceptor `name`, which is empty or outdated; a majority of the others has to answer.
    * Problem('CannotAdmit' | 'VotesNotMoved' | 'AcceptorOutbid' | 'NoQuorum' | 'VotesChanged')
    */
   async admit(name: string): Promise<void> {
     await this.#readDocument();
     const newcomer = this.places.find((place) => place.name === name);
     if (newcomer === undefined) throw cannotAdmit(name, 'there is no such acceptor');
-    await this.#mustBeEmpty(newcomer);
-    await this.#changeTo(this.places, name);
+    await this.#changeTo(this.places, { name, incarnation: await this.#lostIncarnation(newcomer) });
   }
 
   /**
@@ -199,13 +217,13 @@ export class AcceptorSet implements Register {
 
   // ── a change of the set ──────────────────────────────────────────────────────────────────────────────────────────
 
-  async #changeTo(places: readonly AcceptorPlace[], renewed: string | undefined): Promise<void> {
+  async #changeTo(places: readonly AcceptorPlace[], renewed: Renewed | undefined): Promise<void> {
     const present = this.#present.set;
     const newcomers = places.filter(
-      (place) => place.name === renewed || !present.places.some((other) => isSamePlace(other, place)),
+      (place) => place.name === renewed?.name || !present.places.some((other) => isSamePlace(other, place)),
     );
     await this.#mustHaveMajority(places, newcomers);
-    const invitations = await this.#invite(newcomers);
+    const invitations = await this.#invite(newcomers, renewed?.incarnation ?? present.incarnation);
     const change = { present, places, invitations };
     const outcome = await this.#present.register.change((document) => document && decideVotes(document, change), {
       timeoutMs: REGISTER_TIMEOUT_MS,
@@ -242,26 +260,22 @@ export class AcceptorSet implements Register {
     }
   }
 
-  async #invite(newcomers: readonly AcceptorPlace[]): Promise<Record<string, string>> {
+  /**
+   * `overwritten`: up to which incarnation their state may be forgotten. A vote that is in the present set may have
+   * come back since it was found lost: then it has voted, and forgets nothing.
+   */
+  async #invite(newcomers: readonly AcceptorPlace[], overwritten: number): Promise<Record<string, string>> {
     const invitations: Record<string, string> = {};
     for (const place of newcomers) {
       const invitation = `invitation-${this.#runId()}`;
       try {
-        await this.#acceptor(place, this.#overwritten(place)).invite(invitation);
+        await this.#acceptor(place, overwritten).invite(invitation);
       } catch (error) {
         throw cannotAdmit(place.name, `it does not take part (${messageOf(error)}). Bring it up first`, error);
       }
       invitations[place.name] = invitation;
     }
     return invitations;
-  }
-
-  /**
-   * Up to which incarnation what it holds may be forgotten. A vote that is in the present set may have come back since
-   * it was found empty: then it has voted, and forgets nothing.
-   */
-  #overwritten(place: AcceptorPlace): number {
-    return this.places.some((other) => isSamePlace(other, place)) ? 0 : this.#present.set.incarnation;
   }
 
   /** One at a time. Afterwards this host uses `set`, and what has arrived is noted. */
@@ -324,7 +338,11 @@ export class AcceptorSet implements Register {
   #openAt(set: KnownSet): Present {
     const acceptors = set.places.map((place) => this.#acceptor(place, set.incarnation));
     const etcd = etcdAmong(set.places);
-    if (etcd === undefined) return { set, acceptors, register: new CasPaxosRegister({ ...this.#options, acceptors }) };
+    if (etcd === undefined) {
+      const isReplaced = (): boolean => this.#present.set !== set;
+      const outdated = new OutdatedVotes({ ...this.#options, admit: (name) => this.admit(name) });
+      return { set, acceptors, outdated, register: new CasPaxosRegister({ ...this.#options, acceptors, isReplaced }) };
+    }
     const identity = { clusterId: this.#options.clusterId, incarnation: set.incarnation };
     const check = () => this.#acceptor(etcd, set.incarnation).peek();
     return {
@@ -344,6 +362,8 @@ export class AcceptorSet implements Register {
     return acceptorFrom(place.name, { clusterId: this.#options.clusterId, incarnation }, async (request) => {
       const reply = await this.#ask(place, request);
       if (reply.kind === 'not-admitted') this.#learnFrom(reply);
+      if (request.kind === 'prepare' && incarnation === this.#present.set.incarnation)
+        this.#present.outdated?.noteReply(place.name, reply);
       return reply;
     });
   }
@@ -396,23 +416,21 @@ export class AcceptorSet implements Register {
     );
   }
 
-  async #mustBeEmpty(newcomer: AcceptorPlace): Promise<void> {
-    const reply = await this.#peekOf(newcomer);
-    if (reply.kind === 'not-admitted' && (reply.why === 'empty' || reply.incarnation === 0)) return;
-    throw cannotAdmit(
-      newcomer.name,
-      reply.kind === 'state'
-        ? 'it has it. Nothing is to be done'
-        : 'it holds an old state. Stop its host, remove the file "acceptor" from the folder "acceptor" there (for the share: all files), start the host, do it again',
-    );
-  }
-
-  async #peekOf(place: AcceptorPlace): Promise<AcceptorReply> {
-    try {
-      return await this.#peekRaw(place);
-    } catch (error) {
-      throw cannotAdmit(place.name, `it does not answer (${messageOf(error)}). Bring it back first`, error);
+  /** The incarnation at which a vote that does not count stands; 0 if it is empty. */
+  async #lostIncarnation(place: AcceptorPlace): Promise<number> {
+    const { name } = place;
+    const [{ incarnation }, isExcluded] = [this.#present.set, this.isExcluded(name)];
+    const reply = await this.#peekRaw(place).catch((error: unknown) => {
+      if (isProblem(error, 'AcceptorDamaged')) throw cannotAdmit(name, `its state is damaged. ${HOW_TO_EMPTY}`, error);
+      throw cannotAdmit(name, `it does not answer (${messageOf(error)}). Bring it back first`, error);
+    });
+    if (reply.kind !== 'not-admitted') {
+      if (isExcluded) return incarnation;
+      throw cannotAdmit(name, 'it has it. Nothing is to be done');
     }
+    if (reply.why === 'empty' || reply.why === 'older-incarnation') return reply.incarnation ?? 0;
+    if (reply.why === 'other-cluster') throw cannotAdmit(name, `it belongs to another cluster. ${HOW_TO_EMPTY}`);
+    throw cannotAdmit(name, 'the set of votes has changed. Look at it again');
   }
 
   #runId(): string {

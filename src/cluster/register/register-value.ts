@@ -8,7 +8,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
-import { MAX_NODES, MAX_REGISTER_VALUE_BYTES } from '../limits.ts';
+import { MAX_ACCEPTORS, MAX_NODES, MAX_REGISTER_BRANCHES, MAX_REGISTER_VALUE_BYTES } from '../limits.ts';
 import { isPossibleName } from './possible-name.ts';
 import { parseRegisterDocument, type RegisterDocument } from './register-document.ts';
 
@@ -16,15 +16,28 @@ const FORMAT = 1;
 /** Every node proposes, and an administrator's tool beside each. */
 const MAX_PROPOSERS = 2 * MAX_NODES;
 
+/** Begun by a proposer that could not compare all votes (votes/vote-comparison.ts). */
+export interface Branch {
+  /** The counter of its first ballot. */
+  readonly id: number;
+  /** Of the document from which it continued. */
+  readonly version: number;
+}
+
 export interface RegisterValue {
   readonly document: RegisterDocument;
   /** Proposer to the id of its last write. */
   readonly writes: Readonly<Record<string, string>>;
+  /** The last branches that led to this value, oldest first. From format level 8 on, like `absent`. */
+  readonly branches?: readonly Branch[];
+  /** Votes that have not responded since the last branch began. While there are any, the others are unverified. */
+  readonly absent?: readonly string[];
 }
 
 export function encodeRegisterValue(value: RegisterValue): string {
   parseRegisterDocument(value.document);
-  const text = JSON.stringify({ format: FORMAT, writes: value.writes, document: value.document });
+  const { writes, document, branches, absent = [] } = value;
+  const text = JSON.stringify({ format: FORMAT, writes, document, branches, ...(absent.length > 0 && { absent }) });
   assert(Buffer.byteLength(text) <= MAX_REGISTER_VALUE_BYTES, 'The register stays small');
   return text;
 }
@@ -33,7 +46,7 @@ export function encodeRegisterValue(value: RegisterValue): string {
 export function parseRegisterValue(text: string): RegisterValue {
   const value = parseJson(text);
   if (typeof value !== 'object' || value === null) throw invalid('it is not an object');
-  const { format, writes, document } = value as Record<string, unknown>;
+  const { format, writes, document, branches, absent } = value as Record<string, unknown>;
   if (format !== FORMAT) {
     throw new Problem(
       'RegisterFormatUnknown',
@@ -41,7 +54,31 @@ export function parseRegisterValue(text: string): RegisterValue {
     );
   }
   if (!isWrites(writes)) throw invalid('its list of writes is damaged');
-  return { document: parseRegisterDocument(document), writes };
+  if (
+    !isOptionalList(branches, MAX_REGISTER_BRANCHES, isBranch) ||
+    !isOptionalList(absent, MAX_ACCEPTORS, isPossibleName)
+  )
+    throw invalid('its list of branches is damaged');
+  return {
+    document: parseRegisterDocument(document),
+    writes,
+    ...(branches && { branches }),
+    ...(absent && { absent }),
+  };
+}
+
+function isOptionalList<T>(
+  value: unknown,
+  maxLength: number,
+  isItem: (item: unknown) => item is T,
+): value is T[] | undefined {
+  return value === undefined || (Array.isArray(value) && value.length <= maxLength && value.every(isItem));
+}
+
+function isBranch(value: unknown): value is Branch {
+  if (typeof value !== 'object' || value === null) return false;
+  const { id, version } = value as Record<string, unknown>;
+  return Number.isSafeInteger(id) && Number.isSafeInteger(version);
 }
 
 function parseJson(text: string): unknown {

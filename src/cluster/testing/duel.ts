@@ -5,7 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
+import { neededLevel } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
+import type { Decide } from '../register/register.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
 import { emptyHistory, type History, judge, note } from './history.ts';
@@ -29,10 +31,13 @@ async function duel(seed: number): Promise<{ history: History; final: RegisterDo
     const name = `P${index}`;
     return { name, register: new CasPaxosRegister({ acceptors, proposer: name, clock, random }) };
   });
+  // Every second duel compares the votes, skips ballots and begins branches.
+  const formatLevel = neededLevel.comparedVotes - (seed % 2);
   const works = proposers.map(async ({ name, register }) => {
     for (let round = 0; round < 6; round++) {
       const operation = `${name}-${round}`;
-      note(history, operation, await register.change(applying(operation), { timeoutMs: 30 + random.below(150) }));
+      const decide: Decide = (document) => ({ ...applying(operation)(document), formatLevel });
+      note(history, operation, await register.change(decide, { timeoutMs: 30 + random.below(150) }));
     }
   });
   for (let fault = 0; fault < 4; fault++) {

@@ -120,6 +120,15 @@ export function compareBallots(left: Ballot, right: Ballot): number {
   return left.proposer < right.proposer ? -1 : 1;
 }
 
+export function highestAccepted(accepted: readonly (Accepted | undefined)[]): Accepted | undefined {
+  let highest: Accepted | undefined;
+  for (const candidate of accepted) {
+    if (candidate === undefined) continue;
+    if (highest === undefined || compareBallots(candidate.ballot, highest.ballot) > 0) highest = candidate;
+  }
+  return highest;
+}
+
 /** The port over one `ask`. A vote that is not admitted throws Problem('AcceptorNotAdmitted'). */
 export abstract class AskedAcceptor implements Acceptor {
   readonly name: string;

@@ -17,10 +17,13 @@
  * An accept that did not reach a majority leaves the change undecided, not undone. The next round of the same call
  * finds out by the ids in the value (register-value.ts) whether it has become part of the register; only when the call
  * runs out of time or of acceptors in that state does it end as 'unknown'.
+ *
+ * Paxos assumes that no vote is rolled back. Between prepare and decide, rollback-guard.ts checks that assumption.
  */
 import { assert } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { isProblem, type Problem } from '../../base/problem.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import {
   CONFLICT_BACKOFF_FIRST_MS,
@@ -29,14 +32,17 @@ import {
   MAX_ACCEPTORS,
   MAX_BALLOT_COUNTER,
   MAX_BALLOT_LEAP,
+  MAX_VOTE_WAIT_MS,
   MAX_WAITING_CHANGES,
 } from '../limits.ts';
 import { isPossibleName } from '../register/possible-name.ts';
 import type { ChangeOutcome, Decide, PeekedDocument, Register } from '../register/register.ts';
 import { member } from '../register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
-import { type Accepted, type Acceptor, type Ballot, compareBallots } from './acceptor.ts';
+import { type Accepted, type Acceptor, type Ballot, highestAccepted } from './acceptor.ts';
 import { quorumRound } from './quorum-round.ts';
+import { type Prepare, RollbackGuard } from './rollback-guard.ts';
+import { type ComparisonRules, comparisonRules } from './vote-comparison.ts';
 import { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface CasPaxosOptions {
@@ -48,12 +54,20 @@ export interface CasPaxosOptions {
   readonly clock: Clock;
   /** Also names this run: must not repeat between runs of the same proposer. */
   readonly random: Random;
+  readonly logger?: Logger;
+  /**
+   * Whether a vote has reported a newer set of votes. The votes that still accept this set may have been rolled back.
+   */
+  readonly isReplaced?: () => boolean;
+  readonly rules?: ComparisonRules | undefined;
 }
 
 /** One call of change(). */
 interface Call {
   readonly decide: Decide;
   readonly deadlineMs: number;
+  /** How long a silent vote is waited for when it is needed for a comparison. */
+  readonly patienceMs: number;
   /** Ids of this call's writes that some acceptor may have stored. */
   readonly writes: Set<string>;
   conflicts: number;
@@ -70,7 +84,13 @@ export class CasPaxosRegister implements Register {
   readonly #run: string;
   readonly #clock: Clock;
   readonly #random: Random;
+  readonly #rules: ComparisonRules;
+  readonly #guard: RollbackGuard;
+  readonly #logger: Logger | undefined;
+  readonly #isReplaced: () => boolean;
   #ballotCounter = 0;
+  /** The ballots have skipped ahead, and nothing has been decided since. */
+  #hasSkipped = false;
   /** Since the last round that came through, and how long that one took. */
   #lostRounds = 0;
   #roundMs = 0;
@@ -83,7 +103,15 @@ export class CasPaxosRegister implements Register {
     const names = new Set(options.acceptors.map((acceptor) => acceptor.name));
     assert(names.size > 0 && names.size <= MAX_ACCEPTORS, 'A register has acceptors, and not too many');
     assert(names.size === options.acceptors.length, 'Two acceptors of one name would count as two votes');
-    this.#acceptors = options.acceptors.map((acceptor) => new WatchedAcceptor(acceptor, options.clock));
+    const { clock, logger, rules = comparisonRules, isReplaced = () => false } = options;
+    const acceptors = options.acceptors.map(
+      (acceptor) => new WatchedAcceptor(acceptor, clock, () => this.#onRollback(acceptor.name)),
+    );
+    this.#acceptors = acceptors;
+    this.#guard = new RollbackGuard({ acceptors, read: (accepted) => this.#read(accepted), rules, clock, logger });
+    this.#rules = rules;
+    this.#logger = logger;
+    this.#isReplaced = isReplaced;
     this.#run = options.random.bytes(RUN_ID_BYTES).toString('hex');
     this.#proposer = options.proposer;
     assert(isPossibleName(this.#ballotName), 'A proposer has a short printable name');
@@ -91,11 +119,18 @@ export class CasPaxosRegister implements Register {
     this.#random = options.random;
   }
 
+  /** Below format level 8: this proposer has seen the vote go back, and no longer counts it. */
+  isExcluded(vote: string): boolean {
+    return this.#acceptors.some(({ name, isExcluded }) => name === vote && isExcluded);
+  }
+
   async change(decide: Decide, options: { timeoutMs: number }): Promise<ChangeOutcome> {
     if (this.#waiting >= MAX_WAITING_CHANGES) return { kind: 'unavailable', reason: 'too many changes are waiting' };
     const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
     this.#waiting++;
-    const turn = this.#last.then(() => this.#change({ decide, deadlineMs, writes: new Set(), conflicts: 0 }));
+    const patienceMs = Math.min(options.timeoutMs / 2, MAX_VOTE_WAIT_MS);
+    const call = { decide, deadlineMs, patienceMs, writes: new Set<string>(), conflicts: 0 };
+    const turn = this.#last.then(() => this.#change(call));
     this.#last = turn.catch(() => undefined);
     try {
       return await turn;
@@ -106,15 +141,16 @@ export class CasPaxosRegister implements Register {
 
   async peek(options: { timeoutMs: number }): Promise<PeekedDocument | undefined> {
     const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
+    const survey = this.#guard.beginPeek();
     const round = await quorumRound(
       this.#acceptors,
       async (acceptor) => {
-        const reply = await acceptor.peek(deadlineMs);
+        const reply = await survey.collect(acceptor, acceptor.peek(deadlineMs));
         return { yes: reply.accepted };
       },
       this.#clock,
     );
-    const highest = round.hasMajority ? highestOf(round.yes) : undefined;
+    const highest = round.hasMajority ? highestAccepted(round.yes) : undefined;
     return highest && { document: this.#parse(highest.value).document };
   }
 
@@ -125,6 +161,7 @@ export class CasPaxosRegister implements Register {
       const outcome = await this.#attempt(call);
       if (outcome?.kind === 'changed' || outcome?.kind === 'unchanged') {
         this.#lostRounds = 0;
+        this.#hasSkipped = false;
         this.#roundMs = Math.min(Math.round(this.#clock.monotonicMs() - startMs), CONFLICT_ROUND_MAX_MS);
       }
       if (outcome !== undefined) return outcome;
@@ -135,18 +172,21 @@ export class CasPaxosRegister implements Register {
 
   async #attempt(call: Call): Promise<AttemptOutcome> {
     const ballot = this.#nextBallot();
+    const prepare = this.#guard.beginPrepare(ballot);
     const round = await quorumRound(
       this.#acceptors,
       async (acceptor) => {
-        const reply = await acceptor.prepare(ballot, call.deadlineMs);
+        const reply = await prepare.survey.collect(acceptor, acceptor.prepare(ballot, call.deadlineMs));
         return reply.kind === 'promised' ? { yes: reply.accepted } : { no: reply.promised };
       },
       this.#clock,
     );
     this.#fastForward(round.no);
     if (!round.hasMajority) return round.isContested ? undefined : undecided(call, round.failures.join('; '));
-    const highest = highestOf(round.yes);
-    const current = highest && this.#read(highest);
+    const highest = highestAccepted(round.yes);
+    const read = highest && this.#read(highest);
+    const current = this.#guard.isEnabled ? await this.#compared(call, prepare) : read;
+    if (current === 'retry') return undefined;
     if (isProblem(current)) return undecided(call, current.message);
     if (current !== undefined && this.#holdsWriteOf(call, current))
       return this.#write(call, ballot, current, 'changed');
@@ -155,6 +195,24 @@ export class CasPaxosRegister implements Register {
     // Nothing was ever accepted by this majority, so there is nothing to write back: the cluster is not formed yet.
     if (current === undefined) return { kind: 'unchanged', document: undefined };
     return this.#write(call, ballot, current, 'unchanged');
+  }
+
+  async #compared(call: Call, prepare: Prepare): Promise<RegisterValue | Problem | undefined | 'retry'> {
+    const comparison = await this.#guard.compare(prepare, call.patienceMs);
+    if (comparison !== 'conclusive' && this.#isReplaced())
+      return temporaryProblem('VotesChanged', 'the set of votes has changed');
+    if (comparison === 'retry') return 'retry';
+    if (comparison === 'unverified' && !this.#hasSkipped) {
+      this.#ballotCounter = this.#rules.skipAhead(this.#ballotCounter, this.#clock.wallMs());
+      this.#hasSkipped = true;
+      return 'retry';
+    }
+    return this.#guard.currentValue(prepare, comparison);
+  }
+
+  #onRollback(vote: string): 'heal' | 'exclude' {
+    this.#logger?.warn({ vote }, 'a vote was rolled back');
+    return this.#guard.isEnabled ? 'heal' : 'exclude';
   }
 
   #holdsWriteOf(call: Call, current: RegisterValue): boolean {
@@ -171,7 +229,8 @@ export class CasPaxosRegister implements Register {
     assert(document.version === (current?.document.version ?? 0) + 1, 'Every change raises the version by one');
     const id = `${this.#run}-${++this.#writeCounter}`;
     call.writes.add(id);
-    return this.#write(call, ballot, { document, writes: { ...current?.writes, [this.#proposer]: id } }, 'changed', id);
+    const writes = { ...current?.writes, [this.#proposer]: id };
+    return this.#write(call, ballot, { ...current, document, writes }, 'changed', id);
   }
 
   /** Asks for `value`; `newWrite` is the id that it carries for the first time. */
@@ -186,13 +245,18 @@ export class CasPaxosRegister implements Register {
     const round = await quorumRound(
       this.#acceptors,
       async (acceptor) => {
+        // Its value is the only evidence of a fork, so it is not overwritten before a proposer has read it.
+        if (value.absent?.includes(acceptor.name)) throw temporaryProblem('VoteAbsent', 'it has not responded yet');
         const reply = await acceptor.accept(ballot, text, call.deadlineMs);
         return reply.kind === 'accepted' ? { yes: true } : { no: reply.promised };
       },
       this.#clock,
     );
     this.#fastForward(round.no);
-    if (round.hasMajority) return { kind, document: value.document };
+    if (round.hasMajority) {
+      this.#guard.noteDecided({ ballot, value: text });
+      return { kind, document: value.document };
+    }
     if (newWrite !== undefined && round.yes.length + round.silent === 0) call.writes.delete(newWrite);
     return round.isContested ? undefined : undecided(call, round.failures.join('; '));
   }
@@ -210,6 +274,7 @@ export class CasPaxosRegister implements Register {
   /** A watcher reads several times a second what has not changed since; the last reading is kept. */
   #parse(text: string): RegisterValue {
     if (this.#lastParsed?.text !== text) this.#lastParsed = { text, value: parseRegisterValue(text) };
+    this.#guard.noteValue(this.#lastParsed.value);
     return this.#lastParsed.value;
   }
 
@@ -218,7 +283,7 @@ export class CasPaxosRegister implements Register {
   }
 
   #nextBallot(): Ballot {
-    this.#ballotCounter += ballotLeap(this.#lostRounds);
+    this.#ballotCounter = Math.max(this.#ballotCounter, this.#guard.highestCounter) + ballotLeap(this.#lostRounds);
     assert(this.#ballotCounter <= MAX_BALLOT_COUNTER, 'Ballots are not used up');
     return { counter: this.#ballotCounter, proposer: this.#ballotName };
   }
@@ -241,13 +306,4 @@ export function ballotLeap(lostRounds: number): number {
 
 function undecided(call: Call, reason: string): ChangeOutcome {
   return { kind: call.writes.size > 0 ? 'unknown' : 'unavailable', reason };
-}
-
-function highestOf(accepted: readonly (Accepted | undefined)[]): Accepted | undefined {
-  let highest: Accepted | undefined;
-  for (const candidate of accepted) {
-    if (candidate === undefined) continue;
-    if (highest === undefined || compareBallots(candidate.ballot, highest.ballot) > 0) highest = candidate;
-  }
-  return highest;
 }

@@ -1,7 +1,7 @@
 /**
- * An acceptor as one proposer sees it: bounded in time, and remembered. A vote that answers from a state older than
- * one it has confirmed to us came back older than it was (a restored backup, a share switched for a stale mirror): it
- * counts for nothing from then on, until it is admitted again (C10, case 13).
+ * An acceptor as one proposer sees it: bounded in time, and remembered. A vote that responds from a state older than
+ * one it has confirmed to us was rolled back (C10, case 13). From format level 8 on it loses the proposer's trust until
+ * it has been compared with the others. Below that level it counts for nothing until it is admitted again.
  *
  * Only confirmed replies prove that; a vote may lag as far behind the others as it likes. And a reply is held
  * against what was confirmed before its request was *sent*, because replies may overtake each other.
@@ -18,6 +18,7 @@ import {
   type PeekReply,
   type PrepareReply,
 } from './acceptor.ts';
+import { VoteTrust } from './vote-trust.ts';
 
 interface Confirmed {
   promised: Ballot;
@@ -26,13 +27,25 @@ interface Confirmed {
 
 export class WatchedAcceptor {
   readonly acceptor: Acceptor;
+  readonly trust: VoteTrust;
   readonly #clock: Clock;
   readonly #confirmed: Confirmed = { promised: NO_BALLOT, accepted: NO_BALLOT };
-  #hasGoneBack = false;
+  readonly #onRollback: () => 'heal' | 'exclude';
+  #isExcluded = false;
 
-  constructor(acceptor: Acceptor, clock: Clock) {
+  constructor(acceptor: Acceptor, clock: Clock, onRollback: () => 'heal' | 'exclude') {
     this.acceptor = acceptor;
+    this.trust = new VoteTrust(clock);
     this.#clock = clock;
+    this.#onRollback = onRollback;
+  }
+
+  get isExcluded(): boolean {
+    return this.#isExcluded;
+  }
+
+  get promised(): Ballot {
+    return this.#confirmed.promised;
   }
 
   get name(): string {
@@ -54,9 +67,13 @@ export class WatchedAcceptor {
 
   async accept(ballot: Ballot, value: string, deadlineMs: number): Promise<AcceptReply> {
     const before = this.#before();
+    const verify = this.trust.verifier();
     const reply = await this.#bounded(deadlineMs, this.acceptor.accept(ballot, value));
     if (reply.kind === 'refused') this.#refused(before, reply.promised);
-    else this.#confirm(ballot, ballot);
+    else {
+      this.#confirm(ballot, ballot);
+      verify();
+    }
     return reply;
   }
 
@@ -69,12 +86,15 @@ export class WatchedAcceptor {
   }
 
   #before(): Confirmed {
-    if (this.#hasGoneBack) throw notAdmitted(this.name, 'older-incarnation');
+    if (this.#isExcluded) throw notAdmitted(this.name, 'older-incarnation');
     return { ...this.#confirmed };
   }
 
-  #bounded<T>(deadlineMs: number, work: Promise<T>): Promise<T> {
-    return withinTime(this.#clock, deadlineMs, `reach acceptor ${this.name}`, work);
+  async #bounded<T>(deadlineMs: number, work: Promise<T>): Promise<T> {
+    const responded = this.trust.request(deadlineMs);
+    const reply = await withinTime(this.#clock, deadlineMs, `reach acceptor ${this.name}`, work);
+    responded();
+    return reply;
   }
 
   #refused(before: Confirmed, promised: Ballot): void {
@@ -87,8 +107,10 @@ export class WatchedAcceptor {
       compareBallots(promised, before.promised) < 0 ||
       (accepted !== undefined && compareBallots(accepted, before.accepted) < 0);
     if (!isOlder) return;
-    this.#hasGoneBack = true;
-    throw notAdmitted(this.name, 'older-incarnation');
+    this.trust.doubt();
+    this.#isExcluded = this.#onRollback() === 'exclude';
+    if (this.#isExcluded) throw notAdmitted(this.name, 'older-incarnation');
+    Object.assign(this.#confirmed, { promised: NO_BALLOT, accepted: NO_BALLOT });
   }
 
   #confirm(promised: Ballot, accepted: Ballot | undefined): void {

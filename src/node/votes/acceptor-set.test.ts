@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
@@ -143,7 +144,7 @@ test('acceptor set: a host that starts after admissions: it learns the present i
   assert.equal(await touchIn(started), 1);
 });
 
-test('acceptor set: an old backup of a vote comes back: it counts for nothing, and is no empty one', async () => {
+test('acceptor set: an old backup of a vote comes back: it counts for nothing until it is admitted again', async () => {
   const { votes, open } = cluster();
   const set = open('A');
   await set.change(formCluster(clusterId), TIME);
@@ -155,7 +156,24 @@ test('acceptor set: an old backup of a vote comes back: it counts for nothing, a
   vote(votes, 1).isSilent = true;
   assert.equal((await set.change(touch, { timeoutMs: 200 })).kind, 'unavailable');
   vote(votes, 1).isSilent = false;
-  await assert.rejects(set.admit('vote3'), { code: 'CannotAdmit', message: /it holds an old state/ });
+  await set.admit('vote3');
+  vote(votes, 1).isSilent = true;
+  assert.equal(await touchIn(set), 2);
+});
+
+test('acceptor set: below level 8 a vote is rolled back: it is excluded, and can be admitted again', async () => {
+  const { votes, open } = cluster();
+  const set = open('A');
+  await set.change(formCluster(clusterId, neededLevel.comparedVotes - 1), TIME);
+  const backup = vote(votes, 2).state;
+  await touchIn(set);
+  vote(votes, 2).state = backup;
+  await touchIn(set);
+  assert.equal(set.isExcluded('vote3'), true);
+  await set.admit('vote3');
+  assert.equal(set.isExcluded('vote3'), false);
+  vote(votes, 1).isSilent = true;
+  assert.equal(await touchIn(set), 3);
 });
 
 test('acceptor set: admission is refused: it counts already, it is unknown, no majority answers, it does not', async () => {

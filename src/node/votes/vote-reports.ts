@@ -4,10 +4,11 @@
  */
 import type { AcceptorReport } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
-import { messageOf } from '../../base/problem.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
 import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
-import type { Acceptor } from '../../cluster/votes/acceptor.ts';
-import { type AcceptorPlace, etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
+import { parseRegisterValue } from '../../cluster/register/register-value.ts';
+import { type Accepted, type Acceptor, highestAccepted, notAdmitted } from '../../cluster/votes/acceptor.ts';
+import { etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
 import { withinTime } from '../../cluster/within-time.ts';
 
 const ANSWER_TIMEOUT_MS = 1_500;
@@ -17,15 +18,19 @@ const ETCD_FAULT_TIMEOUT_MS = 2_000;
 /** The look at the register first: by it a host learns that the set of acceptors has changed. */
 export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<readonly AcceptorReport[]> {
   await register.peek({ timeoutMs: ANSWER_TIMEOUT_MS });
-  return Promise.all(
-    register.acceptors.map((acceptor) =>
-      reportVote(
-        acceptor,
-        register.places.find(({ name }) => name === acceptor.name),
-        clock,
-      ),
-    ),
-  );
+  const asked = await Promise.all(register.acceptors.map((acceptor) => askVote(register, acceptor, clock)));
+  const awaitedVotes = absentVotesIn(highestAccepted(asked.map(({ accepted }) => accepted)));
+  return asked.map(({ report }) => ({ ...report, ...(awaitedVotes.length > 0 && { awaitedVotes }) }));
+}
+
+function absentVotesIn(accepted: Accepted | undefined): readonly string[] {
+  try {
+    return (accepted && parseRegisterValue(accepted.value).absent) ?? [];
+  } catch (error) {
+    // The check of the register reports a value that this host cannot read.
+    if (isProblem(error)) return [];
+    throw error;
+  }
 }
 
 /** Why this host cannot read in etcd. The others may reach it well, and nothing else would show that. */
@@ -36,18 +41,22 @@ export async function etcdFault({ places, acceptors }: AcceptorSet, clock: Clock
   return await answer.then(() => undefined, messageOf);
 }
 
-async function reportVote(acceptor: Acceptor, place: AcceptorPlace | undefined, clock: Clock): Promise<AcceptorReport> {
+async function askVote(
+  register: AcceptorSet,
+  acceptor: Acceptor,
+  clock: Clock,
+): Promise<{ readonly report: AcceptorReport; readonly accepted?: Accepted | undefined }> {
   const { name } = acceptor;
+  const place = register.places.find((each) => each.name === name);
   const path = (place && pathOf(place)) ?? null;
   const report = { name, kind: place?.kind ?? 'host', path, ...(place?.kind === 'etcd' && { etcd: place.etcd }) };
   try {
     const answer = acceptor.peek({ writes: true });
-    await withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS, `ask ${name}`, answer);
-    return { ...report, failure: null };
+    const { accepted } = await withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS, `ask ${name}`, answer);
+    if (register.isExcluded(name)) throw notAdmitted(name, 'older-incarnation');
+    return { report: { ...report, failure: null }, accepted };
   } catch (error) {
-    return {
-      ...report,
-      failure: place === undefined || !('path' in place) ? messageOf(error) : `${messageOf(error)} (${path})`,
-    };
+    const failure = place === undefined || !('path' in place) ? messageOf(error) : `${messageOf(error)} (${path})`;
+    return { report: { ...report, failure } };
   }
 }

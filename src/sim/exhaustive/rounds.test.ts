@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { next } from '../../cluster/register/changes.ts';
@@ -66,7 +67,9 @@ interface Ended {
 async function inEarnest(seed: number, calls: readonly HostIndex[]): Promise<Ended[]> {
   const values = new ValueTree();
   const first = firstVote(values);
-  const accepted = first.accepted && { ...first.accepted, value: encodeRegisterValue(values.value(0)) };
+  // The steps have no clock, so they let any majority suffice. That is the register before it compares votes.
+  const document = { ...values.document(0), formatLevel: neededLevel.comparedVotes - 1 };
+  const accepted = first.accepted && { ...first.accepted, value: encodeRegisterValue({ document, writes: {} }) };
   const votes: AcceptorState[] = VOTES.map(() => ({ ...first, accepted }));
   const clock = new ManualClock();
   const registers = HOST_INDICES.map((host) => {

@@ -17,6 +17,7 @@ import { recoveryFaults } from './recovery-faults.ts';
 import { rollbackFaults } from './rollback-faults.ts';
 import { versionFaults } from './version-faults.ts';
 import { voteFaults } from './vote-faults.ts';
+import { voteRollbacks } from './vote-rollbacks.ts';
 
 /** Those of other files have plans of their own there. */
 const allFaults = {
@@ -25,6 +26,7 @@ const allFaults = {
   ...recoveryFaults,
   ...rollbackFaults,
   ...voteFaults,
+  ...voteRollbacks,
   ...frontEndFaults,
   ...hangFaults,
   ...archiveFaults,

@@ -67,7 +67,7 @@ export function snapshotVote(cluster: SimulatedCluster, name: string): () => voi
   };
 }
 
-function placesOf(cluster: SimulatedCluster, share: string): readonly AcceptorPlace[] {
+export function placesOf(cluster: SimulatedCluster, share: string): readonly AcceptorPlace[] {
   return [...cluster.hosts.map(placeOf), witness(share)];
 }
 

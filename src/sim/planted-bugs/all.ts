@@ -10,6 +10,7 @@ import { logAndDiskBugs } from './log-and-disk.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import { registerAndVotesBugs } from './register-and-votes.ts';
 import { replicationBugs } from './replication.ts';
+import { rolledBackVoteBugs } from './rolled-back-votes.ts';
 import { seedingBugs } from './seeding.ts';
 import { sharedStorageBugs } from './shared-storage.ts';
 import { storeAndMailBugs } from './store-and-mail.ts';
@@ -18,6 +19,7 @@ import { versionBugs } from './versions.ts';
 export const plantedBugs: readonly PlantedBug[] = [
   ...logAndDiskBugs,
   ...registerAndVotesBugs,
+  ...rolledBackVoteBugs,
   ...etcdBugs,
   ...leaseBugs,
   ...ownershipBugs,

@@ -15,6 +15,7 @@ import type { Register } from '../../cluster/register/register.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
 import type { Acceptor } from '../../cluster/votes/acceptor.ts';
 import type { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
+import type { ComparisonRules } from '../../cluster/votes/vote-comparison.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import type { Serving } from '../../replication/copy-options.ts';
 import type { CopyStorage } from '../../replication/copy-storage.ts';
@@ -47,6 +48,8 @@ export interface BugPorts {
   readonly wrapStep?: (step: typeof stepAcceptor) => typeof stepAcceptor;
   /** The votes as the register of `host` asks them. */
   readonly wrapAcceptors?: (acceptors: readonly Acceptor[], host: string) => readonly Acceptor[];
+  /** How a proposer compares votes that may have been rolled back. */
+  readonly voteComparison?: ComparisonRules;
   readonly wrapRegister?: (register: Register, place: PortPlace) => Register;
   readonly wrapEtcd?: (etcd: Etcd, place: PortPlace) => Etcd;
   /** What a host keeps of the register in etcd. */

@@ -180,6 +180,7 @@ test('quorum: who votes is shown; another witness takes the place of the present
     Path: '/mnt/witness',
     Votes: false,
     Error: 'it is not there',
+    Verified: false,
   });
   await run(cluster, 'Set-ClusterQuorum', { WitnessShare: '/mnt/other' });
   assert.deepEqual(cluster.acceptorPlaces[2], { kind: 'share', name: 'witness', path: '/mnt/other' });

@@ -34,18 +34,25 @@ export const getClusterQuorum = declareCommand({
     },
     { name: 'Votes', type: 'boolean', description: 'Whether it responds, is writable, and its vote counts.' },
     { name: 'Error', type: 'text', description: 'Why not.' },
+    {
+      name: 'Verified',
+      type: 'boolean',
+      description:
+        'False if it does not count, or if it has not been compared with a vote that is down. A rollback would go unnoticed until that vote returns.',
+    },
   ],
   examples: [{ line: 'Get-ClusterQuorum', what: 'Shows nodes and witness.' }],
   handler: async (context) => {
     const reports = await context.acceptorReports();
     const hasMajority = reports.filter(({ failure }) => failure === null).length >= majorityOf(reports.length);
     if (!hasMajority) context.reportProgress(`Warning: no majority of the votes counts. ${FORCE_QUORUM_ADVICE}`);
-    return reports.map(({ name, kind, path, failure }) => ({
+    return reports.map(({ name, kind, path, failure, awaitedVotes }) => ({
       Name: name,
       Kind: kinds[kind],
       Path: path,
       Votes: failure === null,
       Error: failure,
+      Verified: failure === null && awaitedVotes === undefined,
     }));
   },
 });

@@ -1,0 +1,63 @@
+/**
+ * Readmits votes that were rolled back to before a change of the set (V4 in docs/protocol.md). Such a vote refuses
+ * every request, so no accept can heal it. The host does what Restore-ClusterVote would do.
+ *
+ * An empty vote is left to the administrator: it may be the mount point of a share that one host has not mounted.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { formatLevelOf } from '../register/format-level.ts';
+import type { RegisterDocument } from '../register/register-document.ts';
+import type { AcceptorReply } from '../votes/acceptor.ts';
+
+/** A vote also looks outdated while somebody else changes the set. That takes less time than this. */
+const OUTDATED_FOR_MS = 5_000;
+
+export interface OutdatedVotesOptions {
+  readonly admit: (vote: string) => Promise<void>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** For one incarnation of the set. */
+export class OutdatedVotes {
+  readonly #options: OutdatedVotesOptions;
+  readonly #outdated = new Map<string, { readonly sinceMs: number; readonly lastMs: number }>();
+  #isAdmitting = false;
+
+  constructor(options: OutdatedVotesOptions) {
+    this.#options = options;
+  }
+
+  /** Of a prepare. */
+  noteReply(vote: string, reply: AcceptorReply): void {
+    const lastMs = this.#options.clock.monotonicMs();
+    if (reply.kind !== 'not-admitted' || reply.why !== 'older-incarnation') this.#outdated.delete(vote);
+    else this.#outdated.set(vote, { sinceMs: this.#outdated.get(vote)?.sinceMs ?? lastMs, lastMs });
+  }
+
+  /** `document` has just been decided, so a majority responds without the outdated votes. */
+  noteDecided(document: RegisterDocument): void {
+    if (this.#isAdmitting || formatLevelOf(document) < neededLevel.comparedVotes) return;
+    for (const [vote, { sinceMs, lastMs }] of this.#outdated) {
+      if (lastMs - sinceMs >= OUTDATED_FOR_MS) return void this.#admit(vote);
+    }
+  }
+
+  async #admit(vote: string): Promise<void> {
+    const { admit, logger } = this.#options;
+    logger.warn({ vote }, 'a vote is older than the set of acceptors, and is admitted again');
+    this.#isAdmitting = true;
+    try {
+      await admit(vote);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      logger.warn({ vote, reason: error.message }, 'the vote cannot be admitted yet');
+    } finally {
+      this.#outdated.delete(vote);
+      this.#isAdmitting = false;
+    }
+  }
+}

@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { present } from '../../base/assert.ts';
+import { sleep } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { MAX_BALLOT_COUNTER } from '../limits.ts';
+import type { Decide } from '../register/register.ts';
+import { parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
+import { ManualClock } from '../testing/manual-clock.ts';
+import type { Link, MemoryVote } from '../testing/memory-acceptor.ts';
+import { applying, formedVotes, identity } from '../testing/votes.ts';
+import { decodeAcceptorState } from './acceptor-codec.ts';
+import { CasPaxosRegister } from './caspaxos-register.ts';
+import { skipAhead } from './vote-comparison.ts';
+
+const TIME = { timeoutMs: 1_000 };
+const SLOW_MS = 200;
+
+/** The first vote responds after `SLOW_MS`, so the others are always the first majority. */
+async function openVotes(count = 3) {
+  const clock = new ManualClock();
+  const votes = await formedVotes(count);
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (_fields: object, message: string) => void warnings.push(message) };
+  const random = new SeededRandom(1);
+  const linkTo = (index: number): Link => ({
+    carry: (work) => sleep(clock, index === 0 && count > 1 ? SLOW_MS : 1).then(work),
+  });
+  const start = (proposer: string) => {
+    const acceptors = votes.map((vote, index) => vote.reachedBy(identity, linkTo(index)));
+    const register = new CasPaxosRegister({ acceptors, proposer, clock, random, logger });
+    const change = async (decide: Decide) => {
+      const startMs = clock.monotonicMs();
+      const outcome = await clock.until(register.change(decide, TIME));
+      assert('document' in outcome, JSON.stringify(outcome));
+      return { ...present(outcome.document, 'The register is formed'), tookMs: clock.monotonicMs() - startMs };
+    };
+    return {
+      write: (operation: string) =>
+        change((document) => ({ ...applying(operation)(document), formatLevel: neededLevel.comparedVotes })),
+      read: async () => Object.keys((await change(() => undefined)).nodes),
+      peek: () => clock.until(register.peek(TIME).then(() => sleep(clock, SLOW_MS))),
+    };
+  };
+  const wait = (ms: number) => clock.until(sleep(clock, ms));
+  const vote = (index: number): MemoryVote => present(votes[index], 'There is such a vote');
+  return { start, wait, vote, warnings };
+}
+
+function valueAt({ stored }: MemoryVote): RegisterValue {
+  return parseRegisterValue(decodeAcceptorState(present(stored, 'The vote has a state')).accepted?.value ?? '');
+}
+
+for (const reader of ['has just started', 'has not observed the votes for a while'] as const) {
+  test(`rollback: only the slowest vote has a decision, and the proposer ${reader}: it is kept`, async () => {
+    const { start, wait, vote } = await openVotes();
+    const [writer, earlier] = [start('A'), start('B')];
+    await writer.write('x');
+    await earlier.read();
+    await wait(SLOW_MS);
+    await writer.peek();
+    const snapshot = vote(2).stored;
+    vote(1).isUp = false;
+    await writer.write('y');
+    await wait(2_000);
+    vote(1).isUp = true;
+    vote(2).restore(snapshot);
+    assert.deepEqual(await (reader === 'has just started' ? start('B') : earlier).read(), ['x', 'y']);
+    assert.deepEqual(valueAt(vote(2)).document.version, 2, 'the vote is healed');
+    assert.equal(valueAt(vote(2)).branches, undefined);
+  });
+}
+
+test('rollback: the votes have been compared, also by peeks alone: a round waits for no third vote', async () => {
+  const { start, vote } = await openVotes();
+  const [writer, watcher] = [start('A'), start('B')];
+  await writer.write('x');
+  await writer.write('y');
+  assert((await writer.write('z')).tookMs < SLOW_MS);
+  await watcher.peek();
+  vote(0).isUp = false;
+  assert((await watcher.write('takeover')).tookMs < SLOW_MS);
+  assert.equal(valueAt(vote(1)).branches, undefined);
+});
+
+test('rollback: a majority continues from old votes: the slow third is read before it is overwritten', async () => {
+  const { start, wait, vote, warnings } = await openVotes();
+  const first = start('A');
+  await first.write('x');
+  const snapshots = [vote(1).stored, vote(2).stored];
+  for (let round = 0; round < 20; round++) await first.write('abandoned');
+  await wait(SLOW_MS);
+  vote(0).isUp = false;
+  for (const [index, snapshot] of snapshots.entries()) vote(index + 1).restore(snapshot);
+  const second = start('B');
+  await second.write('y');
+  assert.deepEqual(valueAt(vote(1)).absent, ['vote0']);
+  await wait(SLOW_MS);
+  vote(0).isUp = true;
+  await second.write('y');
+  await wait(SLOW_MS);
+  assert.equal(valueAt(vote(0)).document.version, 21);
+  const { version, nodes } = await second.write('y');
+  assert.deepEqual([version, Object.keys(nodes)], [23, ['x', 'y']], 'versions continue above the abandoned ones');
+  assert.equal(valueAt(vote(1)).absent, undefined);
+  assert.equal(warnings.filter((message) => message.startsWith('the register has forked')).length, 1);
+});
+
+test('rollback: a quorum disk goes back: a running proposer restores what it had decided', async () => {
+  const { start, vote } = await openVotes(1);
+  const proposer = start('A');
+  await proposer.write('x');
+  const snapshot = vote(0).stored;
+  await proposer.write('y');
+  vote(0).restore(snapshot);
+  assert.deepEqual(await proposer.read(), ['x', 'y']);
+});
+
+test('rollback: a quorum disk goes back, and a new proposer is first: the old one does not undo its decision', async () => {
+  const { start, vote } = await openVotes(1);
+  const old = start('A');
+  await old.write('x');
+  const snapshot = vote(0).stored;
+  for (let round = 0; round < 20; round++) await old.write('abandoned');
+  vote(0).restore(snapshot);
+  await start('B').write('y');
+  assert.deepEqual(await old.read(), ['x', 'y']);
+});
+
+test('rollback: skipping ahead: a later skip outranks earlier ones, and no clock uses the ballots up', () => {
+  const nowMs = Date.UTC(2030, 0, 1);
+  assert(skipAhead(5, nowMs + 3_600_000) > skipAhead(skipAhead(5, nowMs), nowMs + 1));
+  assert(skipAhead(5, 0) > 1_000_000);
+  assert(skipAhead(5, 8e15) <= MAX_BALLOT_COUNTER / 2);
+});
