@@ -132,6 +132,7 @@ export class Copy implements CopyControl {
     await this.#inOrder(async () => {
       this.#suspended = options.suspended;
       await this.#openFiles();
+      await this.history.load();
       if (this.#state !== 'failed') this.#startFollowing();
     });
     this.#planTimer();
@@ -163,6 +164,7 @@ export class Copy implements CopyControl {
       await this.upkeep.archiving.stop();
       await this.#stopFollowing(reason);
       this.#state = 'stopped';
+      await this.history.close();
       await this.#files.close();
     });
   }
@@ -465,10 +467,7 @@ export class Copy implements CopyControl {
         .then(() => this.#repair.step())
         .then(() => this.#ownSeed.step())
         .then(() => this.quarantine.step())
-        .then(
-          () => this.#planTimer(),
-          (error: unknown) => this.#options.onFatal(error),
-        );
+        .then(() => this.#planTimer(), this.#options.onFatal);
     });
   }
 
@@ -476,6 +475,7 @@ export class Copy implements CopyControl {
     if (this.#state !== 'active' && this.#state !== 'passive') return;
     await this.upkeep.room.look();
     this.upkeep.archiving.look();
+    void this.history.save();
     this.#follower?.look();
     const [serving, active, files] = [this.#serving, this.#active, this.#files];
     if (serving !== undefined && active !== undefined) {

@@ -41,6 +41,7 @@ import {
   withLongAbsences,
 } from './faults/plan-truncation.ts';
 import { planRecovery } from './faults/recovery-faults.ts';
+import { planRollback } from './faults/rollback-faults.ts';
 import { type CoreOutcome, drawCore, liveInCore } from './faults/smallest-core.ts';
 import { isOfVersions, planUpdate } from './faults/version-faults.ts';
 import { voteFaults } from './faults/vote-faults.ts';
@@ -234,6 +235,7 @@ function planFurther(
     ...planApart('service stopped', durationMs, new SeededRandom(seed ^ 0x5e57)),
     ...planApart('disk frozen', durationMs, new SeededRandom(seed ^ 0xf2ee)),
     ...planApart("hub's disk hangs", durationMs, new SeededRandom(seed ^ 0x4bd1)),
+    ...planRollback(seed, durationMs),
     ...planRecovery(seed, { mode: cluster.mode, isStorm, durationMs }),
     ...(cluster.hasMovingVotes && cluster.etcd === undefined ? planVotes(seed, cluster.hosts.length, durationMs) : []),
   ];

@@ -99,7 +99,15 @@ export const hangs: SeedWorld = {
 /** One seed of so many lives there. */
 const HANGS = 16;
 
+/** Two machines and the share, of which a majority is reverted to a snapshot once. */
+export const reverts: SeedWorld = {
+  mode: 'sync',
+  faults: [...machineFaults, 'majority rolled back', 'majority rolled back', 'majority rolled back', 'all rolled back'],
+};
+const REVERTS = 16;
+
 export function drawWorld(seed: number): SeedWorld | undefined {
+  if (new SeededRandom(seed ^ 0x5a9c).below(REVERTS) === 0) return reverts;
   const hanging = new SeededRandom(seed ^ 0x4a26);
   if (hanging.below(HANGS) === 0) return { ...hangs, mode: hanging.below(4) === 0 ? 'async' : 'sync' };
   const random = new SeededRandom(seed ^ 0x5cc0);

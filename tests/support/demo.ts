@@ -270,14 +270,14 @@ export class Demo {
 
   /** The share is gone, for every host, until it is put back. */
   takeWitnessAway(): void {
-    renameSync(this.#witness, `${this.#witness}.away`);
+    renameSync(this.witnessFolder, `${this.witnessFolder}.away`);
   }
 
   putWitnessBack(): void {
-    if (existsSync(`${this.#witness}.away`)) renameSync(`${this.#witness}.away`, this.#witness);
+    if (existsSync(`${this.witnessFolder}.away`)) renameSync(`${this.witnessFolder}.away`, this.witnessFolder);
   }
 
-  get #witness(): string {
+  get witnessFolder(): string {
     return join(this.folder, 'witness');
   }
 

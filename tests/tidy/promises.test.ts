@@ -14,6 +14,7 @@ const GUARANTEES = 'tests/scenarios/guarantees.test.ts';
 const ABSENCE = 'tests/scenarios/long-absence.test.ts';
 const MODES = 'tests/scenarios/modes.test.ts';
 const QUARANTINE = 'tests/scenarios/quarantine.test.ts';
+const ROLLBACK = 'tests/scenarios/rollback.test.ts';
 const DECISIONS = 'tests/scenarios/decisions.test.ts';
 const DELIVERY = 'src/transport/queue/delivery-story.test.ts';
 const SHADOW = 'src/transport/queue/shadow-story.test.ts';
@@ -43,6 +44,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'copy files: rot in an old file that the database has',
   ],
   ['Damage in older files', 'src/log/header-cache.test.ts', 'in an old file: is never read out, is told'],
+  ['In the sync modes, reverting one machine', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
+  ['No UID is reused, and no action', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
+  ['A copy that cannot reach the others', ROLLBACK, 'case 23: a power cut, and one node stays off'],
+  ['Acknowledged changes that the active copy lacks', ROLLBACK, 'case 25: the passive node and the witness'],
+  ['Their mail is merged back', 'tests/system/reverted-machine.test.ts', 'reverted machine: a node and the witness'],
+  ['A folder whose UIDs may have been reused', ROLLBACK, 'case 26: both in-sync copies are reverted'],
   ['No setting acknowledges earlier', MODES, 'guarantee: No setting answers earlier:'],
   ['A refused change', GUARANTEES, 'guarantee: A refused change is not applied:'],
   ['A refused change', 'src/access/imap/continuity.test.ts', 'continuity: the next copy takes no change'],

@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { leaseMarkOf } from '../lease.ts';
 import { formCluster, next, publishHint, renewLease, startNode, takeOver } from '../register/changes.ts';
 import { addStorageGroup } from '../register/configuration-changes.ts';
+import { formatRange } from '../register/format-level.ts';
 import type { ChangeOutcome, Decide, Register } from '../register/register.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import { applying } from './votes.ts';
@@ -25,7 +26,7 @@ export interface RegisterWorld {
 /** For a change that is to succeed, on any machine; and for one that cannot. */
 const AMPLE = { timeoutMs: 60_000 };
 const SHORT = { timeoutMs: 300 };
-const FORMATS = { lowest: 1, highest: 7, software: 'test' };
+const FORMATS = { ...formatRange, software: 'test' };
 
 class Proposer {
   readonly line: Line = { state: 'works', held: [] };

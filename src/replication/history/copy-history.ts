@@ -1,8 +1,9 @@
 /**
  * What a copy knows about its own log by comparison with others: whether it is verified, how far it is committed, and
- * whether the active history has forked from it (C15 to C17). None of it is on the disk, since the disk may be a
- * snapshot: every start begins unverified.
+ * whether the active history has forked from it (C15 to C17). The first is not kept on the disk, since the disk may
+ * be a snapshot: every start begins unverified.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
@@ -11,16 +12,19 @@ import type { ActivationGrant } from '../../cluster/copy-control.ts';
 import type { ForkFinding } from '../../cluster/register/rollback-findings.ts';
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
+import type { CopyStorage } from '../copy-storage.ts';
 import { type ForkNote, QUARANTINE } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import type { SharedEnd } from '../passive/continuation.ts';
 import type { SourceProgress } from '../protocol.ts';
+import { CommitNote } from './commit-note.ts';
 import { type ForkFacts, forkPoint, isFork, skipsPast } from './find-fork.ts';
 import { chainAt, type HistoryDescription, serveHistory } from './history-service.ts';
 import { PeerHistory, type PeerOptions } from './peer-history.ts';
 
 export interface CopyHistoryOptions extends PeerOptions {
   readonly files: CopyFiles;
+  readonly storage: Pick<CopyStorage, 'disk'>;
   readonly logger: Logger;
   readonly active: () => Pick<ActiveCopy, 'committedLsn'> | undefined;
 }
@@ -35,6 +39,9 @@ export interface HeldFork extends ForkNote {
 
 export class CopyHistory {
   readonly #options: CopyHistoryOptions;
+  readonly #note: CommitNote;
+  /** The cluster is at a format level that has the note. */
+  #keepsNote = false;
   #verifiedEpoch = 0;
   /** The end of the active copy's log when this copy connected: everything that it ever acknowledged is before it. */
   #target: { readonly epoch: number; readonly lsn: number } | undefined;
@@ -47,6 +54,23 @@ export class CopyHistory {
 
   constructor(options: CopyHistoryOptions) {
     this.#options = options;
+    this.#note = new CommitNote(options.storage.disk, options.logger);
+  }
+
+  /** Once, when the copy's files were opened at its start. */
+  async load(): Promise<void> {
+    this.noteCommitted(await this.#note.read());
+  }
+
+  /** Every second. Never rejects. */
+  async save(): Promise<void> {
+    if (this.#keepsNote) await this.#note.write(this.#knownCommittedLsn);
+  }
+
+  /** A write that is in progress may be of an earlier record. */
+  async close(): Promise<void> {
+    await this.save();
+    await this.save();
   }
 
   /** The last epoch in which this copy led, or caught up with the active copy; 0 if none since its start. */
@@ -70,6 +94,7 @@ export class CopyHistory {
 
   activated(grant: ActivationGrant): void {
     this.#grant = grant;
+    this.#keepsNote = grant.formatLevel >= neededLevel.rollbacks;
     this.#target = undefined;
     this.#verifiedEpoch = grant.epoch;
   }
@@ -92,9 +117,11 @@ export class CopyHistory {
   }
 
   /** A connection to an active copy begins, and the log is about to be cut to their common point. */
-  continuing(): void {
-    const { verifiedEpoch } = this;
+  continuing(commonLsn: number, canCompare: boolean): void {
+    const [verifiedEpoch, committedLsn] = [this.verifiedEpoch, this.#committedLsn];
     this.reset();
+    this.#keepsNote = canCompare;
+    this.#committedLsn = Math.min(committedLsn, commonLsn);
     this.#verifiedEpoch = verifiedEpoch;
   }
 
@@ -109,7 +136,7 @@ export class CopyHistory {
   async isDoubtful({ commonLsn, chain }: SharedEnd): Promise<boolean> {
     const { files } = this.#options;
     if (files.log.epochEnds.length === 0) return false;
-    if (commonLsn < this.#describe().committedLsn) return true;
+    if (commonLsn < this.#knownCommittedLsn) return true;
     await files.log.durable(files.endLsn);
     return ((await chainAt(files.log, commonLsn)) ?? chain) !== chain;
   }
@@ -166,6 +193,12 @@ export class CopyHistory {
     return { fork: 'copy', ...(skipsPast(facts) && { forkUids: 'skipped' }) };
   }
 
+  get #knownCommittedLsn(): number {
+    const { files, active } = this.#options;
+    // A database is never committed beyond the commit point (C9).
+    return Math.min(files.durableLsn, Math.max(this.#committedLsn, active()?.committedLsn ?? 0, files.committedLsn));
+  }
+
   #describe(): HistoryDescription {
     const { files, active } = this.#options;
     const serving = active();
@@ -174,11 +207,7 @@ export class CopyHistory {
     return {
       signature: files.signature,
       epochs: epochs.map(({ epoch, firstLsn, lastLsn }) => ({ epoch, firstLsn, lastLsn })),
-      // A database is never committed beyond the commit point (C9).
-      committedLsn: Math.min(
-        files.endLsn,
-        Math.max(this.#committedLsn, serving?.committedLsn ?? 0, files.committedLsn),
-      ),
+      committedLsn: this.#knownCommittedLsn,
       isComplete: files.isComplete && !files.isRestored && epochs.length > 0,
       ...(serving && { lossyEpoch: lossy?.epoch ?? 0 }),
       ...(serving && unverified && { unverified: { epoch: unverified.epoch, fromLsn: unverified.fromLsn } }),

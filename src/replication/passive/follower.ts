@@ -290,7 +290,7 @@ export class Follower {
     await copy.storeEpoch(epoch);
     if (canCompare && (await history.isDoubtful(end))) await this.#examine(host, epoch, end.commonLsn);
     if (this.#stopped) return;
-    history.continuing();
+    history.continuing(end.commonLsn, canCompare);
     await copy.continueFrom(end);
   }
 

@@ -11,6 +11,7 @@ import type { PlantedBug } from './planted-bug.ts';
 import { registerAndVotesBugs } from './register-and-votes.ts';
 import { replicationBugs } from './replication.ts';
 import { rolledBackVoteBugs } from './rolled-back-votes.ts';
+import { rollbackBugs } from './rollback.ts';
 import { seedingBugs } from './seeding.ts';
 import { sharedStorageBugs } from './shared-storage.ts';
 import { storeAndMailBugs } from './store-and-mail.ts';
@@ -27,6 +28,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...furtherCopiesBugs,
   ...replicationBugs,
   ...seedingBugs,
+  ...rollbackBugs,
   ...storeAndMailBugs,
   ...versionBugs,
   ...hubBugs,

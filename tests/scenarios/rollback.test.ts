@@ -1,0 +1,195 @@
+/** Machines that are reverted to a snapshot: cases 22 to 26 of docs/protocol.md. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { present } from '../../src/base/assert.ts';
+import { UNVERIFIED_EPOCH_SKIP } from '../../src/cluster/limits.ts';
+import { logBounds } from '../../src/replication/upkeep/log-keeping.ts';
+import { snapshotMachine, snapshotMajority } from '../../src/sim/faults/rollback-faults.ts';
+import { type Stage, scenario } from '../../src/sim/scenario.ts';
+import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
+
+const TAKEOVER_MS = 10_000;
+const MERGE_MS = 30_000;
+/** Longer than the hint and the databases take to catch up. */
+const QUIET_MS = 5_000;
+
+const uidsOf = async (stage: Stage) => (await stage.look()).messages.map(({ uid }) => uid);
+const groupOf = ({ cluster }: Stage) => present(cluster.group, 'The register has the storage group');
+const forksOf = (stage: Stage) => (groupOf(stage).forks ?? []).map(({ holder, evidence }) => [holder, evidence]);
+
+/** Three messages, a snapshot, and two more messages that the hint does not cover yet. */
+async function snapshotWithinHint(stage: Stage, host: SimulatedHost): Promise<() => void> {
+  await stage.deliver(3);
+  await stage.sleep(QUIET_MS);
+  const revert = snapshotMachine(stage.cluster, host);
+  const { hint } = groupOf(stage);
+  await stage.deliver(2);
+  assert.deepEqual(groupOf(stage).hint, hint);
+  return revert;
+}
+
+/** A snapshot of `hosts` and the share after three messages, then two more. Returns what a client saw. */
+async function revertMajority(stage: Stage, hosts: readonly SimulatedHost[], later = () => stage.deliver(2)) {
+  await stage.deliver(3);
+  await stage.sleep(QUIET_MS);
+  const revert = snapshotMajority(stage.cluster, hosts);
+  await later();
+  await stage.sleep(QUIET_MS);
+  const seen = await stage.look();
+  revert();
+  return seen;
+}
+
+async function revertsActive(stage: Stage): Promise<void> {
+  const { active } = stage;
+  const revert = await snapshotWithinHint(stage, active);
+  if (stage.cluster.mode === 'async') await stage.sleep(100);
+  revert();
+  active.start();
+  await stage.servesOn(active, TAKEOVER_MS);
+  await stage.deliver();
+  assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4, 5, 6]);
+  const { unverified, forks, lossy } = groupOf(stage);
+  assert.deepEqual([unverified, forks, lossy], [undefined, undefined, undefined]);
+}
+
+async function hasMessages(stage: Stage, count: number): Promise<void> {
+  for (const endMs = stage.cluster.time.nowMs + MERGE_MS; stage.cluster.time.nowMs < endMs; await stage.sleep(500)) {
+    if (stage.cluster.isWell() && (await uidsOf(stage)).length >= count) break;
+  }
+  assert.equal((await uidsOf(stage)).length, count);
+}
+
+test('guarantee: In the sync modes, reverting one machine loses nothing while another in-sync copy responds: UIDs continue', async () => {
+  for (const mode of ['sync', 'sync-strict'] as const) await scenario(revertsActive, { mode });
+});
+
+test('case 22: async, the active node is reverted: it fetches what the other copy knows to be committed', () =>
+  scenario(revertsActive, { mode: 'async' }));
+
+test('case 22: the peer is suspended and cannot lead: the reverted copy still fetches its records', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const revert = await snapshotWithinHint(stage, active);
+    await passive.copy.setSuspended('by hand');
+    revert();
+    active.start();
+    await stage.servesOn(active, TAKEOVER_MS);
+    assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4, 5]);
+    await passive.copy.setSuspended(null);
+  }));
+
+test('case 22: the passive node is reverted, and the active copy is given up: the successor fetches what it lacks', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const revert = await snapshotWithinHint(stage, passive);
+    await active.service?.giveUpLease('First Storage Group', groupOf(stage).epoch, 'by hand');
+    await active.copy.stepDown(groupOf(stage).epoch, 'by hand');
+    revert();
+    passive.start();
+    await stage.well();
+    assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4, 5]);
+    assert.equal(groupOf(stage).unverified, undefined);
+  }));
+
+test('case 23: a power cut, and one node stays off: the other serves unverified, skips ahead once, and is settled later', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    await stage.deliver();
+    const { epoch } = groupOf(stage);
+    for (const host of [active, passive]) host.losePower();
+    active.start();
+    await stage.servesOn(active, TAKEOVER_MS);
+    await stage.deliver();
+    assert.deepEqual(groupOf(stage).unverified?.absent, [passive.name]);
+    assert.equal(groupOf(stage).epoch, epoch + UNVERIFIED_EPOCH_SKIP + 1);
+    active.kill();
+    active.start();
+    await stage.servesOn(active, TAKEOVER_MS);
+    await stage.deliver();
+    assert.deepEqual(await uidsOf(stage), [1, 1_000_002, 1_000_003]);
+    passive.start();
+    await stage.becomes('it is settled', () => groupOf(stage).unverified === undefined, TAKEOVER_MS);
+    assert.deepEqual([groupOf(stage).forks, groupOf(stage).lossy], [undefined, undefined]);
+  }));
+
+test('case 23: a power cut, and both nodes return a moment apart: nothing is skipped', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    await stage.deliver();
+    for (const host of [active, passive]) host.losePower();
+    active.start();
+    await stage.sleep(1_000);
+    passive.start();
+    await stage.deliver();
+    assert.deepEqual(await uidsOf(stage), [1, 2]);
+  }));
+
+test('case 24: the passive node is reverted while the active one dies: no UID is reused, and the mail is merged back', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const revert = await snapshotWithinHint(stage, passive);
+    const before = await stage.look();
+    active.losePower();
+    revert();
+    passive.start();
+    await stage.deliver();
+    assert.deepEqual(await uidsOf(stage), [1, 2, 3, 1_000_004]);
+    active.start();
+    await hasMessages(stage, 6);
+    assert.equal((await stage.look()).uidValidity, before.uidValidity);
+  }));
+
+test('case 25: the passive node and the witness are reverted and start first: the fork is recorded and merged', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const before = await revertMajority(stage, [passive]);
+    passive.start();
+    await stage.deliver();
+    assert.deepEqual(await uidsOf(stage), [1, 2, 3, 1_000_004]);
+    active.start();
+    await hasMessages(stage, 6);
+    assert.deepEqual(forksOf(stage), [[active.name, 'copy']]);
+    assert.equal((await stage.look()).uidValidity, before.uidValidity);
+    await stage.becomes('it is settled', () => groupOf(stage).unverified === undefined, TAKEOVER_MS);
+  }));
+
+test('case 25: the log no longer reaches back to the fork: its mail is merged from the database, and the packs are kept', () =>
+  scenario(
+    async (stage) => {
+      const { active, passive } = stage;
+      await revertMajority(stage, [passive], async () => {
+        await stage.deliver(150);
+        const isTruncated = (): boolean => !stage.files(active, 'copy/log').includes('E0000000005.log');
+        await stage.becomes('the beginning of the log is deleted', isTruncated, 10 * MERGE_MS);
+      });
+      passive.start();
+      await stage.deliver();
+      active.start();
+      await hasMessages(stage, 154);
+      assert.deepEqual(forksOf(stage), [[active.name, 'copy']]);
+      const [folder] = stage.files(active, 'copy/quarantine');
+      const kept = stage.files(active, `copy/quarantine/${folder}`);
+      assert(kept.includes('mail-00000001.bin') && kept.includes('packs'), kept.join());
+    },
+    { circularLogging: true, fileSizeBytes: 12_288, logBounds: { ...logBounds, keptLogFiles: 1 } },
+  ));
+
+test('case 26: both in-sync copies are reverted and reuse UIDs, a third copy proves it: the folder gets a new UIDVALIDITY', () =>
+  scenario(
+    async (stage) => {
+      const { cluster } = stage;
+      const [one, two, third] = cluster.hosts as [SimulatedHost, SimulatedHost, SimulatedHost];
+      const before = await revertMajority(stage, [one, two]);
+      cluster.isLossAccepted = true;
+      cluster.registerWentBack(() => []);
+      for (const host of [one, two]) host.start();
+      await stage.deliver();
+      assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4]);
+      third.start();
+      await hasMessages(stage, 6);
+      assert.deepEqual(forksOf(stage), [[third.name, 'copy']]);
+      assert((await stage.look()).uidValidity > before.uidValidity);
+    },
+    { nodes: ['node1', 'node2', 'node3'], traits: { node3: { standby: { replayLagMs: 0, truncationLagMs: 0 } } } },
+  ));
