@@ -15,6 +15,7 @@ import { scanRecords } from '../log/scan.ts';
 import { GatheredPieces } from '../store/bodies/gathered-pieces.ts';
 import type { TailRecord } from '../store/delivery/divergent-tail.ts';
 import { type Fact, factIfKnown } from '../store/facts.ts';
+import { filesWithEarlierPieces } from './earlier-pieces.ts';
 import { readExport } from './history/branch-export.ts';
 
 export const QUARANTINE = 'quarantine';
@@ -90,6 +91,10 @@ export async function putTailAside(
     quarantineFolder = `${tail.folder}-${number}`;
   }
   await noteTail(disk, quarantineFolder, tail);
+  // A damaged log may not be readable, and another copy has its tail.
+  for (const name of tail.isDamaged ? [] : await filesWithEarlierPieces(disk, logFolder, tail.behindLsn)) {
+    await disk.writeAtomically(joinName(quarantineFolder, name), await readFile(disk, joinName(logFolder, name)));
+  }
   const report = await truncateAfter({ disk, folder: logFolder, lsn: tail.behindLsn, quarantineFolder });
   return { ...report, quarantineFolder };
 }
@@ -154,7 +159,7 @@ async function readNote(disk: Disk, path: string): Promise<Readonly<Record<strin
 
 /**
  * The whole records behind `behindLsn`, file by file, large messages in one. What is damaged ends its file's part and
- * no other. A message that began to come before `behindLsn` counts as damaged.
+ * no other. A message whose first pieces are not in the folder counts as damaged.
  */
 export async function* readTail(disk: Disk, { folder, behindLsn, exportedLsn = 0 }: Tail): AsyncGenerator<TailRecord> {
   if (exportedLsn > 0) yield* readExport(disk, folder);
@@ -162,14 +167,14 @@ export async function* readTail(disk: Disk, { folder, behindLsn, exportedLsn = 0
   for (const { name, header } of await listLogFiles(disk, folder)) {
     if (header === undefined) continue;
     const records: LogRecord[] = [];
-    scanRecords(await readFile(disk, joinName(folder, name)), emptyLogFile(header, name), (record) => {
-      if (record.lsn > behindLsn) records.push(record);
-    });
+    scanRecords(await readFile(disk, joinName(folder, name)), emptyLogFile(header, name), (record) =>
+      records.push(record),
+    );
     const { signature, createdMs: fileCreatedMs } = header;
     for (const record of records) {
       const fact = factIfKnown(record);
       if (fact?.type === 'MessagePiece') pieces.add(fact);
-      else if (record.lsn <= exportedLsn && addsMessages(fact)) continue;
+      else if (record.lsn <= behindLsn || (record.lsn <= exportedLsn && addsMessages(fact))) continue;
       else yield { lsn: record.lsn, fact: fact && pieces.whole(fact), signature, fileCreatedMs };
     }
   }

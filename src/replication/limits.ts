@@ -106,6 +106,8 @@ export const replicationLimits = {
   returnWindowMessages: 10_000,
   /** How long a backup of a passive copy waits for the replay of what its log has. */
   backupWaitMs: 2_000,
+  /** How far the pieces of a large message are looked for on each side of a cut: over twice the largest message. */
+  piecesSearchFiles: 128,
   /** Records of quarantined tails that are listed at once. */
   listedChanges: 10_000,
   /** Closed log files kept behind the newest although no copy needs them, so that a copy that was away finds them. */

@@ -175,6 +175,26 @@ test('case 25: the log no longer reaches back to the fork: its mail is merged fr
     { circularLogging: true, fileSizeBytes: 12_288, logBounds: { ...logBounds, keptLogFiles: 1 } },
   ));
 
+test('case 25: the snapshot is taken while a large message arrives: its earlier pieces are quarantined too', () =>
+  scenario(
+    async (stage) => {
+      const { active, passive, cluster } = stage;
+      const { generation } = present(passive.view, 'The copy runs');
+      const delivered = cluster.client.deliver(60_000);
+      while ((passive.view?.generation ?? 0) < generation + 2) await stage.sleep(1);
+      const revert = snapshotMajority(cluster, [passive]);
+      await delivered;
+      await stage.sleep(QUIET_MS);
+      revert();
+      passive.start();
+      await stage.servesOn(passive, TAKEOVER_MS);
+      assert.deepEqual(await uidsOf(stage), []);
+      active.start();
+      await hasMessages(stage, 1);
+    },
+    { fileSizeBytes: 12_288 },
+  ));
+
 test('case 26: both in-sync copies are reverted and reuse UIDs, a third copy proves it: the folder gets a new UIDVALIDITY', () =>
   scenario(
     async (stage) => {

@@ -36,7 +36,8 @@ async function withClient<T>(work: (client: Awaited<ReturnType<typeof signIn>>) 
   }
 }
 
-const append = (first: number, last: number) => withClient((client) => appendNumbers(client, range(first, last), BODY_BYTES));
+const append = (first: number, last: number) =>
+  withClient((client) => appendNumbers(client, range(first, last), BODY_BYTES));
 const inbox = () => withClient((client) => numbersIn(client, 'INBOX', BODY_BYTES));
 
 function asInRunbook(command: string) {

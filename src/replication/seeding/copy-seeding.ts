@@ -14,6 +14,7 @@ import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { QUARANTINE } from '../divergent-tails.ts';
+import { filesWithEarlierPieces } from '../earlier-pieces.ts';
 import { exportBranch } from '../history/branch-export.ts';
 import type { HeldFork } from '../history/copy-history.ts';
 import { introductionOf } from '../protocol.ts';
@@ -178,20 +179,23 @@ export class CopySeeding {
       return { keep: true, surplus: [] };
     }
     const isEmpty = own?.endLsn === 0;
-    const surplus = await this.#surplus(commonLsn, isSameStream || isEmpty ? own.endLsn : Number.POSITIVE_INFINITY);
+    const endLsn = isSameStream || isEmpty ? own.endLsn : Number.POSITIVE_INFINITY;
+    const surplus = await this.#surplus(commonLsn, endLsn, fork !== undefined);
     if (surplus.length > 0)
       logger.warn({ commonLsn, surplus, from: storage.databasePath }, 'log files are quarantined');
     return { keep: false, surplus, commonLsn: commonLsn > 0 ? commonLsn : undefined, fork };
   }
 
   /** Files with records behind `commonLsn`, in a log that ends at `endLsn`. */
-  async #surplus(commonLsn: number, endLsn: number): Promise<readonly string[]> {
+  async #surplus(commonLsn: number, endLsn: number, isFork: boolean): Promise<readonly string[]> {
     const { disk } = this.#options.storage;
     if (endLsn <= commonLsn) return [];
     if (commonLsn === 0) return (await logFileNames(disk)).filter((name) => name.endsWith('.log'));
     const found = await listLogFiles(disk, 'log');
     const first = found.findLastIndex(({ header }) => header !== undefined && header.previousLsn <= commonLsn);
-    return found.slice(Math.max(0, first)).map(({ name }) => name);
+    const names = found.slice(Math.max(0, first)).map(({ name }) => name);
+    // Without a fork the log may be damaged, and its mail is not merged back automatically.
+    return isFork ? [...new Set([...(await filesWithEarlierPieces(disk, 'log', commonLsn)), ...names])] : names;
   }
 }
 
