@@ -2,7 +2,9 @@
  * Machines that are reverted to a snapshot, without the product being told (C15 to C17, N21). Each fault takes the
  * snapshot at its beginning and reverts at its end, so a short one stays within the age of the hint.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import { type Random, SeededRandom } from '../../base/random.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { allCheckers } from '../checkers/all.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -42,6 +44,8 @@ const ABSENCE_GRACES = 5;
 export const rollbackFaults = {
   /** In one of three cases the other copies lose power at the same moment, and cannot be asked. */
   'machine rolled back': (cluster, random) => {
+    const document = cluster.register.chosen();
+    if (document === undefined || formatLevelOf(document) < neededLevel.rollbacks) return nothing;
     const host = anyHost(cluster, random);
     const revert = snapshotMachine(cluster, host);
     return () => {
