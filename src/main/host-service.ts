@@ -6,7 +6,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { USER_NOTICE } from '../admin/admin-protocol.ts';
 import { storageMethods } from '../admin/host-methods.ts';
-import type { Logger } from '../base/logger.ts';
+import { AgeLedger } from '../base/age/age-ledger.ts';
+import { type Logger, silentLogger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
 import { type Channel, silenceReasons } from '../base/wire/network.ts';
@@ -104,11 +105,15 @@ interface HostParts {
   readonly fail: (reason: string) => never;
 }
 
+/** In memory only, so it has nothing to log. */
+const tokenAges = new AgeLedger({ clock: machineClock, logger: silentLogger });
+
 /** Old tokens go from the register. */
 function forgetOldTokens(document: RegisterDocument, register: Register): void {
-  const nowMs = machineClock.wallMs();
-  if (forgetOldRecords(document, nowMs) === undefined) return;
-  void register.change((current) => current && forgetOldRecords(current, nowMs), { timeoutMs: FORGET_TIMEOUT_MS });
+  tokenAges.observe(Object.keys(document.joining ?? {}));
+  const ageMs = (id: string): number => tokenAges.ageMs(id);
+  if (forgetOldRecords(document, ageMs) === undefined) return;
+  void register.change((current) => current && forgetOldRecords(current, ageMs), { timeoutMs: FORGET_TIMEOUT_MS });
 }
 
 /** For each look at the register: tells the keepers, and calls `onNews` when people would want to see what it says. */

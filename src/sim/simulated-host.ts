@@ -252,7 +252,7 @@ export class SimulatedHost {
 
   #clockOf(process: SimulatedProcess): Clock {
     const clock = this.clock.of(process);
-    return this.#options.ports.wrapClock?.(clock) ?? clock;
+    return this.#options.ports.wrapClock?.(clock, this) ?? clock;
   }
 
   #startCopy(clusterService: ClusterService, service: SimulatedProcess): void {

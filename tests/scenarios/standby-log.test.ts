@@ -118,3 +118,31 @@ for (const mode of ['sync', 'async'] as const) {
     });
   }
 }
+
+const YEAR_MS = 365 * 24 * 3_600_000;
+
+for (const [wrong, jumpMs] of [
+  ['node3', 5 * YEAR_MS],
+  ['node3', -YEAR_MS],
+  ['node1', YEAR_MS],
+  ['node1', -YEAR_MS],
+] as const) {
+  test(`N18: the clock of ${wrong} is off by ${jumpMs / YEAR_MS} years: the standby copy on node3 keeps its lag, also across a restart`, async () => {
+    await scenario(
+      async (stage) => {
+        const standby = stage.cluster.host('node3');
+        stage.cluster.host(wrong).clock.jumpWall(jumpMs);
+        await stage.deliver();
+        const { durableLsn } = stage.active;
+        const isReplayed = (): boolean => (standby.database?.appliedLsn ?? 0) >= durableLsn;
+        await fillLog(stage, 2);
+        await stage.stays('it is not replayed', () => !isReplayed(), 25_000);
+        standby.kill();
+        standby.start();
+        await stage.stays('it is not replayed', () => !isReplayed(), 12_000);
+        await stage.becomes('it is replayed', isReplayed, 18_000);
+      },
+      { ...SMALL_LOG, traits: { node3: late(40_000) } },
+    );
+  });
+}

@@ -5,6 +5,7 @@ import { pictureOf } from '../testing/picture-of.ts';
 import type { ClusterPicture } from './cluster-picture.ts';
 import {
   historySchema,
+  historyUntil,
   joinedTakeOvers,
   noHistory,
   PictureReader,
@@ -43,11 +44,11 @@ test('history: three days by the minute: each period keeps its length, and the l
   assert.deepEqual(historySchema.parse(JSON.parse(JSON.stringify(history))), history);
 });
 
-test('history: a clock that was an hour ahead is set right: what lies in the future is forgotten, and it goes on', () => {
+test('history: a clock that was an hour ahead is set right: what lies in the future is not shown, and it goes on', () => {
   const ahead = withReading(withReading(noHistory, START_MS, reading), START_MS + periods.hour.stepMs * 60, reading);
   const right = withReading(ahead, START_MS + MINUTE_MS, reading);
   assert.deepEqual(
-    right.hour.map(({ atMs }) => atMs),
+    historyUntil(right, START_MS + MINUTE_MS).hour.map(({ atMs }) => atMs),
     [START_MS, START_MS + MINUTE_MS],
   );
 });

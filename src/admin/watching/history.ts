@@ -99,17 +99,24 @@ export function joinedTakeOvers(
   return [...told, ...known.filter((each) => !isTold(each))].slice(0, MAX_TAKEOVERS);
 }
 
+/** Points are kept in the order of their last reading, and expire by their number. So no date removes any. */
 export function withReading(history: History, atMs: number, reading: Reading): History {
   const grown = (period: Period): readonly HistoryPoint[] => {
     const { stepMs, points } = periods[period];
     const slotMs = Math.floor(atMs / stepMs) * stepMs;
-    // A clock that was ahead has left points of times that are yet to come.
-    const before = history[period].filter((point) => point.atMs <= slotMs);
-    const last = before.at(-1);
-    if (last?.atMs !== slotMs) return [...before, { atMs: slotMs, count: 1, values: reading }].slice(-points);
-    return [...before.slice(0, -1), { ...last, count: last.count + 1, values: joined(last, reading) }];
+    const before = history[period].find((point) => point.atMs === slotMs);
+    const others = history[period].filter((point) => point !== before);
+    const values = before === undefined ? reading : joined(before, reading);
+    return [...others, { atMs: slotMs, count: (before?.count ?? 0) + 1, values }].slice(-points);
   };
   return { ...history, hour: grown('hour'), day: grown('day'), month: grown('month') };
+}
+
+/** For plots: in the order of time, and without points that the clock has not reached. */
+export function historyUntil(history: History, nowMs: number): History {
+  const past = (period: Period): readonly HistoryPoint[] =>
+    history[period].filter(({ atMs }) => atMs <= nowMs).sort((one, other) => one.atMs - other.atMs);
+  return { ...history, hour: past('hour'), day: past('day'), month: past('month') };
 }
 
 function joined({ values, count }: HistoryPoint, reading: Reading): Reading {

@@ -56,8 +56,11 @@ test('join records: a token: is for the first machine that shows it, which may r
 test('join records: an hour later, or by a clock that is behind: it counts no more, and is forgotten', () => {
   const made = withToken();
   for (const nowMs of [NOW_MS + HOUR_MS, NOW_MS - HOUR_MS]) assert.equal(faultFor(made, nowMs), 'TokenUnknown');
-  assert.equal(forgetOldRecords(made, NOW_MS + 2 * HOUR_MS - 1), undefined);
-  assert.equal(changed(forgetOldRecords(made, NOW_MS + 2 * HOUR_MS)).joining, undefined);
+  assert.equal(
+    forgetOldRecords(made, () => HOUR_MS - 1),
+    undefined,
+  );
+  assert.equal(changed(forgetOldRecords(made, () => HOUR_MS)).joining, undefined);
   assert.equal(faultFor(changed(removeJoinRecord(made, 'one')), NOW_MS), 'TokenUnknown');
   assert.equal(removeJoinRecord(made, 'other'), undefined);
 });

@@ -33,13 +33,13 @@ export interface Claim {
 export const MAX_JOIN_RECORDS = 16;
 /** By which the clocks of two hosts may differ. */
 const CLOCK_TOLERANCE_MS = 5 * 60_000;
-const FORGET_AFTER_MS = 60 * 60_000;
 
 type Changed = RegisterDocument | undefined;
 
-/** Undefined when there are too many. */
+/** Undefined when there are too many. Expired ones are dropped only to make room: the clock may be wrong. */
 export function addJoinRecord(document: RegisterDocument, id: string, record: JoinRecord): Changed {
-  const present = validRecords(document, record.madeMs);
+  const all = document.joining ?? {};
+  const present = Object.keys(all).length < MAX_JOIN_RECORDS ? all : validRecords(document, record.madeMs);
   if (Object.keys(present).length >= MAX_JOIN_RECORDS) return undefined;
   return { ...next(document), joining: { ...present, [id]: record } };
 }
@@ -63,12 +63,12 @@ export function removeJoinRecord(document: RegisterDocument, id: string): Change
 }
 
 /**
- * A locked key that is not there cannot be opened. An hour late, so that a host whose clock is ahead takes nothing from
- * the others.
+ * A locked key that is not there cannot be opened. `ageMs`: how long this host has seen a record. Its date would let a
+ * host whose clock is ahead remove valid tokens, and would keep a token that such a host has made.
  */
-export function forgetOldRecords(document: RegisterDocument, nowMs: number): Changed {
+export function forgetOldRecords(document: RegisterDocument, ageMs: (id: string) => number): Changed {
   const all = Object.entries(document.joining ?? {});
-  const kept = all.filter(([, { expiresMs }]) => nowMs < expiresMs + FORGET_AFTER_MS);
+  const kept = all.filter(([id, { madeMs, expiresMs }]) => ageMs(id) < expiresMs - madeMs);
   return kept.length === all.length ? undefined : withRecords(document, Object.fromEntries(kept));
 }
 

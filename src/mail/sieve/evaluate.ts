@@ -138,7 +138,7 @@ function isDuplicate(run: ScriptRun, test: Test): boolean {
   const seconds = Math.min(Number(given?.value[0] ?? byDefault), most);
   if (value === undefined || value === '' || seconds === 0) return false;
   const id = JSON.stringify([run.tagText(test, 'handle') ?? null, value]);
-  const hasSeen = run.execution.hasSeen(id);
+  const hasSeen = run.execution.hasSeen(id, seconds);
   if (!hasSeen || last !== undefined) actions.see({ id, seconds });
   return hasSeen;
 }

@@ -26,8 +26,8 @@ export interface Circumstances {
   /** Undefined: there is none. '' for one without a special use. */
   specialUseOf(folder: string): string | undefined;
   hasSpecialUse(use: string): boolean;
-  /** Whether the test `duplicate` has met this id in an earlier message. */
-  hasSeen(id: string): boolean;
+  /** Whether the test `duplicate` has met this id in an earlier message, which it remembers for `seconds`. */
+  hasSeen(id: string, seconds: number): boolean;
 }
 
 /** What a script and those that it includes have in common. */

@@ -6,7 +6,6 @@ import {
   newOutgoing,
   nextStepMs,
   type OutgoingMessage,
-  outgoingLimits,
   pauseAfter,
   recipientsDue,
   reportDue,
@@ -101,7 +100,8 @@ test('outgoing: answers that come late or twice: what was delivered stays delive
 
 test('outgoing: a clock jumps ahead by a week: mail is not returned before it was tried often enough', () => {
   let message = messageTo([BO]);
-  for (let attempt = 1; attempt < outgoingLimits.leastAttempts.failed; attempt++) {
+  // So many attempts fit into two days.
+  for (let attempt = 1; attempt < 53; attempt++) {
     message = afterAttempt(message, [deferred(BO)], START_MS + 7 * 24 * HOUR_MS);
     assert.equal(message.recipients[0]?.state, 'waiting');
   }

@@ -15,8 +15,8 @@ const HOUR_MS = 60 * MINUTE_MS;
 export const outgoingLimits = {
   /** Pauses behind the first attempts; the last one goes for all that follow. */
   pausesMs: [1, 2, 5, 10, 15, 30, 60].map((minutes) => minutes * MINUTE_MS),
-  /** Neither report is made before so many attempts: a clock that jumps ahead returns no mail. */
-  leastAttempts: { delayed: 8, failed: 12 },
+  /** No delay is reported before so many attempts, so that a clock that jumps ahead alarms nobody. */
+  leastAttemptsUntilDelayed: 8,
   maxReplyCharacters: 500,
 };
 
@@ -120,8 +120,8 @@ function afterResult(
   const attempts = recipient.attempts + 1;
   const tried = { ...recipient, attempts, lastReply: reply.slice(0, outgoingLimits.maxReplyCharacters) };
   if (outcome === 'delivered') return { ...tried, state: 'delivered' };
-  const times = timesOf(message);
-  const isTooLate = nowMs - message.acceptedMs >= times.expiresAfterMs && attempts >= leastAttempts('failed', times);
+  const tries = { ageMs: nowMs - message.acceptedMs, attempts, pauseAfter };
+  const isTooLate = hasExpired(tries, timesOf(message).expiresAfterMs);
   if (outcome === 'refused' || isTooLate) return { ...tried, state: 'failed' };
   return { ...tried, nextAttemptMs: nowMs + pauseAfter(attempts) };
 }
@@ -130,16 +130,31 @@ export function timesOf({ times = defaultSendingTimes }: OutgoingMessage): Sendi
   return times;
 }
 
-/** Before a report is made: a clock that jumps ahead returns no mail. */
-export function leastAttempts(kind: ReportDue['kind'], times: SendingTimes): number {
-  const timeMs = kind === 'failed' ? times.expiresAfterMs : times.delayedAfterMs;
-  return attemptsWithin(timeMs, outgoingLimits.leastAttempts[kind]);
+export interface Attempts {
+  /** By dates, so it may be wrong, and even negative. */
+  readonly ageMs: number;
+  readonly attempts: number;
+  readonly pauseAfter: (attempts: number) => number;
 }
 
-/** At most `most`; where little time is given there are fewer. */
-function attemptsWithin(timeMs: number, most: number): number {
+/**
+ * Whether a message is to bounce. The pauses between attempts are timed on the monotonic clock, so the attempts measure
+ * the time that has really passed. The date must agree too, because an administrator can order further attempts; but a
+ * date in the future is wrong, and must not keep the message for years.
+ */
+export function hasExpired({ ageMs, attempts, pauseAfter: pause }: Attempts, expiresAfterMs: number): boolean {
+  const isOldByDate = ageMs >= expiresAfterMs || ageMs < 0;
+  return isOldByDate && attempts >= attemptsWithin(expiresAfterMs, attempts + 1, pause);
+}
+
+export function leastAttemptsUntilDelayed({ delayedAfterMs }: SendingTimes): number {
+  return attemptsWithin(delayedAfterMs, outgoingLimits.leastAttemptsUntilDelayed, pauseAfter);
+}
+
+/** How many attempts fit into `timeMs`, at most `most`. */
+function attemptsWithin(timeMs: number, most: number, pause: Attempts['pauseAfter']): number {
   let count = 1;
-  for (let atMs = pauseAfter(1); count < most && atMs <= timeMs; atMs += pauseAfter(count)) count += 1;
+  for (let atMs = pause(1); count < most && atMs <= timeMs; atMs += pause(count)) count += 1;
   return count;
 }
 
@@ -161,7 +176,7 @@ export function reportDue(message: OutgoingMessage, nowMs: number): ReportDue | 
   if (failed.length > 0) return { kind: 'failed', recipients: failed };
   const times = timesOf(message);
   if (nowMs - message.acceptedMs < times.delayedAfterMs) return undefined;
-  const least = leastAttempts('delayed', times);
+  const least = leastAttemptsUntilDelayed(times);
   const delayed = message.recipients.filter(({ state, told, attempts }) => {
     return state === 'waiting' && told === 'nothing' && attempts >= least;
   });

@@ -126,11 +126,12 @@ export class AuditFiles {
     return [...found.values()].sort((one, other) => other.atMs - one.atMs).slice(0, limit);
   }
 
-  async removeBefore(oldestDay: string): Promise<void> {
-    for (const day of (await this.days()).filter((each) => each < oldestDay)) {
+  remove(day: string): Promise<void> {
+    return this.#turns.run(async () => {
       await rm(this.#path(day), { force: true });
       this.#digests.delete(day);
-    }
+      if (this.#open?.day === day) this.#open = undefined;
+    });
   }
 
   #path(day: string): string {

@@ -87,7 +87,7 @@ test('audit log: a host that was away, or whose file is torn, catches up; after 
     (await keptBy('b')).map(({ object, result }) => `${object} ${result}`),
     ['second Succeeded', 'first Succeeded'],
   );
-  clock.jumpWall(auditLimits.keptMs + 24 * 3_600_000);
+  await clock.advance(auditLimits.keptMs + 24 * 3_600_000);
   await a.catchUpOthers();
   assert.deepEqual(await keptBy('a'), []);
 });

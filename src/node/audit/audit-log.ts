@@ -6,11 +6,13 @@
  * after a start, after a failed send, and every hour. A command is never refused for its record.
  */
 import { AUDIT_RECORDS_AT_ONCE, type AuditRecord, auditMethods } from '../../admin/security/audit-methods.ts';
+import { AgeLedger } from '../../base/age/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { type Answering, answering, type Method } from '../../base/wire/method.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { ageFileOf } from '../../host/config/age-file.ts';
 import { AuditFiles, dayOf } from './audit-files.ts';
 
 export const auditLimits = {
@@ -37,6 +39,8 @@ type Digests = Readonly<Record<string, string>>;
 export class AuditLog {
   readonly #options: AuditLogOptions;
   readonly #files: AuditFiles;
+  /** Of each day's file, since its last record. */
+  readonly #ages: AgeLedger;
   /** By host, on the monotonic clock: until when it is taken to have all that is here. */
   readonly #equalUntilMs = new Map<string, number>();
   /** They did not take the last record, so the next command does not wait for them. */
@@ -45,6 +49,7 @@ export class AuditLog {
   constructor(options: AuditLogOptions) {
     this.#options = options;
     this.#files = new AuditFiles(options.folder);
+    this.#ages = new AgeLedger({ ...options, file: ageFileOf(options.folder) });
   }
 
   get answers(): readonly Answering<{ readonly caller: string }>[] {
@@ -106,7 +111,7 @@ export class AuditLog {
   /** Sends other hosts what they may lack. That one does not answer is told by the checks. */
   async catchUpOthers(): Promise<void> {
     const { others, clock } = this.#options;
-    await this.#files.removeBefore(this.#oldestDay());
+    await this.#removeOldDays();
     for (const host of others().filter((each) => (this.#equalUntilMs.get(each) ?? -1) < clock.monotonicMs())) {
       // Before, so that a record that it misses meanwhile takes this back.
       this.#equalUntilMs.set(host, clock.monotonicMs() + auditLimits.compareMs);
@@ -131,14 +136,28 @@ export class AuditLog {
     }
   }
 
-  /** Of `own`. The oldest day is left out: the other host may have removed it already. */
-  #differingDays(own: Digests, theirs: Digests): readonly string[] {
-    return Object.keys(own).filter((day) => own[day] !== theirs[day] && day > this.#oldestDay());
+  async #removeOldDays(): Promise<void> {
+    const digests = await this.#files.digests();
+    await this.#ages.update(Object.keys(digests).map((day) => ageKey(day, digests)));
+    for (const day of Object.keys(digests))
+      if (this.#ages.ageMs(ageKey(day, digests)) > auditLimits.keptMs) await this.#files.remove(day);
   }
 
-  #oldestDay(): string {
-    return dayOf(this.#options.clock.wallMs() - auditLimits.keptMs);
+  /**
+   * Days of `own` to send. Each host counts ages by itself, so two hosts could return an expired day to each other for
+   * ever. A day is therefore sent only while it is young here, or while its date lies within the retention.
+   */
+  #differingDays(own: Digests, theirs: Digests): readonly string[] {
+    const { keptMs } = auditLimits;
+    const nowMs = this.#options.clock.wallMs();
+    const isCurrent = (day: string): boolean =>
+      this.#ages.ageMs(ageKey(day, own)) < keptMs / 2 || (day > dayOf(nowMs - keptMs) && day <= dayOf(nowMs));
+    return Object.keys(own).filter((day) => own[day] !== theirs[day] && isCurrent(day));
   }
+}
+
+function ageKey(day: string, digests: Digests): string {
+  return `${day} ${digests[day]}`;
 }
 
 function orProblem<T>(work: Promise<T>): Promise<T> {

@@ -60,13 +60,13 @@ export async function lastDescription(
   return { description: undefined, damage };
 }
 
-/** Those that were no longer in force at `fromMs`, but for the last `alwaysKept`. */
+/** Those whose successor is old too, but for the last `alwaysKept`. */
 export function expiredDescriptions(
   listed: readonly ListedDescription[],
-  fromMs: number,
+  isOld: (description: ListedDescription) => boolean,
   alwaysKept: number,
 ): readonly ListedDescription[] {
-  const firstWithin = listed.findIndex(({ takenMs }) => takenMs > fromMs);
+  const firstWithin = listed.findIndex((each) => !isOld(each));
   const inForce = (firstWithin === -1 ? listed.length : firstWithin) - 1;
   return listed.slice(0, Math.max(0, Math.min(inForce, listed.length - alwaysKept)));
 }

@@ -159,13 +159,23 @@ test('description: a store that lists late, a clock that jumps back, a damaged o
 
 test('description: old ones expire, but not the one in force when the retention begins, nor the last few', async () => {
   const listed = [10, 20, 30, 40].map((takenMs) => ({ name: `${takenMs}`, number: takenMs, takenMs }));
-  assert.deepEqual(expiredDescriptions(listed, 35, 1), listed.slice(0, 2));
-  assert.deepEqual(expiredDescriptions(listed, 5, 1), []);
+  assert.deepEqual(
+    expiredDescriptions(listed, ({ number }) => number < 35, 1),
+    listed.slice(0, 2),
+  );
+  assert.deepEqual(
+    expiredDescriptions(listed, () => false, 1),
+    [],
+  );
   const world = new World().start(FIRST);
   for (let count = 0; count < 15; count++) {
     world.change({ takeoverMs: 5_000 + count });
     await world.pass(1);
   }
+  world.clock.jumpWall(10 * 365 * 24 * 3_600_000);
+  await world.pass(60);
+  assert.equal(world.store.objects.size, 15, 'a clock that is years ahead removes none');
+  world.clock.jumpWall(-11 * 365 * 24 * 3_600_000);
   await world.pass(180);
   assert.equal(world.store.objects.size, descriptionLimits.alwaysKept);
 });

@@ -8,6 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type DescriptionReport, successorWarning } from '../../admin/archive/description-standing.ts';
+import { type AgeFile, AgeLedger } from '../../base/age/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
@@ -37,6 +38,8 @@ export interface DescriptionKeeperOptions {
   readonly register: Register;
   /** The top of the archive. */
   readonly open: (record: ArchiveRecord) => Archive;
+  /** For the ages of the descriptions in the archive. */
+  readonly ageFile?: AgeFile;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -57,6 +60,7 @@ interface Standing {
 export class DescriptionKeeper {
   readonly #options: DescriptionKeeperOptions;
   readonly #hosts: DescriptionKeeperOptions['hosts'];
+  readonly #ages: AgeLedger;
   #document: RegisterDocument | undefined;
   #standing: Standing | undefined;
   #opened: { readonly settings: string; readonly top: Archive } | undefined;
@@ -67,6 +71,7 @@ export class DescriptionKeeper {
   constructor(options: DescriptionKeeperOptions) {
     this.#options = options;
     this.#hosts = options.hosts;
+    this.#ages = new AgeLedger({ ...options, file: options.ageFile });
   }
 
   /** For each look at the register. */
@@ -165,7 +170,9 @@ export class DescriptionKeeper {
     const listed = await listDescriptions(history);
     await this.#bringUpToDate(history, listed, standing);
     if (!isUpkeepDue) return;
-    const expired = expiredDescriptions(listed, clock.wallMs() - record.keepMs, limits.alwaysKept);
+    await this.#ages.update(listed.map(({ name }) => name));
+    const isOld = ({ name }: ListedDescription): boolean => this.#ages.ageMs(name) >= record.keepMs;
+    const expired = expiredDescriptions(listed, isOld, limits.alwaysKept);
     for (const { name } of expired.slice(0, limits.removedPerLook)) await history.remove(name);
     standing.lookDueMs = clock.monotonicMs() + limits.lookMs;
   }

@@ -12,7 +12,7 @@ export const descriptionLimits = {
   /** At rest, between two looks into the archive: for a successor, a lost description, and what has expired. */
   lookMs: 60_000,
   registerMs: 3_000,
-  /** Descriptions that stay whatever their dates: a clock that is a year ahead must not remove all but one. */
+  /** Descriptions that stay whatever their age, in case the newest are damaged. */
   alwaysKept: 10,
   removedPerLook: 100,
 };

@@ -39,6 +39,7 @@ import { cachedAmong } from '../../directory/cached-directory.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { openForSending } from '../../host/archive/open-archive.ts';
+import { ageFileOf } from '../../host/config/age-file.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { networkHosts, networksOf } from '../../host/config/config.ts';
 import { FileDirectoryCache } from '../../host/disk/directory-cache.ts';
@@ -153,6 +154,7 @@ export class AdminService {
     this.description = new DescriptionKeeper({
       ...options,
       hosts,
+      ageFile: ageFileOf(`${dataFolder}/descriptions`),
       open: (to) => openForSending(accessOf(to, dataFolder)),
     });
     this.audit = new AuditLog({

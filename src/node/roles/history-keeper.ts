@@ -7,6 +7,7 @@ import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
 import {
   type History,
   historySchema,
+  historyUntil,
   joinedTakeOvers,
   noHistory,
   PictureReader,
@@ -36,6 +37,8 @@ export class HistoryKeeper {
   readonly #file: WriteBehind;
   #history: History;
   #unwritten = 0;
+  /** The date of the last reading. */
+  #lookedMs = Number.POSITIVE_INFINITY;
 
   constructor(options: HistoryKeeperOptions) {
     const { path, clock, logger } = options;
@@ -48,7 +51,7 @@ export class HistoryKeeper {
   }
 
   get history(): History {
-    return this.#history;
+    return historyUntil(this.#history, this.#lookedMs);
   }
 
   /**
@@ -74,6 +77,7 @@ export class HistoryKeeper {
 
   async #look(): Promise<void> {
     const picture = await this.picture();
+    this.#lookedMs = picture.atMs;
     this.#history = withReading(this.#history, picture.atMs, this.#reader.read(picture));
     this.#unwritten += 1;
     if (this.#unwritten >= LOOKS_PER_WRITE) this.#write();

@@ -1,11 +1,13 @@
 /** The service's part in message tracking: it searches the log of its host, and keeps it within its bounds. */
 import { once } from 'node:events';
 import { type FoundEvents, type TrackingQuery, trackingMethods } from '../../admin/mailflow/tracking-methods.ts';
+import { AgeLedger } from '../../base/age/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Answering, answering } from '../../base/wire/method.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { ageFileOf } from '../../host/config/age-file.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { startThread, threadLimits } from '../../host/process/threads.ts';
 import { defaultTransportSettings } from '../../settings/transport-settings.ts';
@@ -51,9 +53,11 @@ export async function searchInThread(folder: string, query: TrackingQuery): Prom
 export function pruneTrackingLog(options: { dataFolder: string; clock: Clock; logger: Logger }): Periodical {
   const { dataFolder, clock } = options;
   const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, clock);
+  const folder = hostFiles.tracking(dataFolder);
+  const ages = new AgeLedger({ ...options, file: ageFileOf(folder) });
   return runPeriodically({ ...options, name: 'tracking log', intervalMs: trackingLimits.pruneIntervalMs }, () => {
     const { maxTrackingMs, maxTrackingBytes } = settings();
     const maxBytes = maxTrackingMs === 0 ? 0 : maxTrackingBytes;
-    return pruneTracking(hostFiles.tracking(dataFolder), clock.wallMs() - maxTrackingMs, maxBytes);
+    return pruneTracking(folder, ages, { maxAgeMs: maxTrackingMs, maxBytes });
   });
 }

@@ -6,6 +6,7 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LoggedEvent } from '../../admin/mailflow/tracking-methods.ts';
+import type { AgeLedger } from '../../base/age/age-ledger.ts';
 import { isMissing } from '../../base/problem.ts';
 
 export const DAY_MS = 24 * 60 * 60_000;
@@ -65,12 +66,24 @@ export async function trackingFiles(folder: string): Promise<readonly TrackingFi
     });
 }
 
-/** Deletes files that end before `oldestMs`, and the oldest ones beyond `maxBytes`. */
-export async function pruneTracking(folder: string, oldestMs: number, maxBytes: number): Promise<void> {
-  let keptBytes = 0;
-  for (const { name, lastMs } of (await trackingFiles(folder)).toSorted((one, other) => other.lastMs - one.lastMs)) {
+/** Deletes files that have not grown for `maxAgeMs`, and the oldest ones beyond `maxBytes`. Dates only break ties. */
+export async function pruneTracking(
+  folder: string,
+  ages: AgeLedger,
+  { maxAgeMs, maxBytes }: { readonly maxAgeMs: number; readonly maxBytes: number },
+): Promise<void> {
+  const files: { path: string; key: string; size: number; lastMs: number }[] = [];
+  for (const { name, lastMs } of await trackingFiles(folder)) {
     const path = join(folder, name);
-    keptBytes += (await stat(path)).size;
-    if (lastMs < oldestMs || keptBytes > maxBytes) await rm(path, { force: true });
+    const { size } = await stat(path);
+    files.push({ path, key: `${name} ${size}`, size, lastMs });
+  }
+  await ages.update(files.map(({ key }) => key));
+  const newestFirst = files.toSorted((one, other) => other.lastMs - one.lastMs);
+  const aged = newestFirst.map((file) => ({ ...file, ageMs: ages.ageMs(file.key) }));
+  let keptBytes = 0;
+  for (const { path, size, ageMs } of aged.toSorted((one, other) => one.ageMs - other.ageMs)) {
+    keptBytes += size;
+    if (ageMs > maxAgeMs || keptBytes > maxBytes) await rm(path, { force: true });
   }
 }

@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { adminLimits } from '../../admin/limits.ts';
 import type { TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
+import { AgeLedger } from '../../base/age/age-ledger.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { type TrackingEvent, trackingIdOf } from '../../mail/transit/tracking.ts';
@@ -77,14 +78,15 @@ test('tracking log: over days, and after the clock was set back: the newest even
 
 test('tracking log: it is pruned by age and by size, oldest first; subjects and all events can be turned off', async (t) => {
   const { track, ids, search, clock, folder, settings } = newLog(t);
+  const ages = new AgeLedger({ clock, logger: silentLogger });
   for (const id of ['a', 'b', 'c', 'd']) {
-    clock.jumpWall(DAY_MS);
+    await clock.advance(DAY_MS);
     track(id);
+    await search();
+    await pruneTracking(folder, ages, { maxAgeMs: 2 * DAY_MS, maxBytes: 1_000 });
   }
-  await search();
-  await pruneTracking(folder, clock.wallMs() - 2 * DAY_MS, 1_000);
   assert.equal(await ids(), 'd c b');
-  await pruneTracking(folder, 0, 250);
+  await pruneTracking(folder, ages, { maxAgeMs: 2 * DAY_MS, maxBytes: 250 });
   assert.equal(await ids(), 'd c');
   settings.tracksSubjects = false;
   track('e', { subject: 'private' });

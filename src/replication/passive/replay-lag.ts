@@ -1,33 +1,33 @@
 /**
  * A standby copy replays late on purpose: a mistake or damage that reached the log is not in its database yet, and an
- * administrator has the lag's time to notice. The log itself comes at once. The unit is the log file: its records are
- * older than the file after it, so no record's own time is asked for.
+ * administrator has the lag's time to notice. The log itself comes at once. The unit is the closed log file.
+ *
+ * Ages count from the arrival on this copy (base/age/age-ledger.ts). The dates in the log would end the lag at once if
+ * this host's clock ran ahead, or the active copy's behind. The ledger holds marks: each is the LSN up to which the log
+ * had arrived at some moment.
  */
+import { type AgeFile, AgeLedger, SAVE_AGES_EVERY_MS } from '../../base/age/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
-import type { CopyFiles } from '../copy-files.ts';
+import type { Disk } from '../../log/disk.ts';
 import type { LogNeed } from '../upkeep/log-keeping.ts';
 
-export interface DatedFile {
-  readonly lastLsn: number;
-  readonly createdMs: number;
-}
-
-/**
- * The last record of the newest closed file whose records are all older than `beforeMs`; 0 without one. `openMs`: when
- * the file was made that records go to now.
- */
-export function lastLsnBefore(closed: readonly DatedFile[], openMs: number | null, beforeMs: number): number {
-  for (let index = closed.length - 1; index >= 0; index--) {
-    const endedMs = closed[index + 1]?.createdMs ?? openMs ?? Number.POSITIVE_INFINITY;
-    if (endedMs <= beforeMs) return closed[index]?.lastLsn ?? 0;
-  }
-  return 0;
-}
+const AGES_FILE = 'log-ages.json';
+/** Marks lie this part of a lag apart, which bounds both their number and the extra delay. */
+const MARKS_PER_LAG = 100;
+/** A restart loses the time since the last save, and delays the replay by that. */
+const SAVES_PER_LAG = 4;
+const MIN_SAVE_INTERVAL_MS = 1_000;
 
 export interface ReplayLagOptions {
-  readonly files: Pick<CopyFiles, 'isOpen' | 'log' | 'fileCreatedMs'>;
-  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly files: {
+    readonly isOpen: boolean;
+    readonly log: { readonly closedFiles: readonly { readonly lastLsn: number }[] };
+  };
+  readonly storage: { readonly disk: Pick<Disk, 'size' | 'read' | 'writeAtomically'> };
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly logger: Logger;
   /** As it is set now; undefined for a copy that is not late. */
   readonly lag: () => StandbyLag | undefined;
 }
@@ -35,28 +35,69 @@ export interface ReplayLagOptions {
 /** Of one copy. */
 export class ReplayLag {
   readonly #options: ReplayLagOptions;
+  readonly #ages: AgeLedger;
+  #isLoaded = false;
 
   constructor(options: ReplayLagOptions) {
     this.#options = options;
+    this.#ages = new AgeLedger({ ...options, file: agesFile(options.storage) });
   }
 
   /** The last record that may be replayed now. */
   get limitLsn(): number {
     const lag = this.#options.lag();
-    return lag === undefined ? Number.POSITIVE_INFINITY : this.#lastLsnOlderThan(lag.replayLagMs);
+    return lag === undefined ? Number.POSITIVE_INFINITY : this.#lastLsnOlderThan(lag.replayLagMs, lag);
   }
 
   /** What the copy's log must keep for it. */
   get logNeeds(): readonly LogNeed[] {
-    const { replayLagMs = 0, truncationLagMs = 0 } = this.#options.lag() ?? {};
-    const lagMs = replayLagMs + truncationLagMs;
-    return lagMs === 0 ? [] : [{ lsn: this.#lastLsnOlderThan(lagMs), isAbsent: false }];
+    const lag = this.#options.lag();
+    const lagMs = lag === undefined ? 0 : lag.replayLagMs + lag.truncationLagMs;
+    return lag === undefined || lagMs === 0 ? [] : [{ lsn: this.#lastLsnOlderThan(lagMs, lag), isAbsent: false }];
   }
 
-  #lastLsnOlderThan(ageMs: number): number {
-    const { files, clock } = this.#options;
+  #lastLsnOlderThan(ageMs: number, lag: StandbyLag): number {
     // The log is closed while its tail is cut off, and timers go on asking.
-    if (!files.isOpen) return 0;
-    return lastLsnBefore(files.log.closedFiles, files.fileCreatedMs, clock.wallMs() - ageMs);
+    if (!this.#options.files.isOpen) return 0;
+    if (!this.#isLoaded) {
+      void this.#ages.load().then(() => {
+        this.#isLoaded = true;
+      });
+      return 0;
+    }
+    this.#mark(lag);
+    return Number(this.#ages.keys.findLast((mark) => this.#ages.ageMs(mark) >= ageMs) ?? 0);
   }
+
+  #mark({ replayLagMs, truncationLagMs }: StandbyLag): void {
+    const ages = this.#ages;
+    const totalMs = replayLagMs + truncationLagMs;
+    const closedLsn = this.#options.files.log.closedFiles.at(-1)?.lastLsn ?? 0;
+    // Marks beyond the log are left from a tail that was cut off, or from before a seed.
+    const marks = ages.keys.filter((mark) => Number(mark) <= closedLsn);
+    const kept: string[] = [];
+    for (const [index, mark] of marks.entries()) {
+      const [before, next] = [kept.at(-1), marks[index + 1]];
+      const nextAgeMs = next === undefined ? -1 : ages.ageMs(next);
+      const isClose = before !== undefined && ages.ageMs(before) - nextAgeMs < totalMs / MARKS_PER_LAG;
+      // Once the next mark is replayed too, this one matters only for the truncation.
+      if (nextAgeMs < totalMs && !(isClose && nextAgeMs >= replayLagMs)) kept.push(mark);
+    }
+    const last = kept.at(-1);
+    const isDue = last === undefined || ages.ageMs(last) >= replayLagMs / MARKS_PER_LAG;
+    ages.observe(isDue && closedLsn > Number(last ?? 0) ? [...kept, String(closedLsn)] : kept);
+    if (totalMs === 0) return;
+    const saveMs = Math.max(MIN_SAVE_INTERVAL_MS, (replayLagMs || totalMs) / SAVES_PER_LAG);
+    void ages.save(Math.min(SAVE_AGES_EVERY_MS, saveMs));
+  }
+}
+
+function agesFile(storage: ReplayLagOptions['storage']): AgeFile {
+  return {
+    read: async () => {
+      const sizeBytes = await storage.disk.size(AGES_FILE);
+      return sizeBytes === undefined ? undefined : await storage.disk.read(AGES_FILE, 0, sizeBytes);
+    },
+    write: (bytes) => storage.disk.writeAtomically(AGES_FILE, bytes),
+  };
 }

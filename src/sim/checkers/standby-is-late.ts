@@ -5,6 +5,7 @@
  */
 import { formatLsn } from '../../base/lsn.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
+import { CLOCK_DRIFT } from '../../cluster/timing.ts';
 import { closedGeneration } from '../../log/log-file.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -36,7 +37,7 @@ export class StandbyIsLate implements Checker {
     this.#noteEnd();
     for (const host of this.#cluster.hosts) {
       const isFollowing = host.liveView?.state === 'passive' && !host.liveView.seeding;
-      if (!this.#cluster.isStandby(host) || this.#cluster.hosts.some(({ clock }) => clock.wasSet)) continue;
+      if (!this.#cluster.isStandby(host)) continue;
       if (isFollowing) this.#compare(host);
       else this.#oldest.delete(host.name);
     }
@@ -55,8 +56,9 @@ export class StandbyIsLate implements Checker {
     const { group, time } = this.#cluster;
     const lag = group && traitsOf(group, host.name).standby;
     if (lag === undefined) return;
-    const sinceMs = time.nowMs + this.#clockErrorMs(host);
-    const youngerThan = (ageMs: number): LogEnd | undefined => this.#ends.find(({ atMs }) => atMs > sinceMs - ageMs);
+    // The copy counts on its own clock, which may run fast.
+    const youngerThan = (ageMs: number): LogEnd | undefined =>
+      this.#ends.find(({ atMs }) => atMs > time.nowMs - ageMs / (1 + CLOCK_DRIFT));
     const replayed = youngerThan(lag.replayLagMs);
     const appliedLsn = host.database?.appliedLsn ?? 0;
     if (replayed !== undefined && appliedLsn > replayed.lsn)
@@ -65,11 +67,6 @@ export class StandbyIsLate implements Checker {
         `${host.name} has replayed ${formatLsn(appliedLsn)}, and ${lag.replayLagMs} ms ago the log ended at ${formatLsn(replayed.lsn)}`,
       );
     this.#compareFiles(host, youngerThan(lag.replayLagMs + lag.truncationLagMs)?.generation);
-  }
-
-  /** Files are dated by the clock of whoever wrote them. */
-  #clockErrorMs({ clock }: SimulatedHost): number {
-    return Math.max(...this.#cluster.hosts.map((other) => Math.abs(other.clock.wallMs() - clock.wallMs())));
   }
 
   /** `openGeneration`: the log file that was written to when the youngest that may go was closed. */

@@ -128,6 +128,18 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
     ports: { standby: { replayLagMs: 0 } },
   },
   {
+    name: 'lag by the wall clock',
+    what: 'a standby copy measures its lag on the clock that people set',
+    breaks: 'S26',
+    budgetSeeds: 20,
+    topology: standby,
+    faults: ['clock set'],
+    mode: 'sync',
+    ports: {
+      wrapClock: (clock, { isStandby }) => (isStandby ? altered(clock, { monotonicMs: () => clock.wallMs() }) : clock),
+    },
+  },
+  {
     name: 'lag of truncation ignored',
     what: 'a standby copy removes a log file as soon as it has replayed it',
     breaks: 'S26',

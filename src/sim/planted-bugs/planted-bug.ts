@@ -43,7 +43,7 @@ export interface BugPorts {
   readonly wrapOtherHubs?: (hosts: readonly string[]) => readonly string[];
   readonly network?: { readonly isUnsealed: boolean };
   readonly clockJumpMs?: number;
-  readonly wrapClock?: (clock: Clock) => Clock;
+  readonly wrapClock?: (clock: Clock, host: { readonly isStandby: boolean }) => Clock;
   /** The rules by which every vote answers. */
   readonly wrapStep?: (step: typeof stepAcceptor) => typeof stepAcceptor;
   /** The votes as the register of `host` asks them. */

@@ -151,8 +151,9 @@ export class DeliveryScripts {
         uses ??= new Set(present.queries.folders(mailboxId).map(({ specialUse }) => specialUse?.toLowerCase()));
         return uses.has(use.toLowerCase());
       },
-      hasSeen: (id) => {
-        const note = asked(STEPS_FOR_A_QUERY + id.length, () => noteOfMark(present, mailboxId, ['seen', id]));
+      hasSeen: (id, seconds) => {
+        const read = () => noteOfMark(present, mailboxId, ['seen', id], seconds * 1_000);
+        const note = asked(STEPS_FOR_A_QUERY + id.length, read);
         return note !== undefined && note !== noteOfDelivery(deliveryId);
       },
     };

@@ -9,11 +9,21 @@ import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
 
 export type MarkName = readonly ['answered' | 'seen' | 'redirected', ...string[]];
 
-/** What the mark notes; undefined when there is none, or it has ended. */
-export function noteOfMark({ queries, wallMs }: Present, mailboxId: number, name: MarkName): number | undefined {
+/** By which the clocks of two copies may differ. */
+const CLOCK_TOLERANCE_MS = 5 * 60_000;
+
+/** What the mark notes; undefined when there is none, or it has ended. `forMs`: how long such a mark lasts at most. */
+export function noteOfMark(
+  { queries, wallMs }: Present,
+  mailboxId: number,
+  name: MarkName,
+  forMs = MAX_MARK_MS,
+): number | undefined {
   const mark = queries.rules.mark(mailboxId, keyOf(name));
-  // One that was made while the clock was far ahead must not count until that day.
-  return mark !== undefined && wallMs < mark.untilMs && mark.untilMs <= wallMs + MAX_MARK_MS ? mark.note : undefined;
+  // After the clock was set back, a mark must not outlast its time: a script could discard mail as a duplicate.
+  return mark !== undefined && wallMs < mark.untilMs && mark.untilMs <= wallMs + forMs + CLOCK_TOLERANCE_MS
+    ? mark.note
+    : undefined;
 }
 
 export function newMark({ wallMs }: Present, mailboxId: number, name: MarkName, forMs: number, note = 0): Mark {

@@ -275,3 +275,11 @@ test('rules: a special use: finds its folder by any name, and a folder that is c
   assert.deepEqual(mailOf(world, ANNA), ['Spam: letter 2']);
   assert.equal(world.store.folderByName(idOf(world, ANNA), 'Spam')?.specialUse, '\\Junk');
 });
+
+test('rules: the clock is set back by days: an id that was seen for a minute does not discard mail for those days', async () => {
+  const world = await rulesWorld({ [ANNA]: 'if duplicate :uniqueid "alarm" :seconds 60 { discard; }' });
+  for (const number of [1, 2]) await world.store.deliver(letter(number));
+  world.clock.nowMs -= 3 * DAY_MS;
+  await world.store.deliver(letter(3));
+  assert.deepEqual(mailOf(world, ANNA), ['INBOX: letter 1', 'INBOX: letter 3']);
+});

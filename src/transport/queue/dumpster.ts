@@ -1,35 +1,53 @@
 /**
  * What the queue keeps of delivered mail for a takeover that loses records: the last megabytes, and some days at most.
- * The days are counted between times of acceptance, as the copies count them when they forget ids: no restart begins
- * them again, and what comes back from here is always recognised.
+ * The days are counted up to the newest message, as the copies count them when they forget ids, so what comes back from
+ * here is always recognised.
+ *
+ * While the process runs, the days are counted on the monotonic clock. Messages from before its start have only their
+ * dates, and must not begin their days again: the copies have gone on forgetting ids while the hub was down. A clock
+ * that is ahead at the start looks like such a downtime, unless the gap is too long to be one.
  *
  * The mail of each hub has a shelf with these bounds. So neither the flood nor the clock of another hub costs this one
  * any of its own.
  */
+import type { Clock } from '../../base/clock.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 
-interface Retained {
+/** A longer gap between the dates before and after a start is taken for a wrong clock. */
+const MAX_DOWNTIME_MS = 180 * 24 * 60 * 60_000;
+
+interface Message {
   readonly sizeBytes: number;
   readonly acceptedMs: number;
+  /** It was read from the log at the start of the process. */
+  readonly isReplayed: boolean;
+}
+
+interface Retained extends Message {
+  /** On the monotonic clock. */
+  readonly addedMs: number;
 }
 
 interface Shelf {
   /** Longest retained first. */
   readonly retained: Map<string, Retained>;
   bytes: number;
-  latestMs: number;
+  latest: Retained;
+  latestReplayed: Retained | undefined;
 }
 
 export class Dumpster {
   readonly #settings: () => TransportSettings;
   readonly #host: string;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** By the hub that took the mail. */
   readonly #shelves = new Map<string, Shelf>();
   #messages = 0;
   #bytes = 0;
 
   /** `host`: this one. */
-  constructor(settings: () => TransportSettings, host: string) {
+  constructor(settings: () => TransportSettings, host: string, clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
     this.#settings = settings;
     this.#host = host;
   }
@@ -42,13 +60,20 @@ export class Dumpster {
     return this.#bytes;
   }
 
-  add(key: string, owner: string, message: Retained): void {
+  add(key: string, owner: string, added: Message): void {
     this.delete(key);
-    const shelf = this.#shelves.get(owner) ?? { retained: new Map(), bytes: 0, latestMs: 0 };
+    const message = { ...added, addedMs: this.#clock.monotonicMs() };
+    const shelf = this.#shelves.get(owner) ?? {
+      retained: new Map(),
+      bytes: 0,
+      latest: message,
+      latestReplayed: undefined,
+    };
     this.#shelves.set(owner, shelf);
     shelf.retained.set(key, message);
     shelf.bytes += message.sizeBytes;
-    shelf.latestMs = message.acceptedMs;
+    shelf.latest = message;
+    if (message.isReplayed) shelf.latestReplayed = message;
     this.#messages += 1;
     this.#bytes += message.sizeBytes;
   }
@@ -68,16 +93,25 @@ export class Dumpster {
   shrink(): readonly string[] {
     const { maxDumpsterBytes, maxDumpsterMs } = this.#settings();
     // The shelf of a hub that is gone grows old too.
-    const ownLatestMs = this.#shelves.get(this.#host)?.latestMs ?? 0;
+    const own = this.#shelves.get(this.#host);
     const gone: string[] = [];
     for (const shelf of this.#shelves.values()) {
-      const latestMs = Math.max(shelf.latestMs, ownLatestMs);
-      for (const [key, { acceptedMs }] of shelf.retained) {
-        if (shelf.bytes <= maxDumpsterBytes && latestMs - acceptedMs <= maxDumpsterMs) break;
+      for (const [key, message] of shelf.retained) {
+        const ageMs = Math.max(this.#ageMs(message, shelf), this.#ageMs(message, own ?? shelf));
+        if (shelf.bytes <= maxDumpsterBytes && ageMs <= maxDumpsterMs) break;
         this.delete(key);
         gone.push(key);
       }
     }
     return gone;
+  }
+
+  /** When the newest message came onto `shelf`. */
+  #ageMs(message: Retained, { latest, latestReplayed }: Shelf): number {
+    const countedMs = latest.addedMs - message.addedMs;
+    if (!message.isReplayed) return countedMs;
+    const stoppedMs = (latestReplayed ?? message).acceptedMs;
+    const gapMs = latest.acceptedMs - stoppedMs;
+    return stoppedMs - message.acceptedMs + Math.max(countedMs, gapMs > MAX_DOWNTIME_MS ? 0 : gapMs);
   }
 }

@@ -35,10 +35,10 @@ async function sendFrom(sender: string, story: HubStory, recipients: readonly st
   return story.codes(await accepted);
 }
 
-/** With an attempt in each: a new epoch makes the queue try everything. */
+/** With an attempt every 15 minutes, as in real time: a new epoch makes the queue try everything. */
 async function passHours(story: HubStory, hours: number): Promise<void> {
-  for (let hour = 0; hour < hours; hour++) {
-    story.clock.jumpWall(HOUR_MS);
+  for (let quarter = 0; quarter < 4 * hours; quarter++) {
+    story.clock.jumpWall(HOUR_MS / 4);
     story.copies.activate('node1', story.store);
     await story.calm();
   }
@@ -96,8 +96,10 @@ test('owed mail: the clock jumps ahead by a month: nothing is returned before it
   story.store.limit(BERND, { messages: 0 });
   assert.equal(await sendFrom(CY, story, [ANNA, BERND]), '250 250');
   story.clock.jumpWall(30 * 24 * HOUR_MS);
-  await passHours(story, 6);
+  await passHours(story, 1);
   assert.deepEqual(reportsIn(story.store.messagesOf(CY)), []);
+  await passHours(story, 45);
+  assert.deepEqual(reportsIn(story.store.messagesOf(CY)), [`delayed ${BERND}`]);
   story.store.limit(BERND, {});
   await passHours(story, 1);
   assert.deepEqual(story.bodies(BERND), ['meeting']);

@@ -2,7 +2,9 @@
  * What the log of a queue comes to, in memory: where each message stands in it, how far it has come, and how it stands
  * with its recipients where they fare differently. Reading the log again makes the same contents.
  */
+
 import { decode } from '../../base/binary.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Deferred } from '../../base/deferred.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { deliveryHeadOf } from '../../mail/transit/delivery.ts';
@@ -60,8 +62,8 @@ export class QueueContents {
   onEnded: (deliveryId: Buffer, hosts: readonly string[]) => void = () => undefined;
 
   /** `host`: this one. */
-  constructor(settings: () => TransportSettings, host: string) {
-    this.#dumpster = new Dumpster(settings, host);
+  constructor(settings: () => TransportSettings, host: string, clock: Clock) {
+    this.#dumpster = new Dumpster(settings, host, clock);
     this.#host = host;
   }
 
@@ -219,7 +221,7 @@ export class QueueContents {
   }
 
   /** All who were left of a queued message have it. It goes on lying where it does. */
-  retain(deliveryId: Buffer, entry: Entry, epoch: number): void {
+  retain(deliveryId: Buffer, entry: Entry, epoch: number, isReplayed = false): void {
     this.takeOver(entry);
     const { standing, place } = entry;
     if (standing !== undefined) {
@@ -230,7 +232,7 @@ export class QueueContents {
     entry.phase = 'retained';
     entry.epoch = epoch;
     this.#queuedBytes -= place.sizeBytes;
-    const retained = { sizeBytes: place.sizeBytes, acceptedMs: lastAcceptedMs(entry) };
+    const retained = { sizeBytes: place.sizeBytes, acceptedMs: lastAcceptedMs(entry), isReplayed };
     this.#dumpster.add(keyOf(deliveryId), this.ownerOf(entry), retained);
     entry.ended?.resolve();
   }
@@ -281,7 +283,7 @@ export class QueueContents {
     if (entry === undefined) return;
     if (!retained) this.drop(deliveryId, entry);
     else if (entry.phase === 'retained') entry.epoch = Math.max(entry.epoch, epoch);
-    else this.retain(deliveryId, entry, epoch);
+    else this.retain(deliveryId, entry, epoch, true);
   }
 }
 

@@ -90,7 +90,7 @@ export class DeliveryQueue {
     this.#options = options;
     this.#journal = new QueueJournal(options, (deliveryId) => this.#contents.get(deliveryId)?.place);
     const { host = '', limits, settings = () => limits } = options;
-    this.#contents = new QueueContents(settings, host);
+    this.#contents = new QueueContents(settings, host, options.clock);
     const wake = (): void => this.#waiting.resolve();
     this.shadows = new QueueShadows({ host, limits, journal: this.#journal, contents: this.#contents, wake });
     this.dumpster = new SharedDumpster({

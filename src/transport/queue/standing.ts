@@ -10,7 +10,7 @@
 import { ByteWriter } from '../../base/bytes.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
-import { leastAttempts, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import { hasExpired, leastAttemptsUntilDelayed, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import { redeliveryLimits } from '../limits.ts';
 import { isForGood, type Reply, refusalOf } from '../replies.ts';
 import type { Envelope } from './queued-message.ts';
@@ -132,10 +132,10 @@ export function reportDue(
   const forGood = refused.filter(({ state }) => state.kind === 'refused' && isForGood(state.reply));
   if (forGood.length > 0) return { ...facts, kind: 'failed', recipients: forGood };
   if (refused.length === 0) return undefined;
-  const untilMs = expiresMs === 0 ? acceptedMs + times.expiresAfterMs : expiresMs;
-  if (nowMs >= untilMs && refusals >= leastAttempts('failed', times))
+  const expiresAfterMs = expiresMs === 0 ? times.expiresAfterMs : expiresMs - acceptedMs;
+  if (hasExpired({ ageMs: nowMs - acceptedMs, attempts: refusals, pauseAfter }, expiresAfterMs))
     return { ...facts, kind: 'failed', recipients: refused };
-  const isLate = nowMs >= acceptedMs + times.delayedAfterMs && refusals >= leastAttempts('delayed', times);
+  const isLate = nowMs >= acceptedMs + times.delayedAfterMs && refusals >= leastAttemptsUntilDelayed(times);
   return isLate && expiresMs === 0 ? { ...facts, kind: 'delayed', recipients: refused } : undefined;
 }
 
