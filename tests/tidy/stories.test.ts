@@ -4,12 +4,12 @@
  * scenario that bears its name.
  */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 const root = new URL('../../', import.meta.url);
 /** The rows of docs/invariants.md that the simulator can do; the others need real processes, disks or people. */
-const simulatedFaults = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 18, 19, 25].map((number) => `N${number}`);
+const simulatedFaults = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 18, 19, 22, 25].map((number) => `N${number}`);
 
 function read(path: string): string {
   return readFileSync(new URL(path, root), 'utf8');
@@ -42,6 +42,22 @@ test('stories: the rows of the fault catalogue: each that can be simulated has a
     'the catalogue has these rows',
   );
   assert.deepEqual(untold(simulatedFaults, scenarioNames()), []);
+});
+
+/** What is wrong with the last column of each row of the fault table. */
+function untested(page: string): readonly string[] {
+  return [...page.matchAll(/^\| (N\d+) \|.*\| ([^|]*) \|$/gm)].flatMap(([, row, tests = '']) => {
+    if (tests === 'none') return [];
+    const isTest = (entry: string): boolean =>
+      /^`[^`]+\.test\.ts`$/.test(entry) && existsSync(new URL(entry.slice(1, -1), root));
+    return tests.split(', ').flatMap((entry) => (isTest(entry) ? [] : [`${row}: ${entry} is no test file`]));
+  });
+}
+
+test('stories: the rows of the fault catalogue: each names test files that exist, or says none', () => {
+  assert.deepEqual(untested(read('docs/invariants.md')), []);
+  const rows = ['| N1 | kill | `tests/gone.test.ts` |', '| N2 | power | S18 |', '| N3 | pause | none |'];
+  assert.deepEqual(untested(rows.join('\n')), ['N1: `tests/gone.test.ts` is no test file', 'N2: S18 is no test file']);
 });
 
 test('stories: the promises: each that opens a point in bold has a scenario', () => {
