@@ -80,6 +80,13 @@ export const hostMethods = {
   }),
   nudge: defineMethod('nudge', { ...report, callers: ['mailbox'] }),
   copyReports: defineMethod('copy-report', { ...report, answer: unchecked<readonly CopyReport[]>() }),
+  /** While the caller has no majority (cluster/addresses/outage-hold.ts). */
+  addressClaim: defineMethod('address-claim', {
+    callers: ['mailbox'],
+    timeoutMs: 1_000,
+    level: 8,
+    answer: v.object({ hasMajority: v.boolean(), addresses: texts }),
+  }),
   condition: defineMethod('host-condition', {
     ...report,
     timeoutMs: 2_500,

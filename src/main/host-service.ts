@@ -146,7 +146,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   onLost.push((peer, name) => copies.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
   const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
-  const addresses = new HostAddresses({ config, frontEnds, networks, clock: machineClock, logger });
+  const addresses = new HostAddresses({ config, frontEnds, networks, cluster, links, clock: machineClock, logger });
   const onChanged = (): void => {
     networks.hostsChanged();
     network.placesChanged();
@@ -165,12 +165,13 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     frontEnds.seen(document);
     void orders.copyMoves.look(document);
     notes.seen(document);
+    votes.seen(document);
     admin.internet.seen(document);
     forgetOldTokens(document, register);
   };
   const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };
   const served = { ...common, ...orders, keptRegister, frontEnds, onChanged: onSeen, clock: machineClock, logger };
-  const admin: AdminService = new AdminService(served);
+  const admin: AdminService = new AdminService({ ...served, addresses, local });
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, copies, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');

@@ -19,7 +19,7 @@ import { member, type RegisterDocument } from '../register/register-document.ts'
 import type { ClusterTiming } from '../timing.ts';
 import { giveAddressesBack, setFrontEnd, takeAddresses } from './address-changes.ts';
 import { addressMarkOf, decideTaking, type HolderFacts } from './address-holder.ts';
-import { addressOwners, CLUSTER } from './address-owners.ts';
+import { addressesHeldBy, addressOwners, CLUSTER } from './address-owners.ts';
 import type { FrontEndState } from './front-end-state.ts';
 
 export interface MovingAddress {
@@ -78,12 +78,7 @@ export class AddressKeeper {
   /** `document` is certainly the register's. */
   chosen(document: RegisterDocument): void {
     if (this.#onTaken !== undefined) return;
-    const { host } = this.#options;
-    this.#held = addressOwners(document)
-      .filter(([, { addressHolder }]) => addressHolder === host)
-      .flatMap(([, { addresses = [], addressCommand: command }]) =>
-        addresses.map((address) => (command === undefined ? { address } : { address, command })),
-      );
+    this.#held = addressesHeldBy(document, this.#options.host);
     this.tell();
   }
 

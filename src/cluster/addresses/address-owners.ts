@@ -6,6 +6,7 @@ import { next } from '../register/changes.ts';
 import { changeServer } from '../register/configuration-changes.ts';
 import { membersOf } from '../register/format-level.ts';
 import { type MovingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
+import type { MovingAddress } from './address-keeper.ts';
 
 /** No server is called so. */
 export const CLUSTER = '';
@@ -28,6 +29,14 @@ export function addressOwners(document: RegisterDocument): readonly (readonly [s
     const owner = addressOwner(document, name);
     return owner === undefined ? [] : [[name, owner] as const];
   });
+}
+
+export function addressesHeldBy(document: RegisterDocument, host: string): readonly MovingAddress[] {
+  return addressOwners(document)
+    .filter(([, { addressHolder }]) => addressHolder === host)
+    .flatMap(([, { addresses = [], addressCommand: command }]) =>
+      addresses.map((address) => (command === undefined ? { address } : { address, command })),
+    );
 }
 
 /** undefined: there is no such server, or nothing changes. */

@@ -41,7 +41,7 @@ export const hostFiles = {
   acceptor: (dataFolder: string) => join(dataFolder, 'acceptor'),
   /** Who votes on the register, as this host last learned it. */
   votes: (dataFolder: string) => join(dataFolder, 'votes.json'),
-  /** Where the register is in etcd: as this host last read it. */
+  /** Where the register is in etcd or on a quorum disk: as this host last read it. */
   register: (dataFolder: string) => join(dataFolder, 'register.json'),
   /** While its machine joins: the keys that it has made, and who it is to be. */
   joining: (dataFolder: string) => join(dataFolder, 'joining.json'),

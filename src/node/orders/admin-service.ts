@@ -67,6 +67,7 @@ import { HostPlacement } from '../placement/host-placement.ts';
 import type { RegisterNotes } from '../roles/register-notes.ts';
 import { sealSetting } from '../roles/sealed-setting.ts';
 import type { CopyMoves } from '../service/copy-moves.ts';
+import type { HostAddresses } from '../service/host-addresses.ts';
 import { otherCommandHosts, takesCommands } from '../service/host-callers.ts';
 import type { HostConditions } from '../service/host-conditions.ts';
 import { progressNoticeOf } from '../service/host-links.ts';
@@ -114,6 +115,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOpt
   readonly copyMoves: CopyMoves;
   readonly conditions: HostConditions;
   readonly hostList: HostList;
+  readonly addresses: Pick<HostAddresses, 'claim'>;
   readonly notes: RegisterNotes;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
   readonly onChanged: (document: RegisterDocument) => void;
@@ -228,6 +230,7 @@ export class AdminService {
         storageGroups: config.clusteredMailboxServer.storageGroups,
         highestLevel: HIGHEST_LEVEL,
       })),
+      answering(hostMethods.addressClaim, () => options.addresses.claim()),
       answering(hostMethods.nudge, () => cluster.nudge()),
       answering(hostMethods.copyReports, () => this.#reports.local()),
       answering(hostMethods.condition, () => options.conditions.own()),

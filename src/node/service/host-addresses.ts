@@ -2,15 +2,19 @@
  * What the cluster service needs for the addresses that move (cluster/addresses/): how the front ends of this host are,
  * looked at three times a second, and a hand that gives addresses to it and takes them back.
  */
+import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
 import { type FrontEndState, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { type AddressClaim, OutageHold } from '../../cluster/addresses/outage-hold.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, networksOf } from '../../host/config/config.ts';
 import { HeldAddresses } from '../../host/network/held-addresses.ts';
 import { isConnected } from '../../host/network/network-cards.ts';
 import type { HostFrontEnds } from './host-front-ends.ts';
+import type { HostLinks } from './host-links.ts';
 import type { HostNetworks } from './host-networks.ts';
 
 const LOOK_INTERVAL_MS = 300;
@@ -21,6 +25,8 @@ export interface HostAddressesOptions {
   readonly config: HostConfig;
   readonly frontEnds: HostFrontEnds;
   readonly networks: Pick<HostNetworks, 'status'>;
+  readonly cluster: Pick<ClusterService, 'status'>;
+  readonly links: Pick<HostLinks, 'ask'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -29,11 +35,20 @@ export class HostAddresses implements AddressPort {
   readonly #options: HostAddressesOptions;
   readonly #steady = new SteadyFrontEnd();
   readonly #held: HeldAddresses;
-  #loop: Periodical | undefined;
+  readonly #outage: OutageHold;
+  /** What the cluster service holds under its lease. */
+  #leased: readonly MovingAddress[] = [];
+  #loops: readonly Periodical[] = [];
 
   constructor(options: HostAddressesOptions) {
-    const { config, frontEnds, clock, logger } = options;
+    const { config, frontEnds, cluster, links, clock, logger } = options;
     this.#options = options;
+    this.#outage = new OutageHold({
+      host: config.host,
+      status: () => cluster.status(),
+      askClaim: (node) => links.ask(node, hostMethods.addressClaim, undefined),
+      clock,
+    });
     this.#held = new HeldAddresses({
       neighbours: () => neighboursOf(config),
       listenAt: (addresses) => frontEnds.listenAt(addresses),
@@ -45,9 +60,11 @@ export class HostAddresses implements AddressPort {
   start(): void {
     const { frontEnds, clock, logger } = this.#options;
     if (frontEnds.processes.length === 0) return;
-    this.#loop = runPeriodically({ clock, logger, name: 'front ends', intervalMs: LOOK_INTERVAL_MS }, () =>
-      this.#look(),
-    );
+    const period = { clock, logger, intervalMs: LOOK_INTERVAL_MS };
+    this.#loops = [
+      runPeriodically({ ...period, name: 'front ends' }, () => this.#look()),
+      runPeriodically({ ...period, name: 'addresses in an outage' }, () => this.#checkOutage()),
+    ];
   }
 
   /**
@@ -61,7 +78,18 @@ export class HostAddresses implements AddressPort {
   }
 
   hold(addresses: readonly MovingAddress[]): void {
-    this.#held.hold(addresses);
+    this.#leased = addresses;
+    this.#held.hold(addresses.length > 0 ? addresses : this.#outage.addresses);
+  }
+
+  claim(): AddressClaim {
+    return this.#outage.claim();
+  }
+
+  /** A check that ends after `stop` must not bring an address back. */
+  async #checkOutage(): Promise<void> {
+    await this.#outage.check();
+    if (this.#loops.length > 0) this.hold(this.#leased);
   }
 
   /** For the checks. A front end with an address that another machine has too is no worse than the next one. */
@@ -72,7 +100,8 @@ export class HostAddresses implements AddressPort {
   }
 
   async stop(): Promise<void> {
-    this.#loop?.stop();
+    for (const loop of this.#loops) loop.stop();
+    this.#loops = [];
     await this.#held.stop();
   }
 

@@ -9,9 +9,10 @@ import { newestKept } from '../../cluster/etcd/register-memory.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
-import type { PeekReply } from '../../cluster/votes/acceptor.ts';
+import type { AcceptorReply } from '../../cluster/votes/acceptor.ts';
 import { votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import type { HostConfig } from '../../host/config/config.ts';
+import type { FileAcceptor } from '../../host/disk/file-acceptor.ts';
 import type { HostCopies } from '../service/host-copies.ts';
 import type { HostNetworks } from '../service/host-networks.ts';
 import type { HostRegister } from './host-register.ts';
@@ -19,7 +20,8 @@ import type { HostRegister } from './host-register.ts';
 const PEEK_TIMEOUT_MS = 3_000;
 const ASK_SILENT_NODES_MS = 1_000;
 
-export interface SurvivorOptions extends Pick<HostRegister, 'register' | 'keptRegister'> {
+export interface SurvivorOptions extends Pick<HostRegister, 'register' | 'keptRegister' | 'local'> {
+  readonly config: HostConfig;
   readonly cluster: Pick<ClusterService, 'status' | 'nudge'>;
   readonly copies: Pick<HostCopies, 'openWithoutQuorum'>;
   readonly logger: Logger;
@@ -54,14 +56,22 @@ async function survey(options: SurvivorOptions): Promise<AnswerOf<typeof forcedQ
 }
 
 /** It may never have been decided. That does no harm: a forced register relies on none of its in-sync sets. */
-async function newestKnown({ register, keptRegister, cluster }: SurvivorOptions) {
-  const replies = await Promise.allSettled(register.acceptors.map((acceptor) => acceptor.peek()));
+async function newestKnown({ register, keptRegister, local, cluster, config }: SurvivorOptions) {
+  const own = local === undefined ? [] : [peekAnySet(local, config.cluster.id)];
+  const replies = await Promise.allSettled([...own, ...register.acceptors.map((acceptor) => acceptor.peek())]);
   const inVotes = replies.map((reply) => (reply.status === 'fulfilled' ? documentIn(reply.value) : undefined));
   return newestKept([...inVotes, keptRegister.document, cluster.status().document].flatMap((each) => each ?? []));
 }
 
-function documentIn({ accepted }: PeekReply): RegisterDocument | undefined {
-  return accepted && parseRegisterValue(accepted.value).document;
+/** The host's own vote may have missed the last change of the set, and still hold the only register that is left. */
+async function peekAnySet(local: FileAcceptor, clusterId: string): Promise<AcceptorReply> {
+  const peek = (incarnation: number) => local.ask({ kind: 'peek', identity: { clusterId, incarnation } });
+  const reply = await peek(1);
+  return reply.kind === 'not-admitted' && reply.incarnation !== undefined ? await peek(reply.incarnation) : reply;
+}
+
+function documentIn(reply: AcceptorReply): RegisterDocument | undefined {
+  return reply.kind === 'state' ? reply.accepted && parseRegisterValue(reply.accepted.value).document : undefined;
 }
 
 export interface OutrankWatchOptions extends Pick<HostRegister, 'register'> {

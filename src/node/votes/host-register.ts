@@ -4,6 +4,8 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { RegisterNews } from '../../cluster/register/register-news.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import type { FileAcceptor } from '../../host/disk/file-acceptor.ts';
@@ -29,6 +31,8 @@ export interface HostRegister {
   readonly register: AcceptorSet;
   readonly keptRegister: RegisterMemory;
   readonly local: FileAcceptor | undefined;
+  /** For each look at the register. */
+  seen(document: RegisterDocument): void;
   close(): void;
 }
 
@@ -60,5 +64,11 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
     shares.stop();
     register.close();
   };
-  return { register, keptRegister, local, close };
+  // Beside a quorum disk no node has a vote, and a forced quorum needs a register to begin from.
+  const news = new RegisterNews();
+  news.isNews(undefined); // so that the first document is news
+  const seen = (document: RegisterDocument): void => {
+    if (register.places[0]?.kind === 'disk' && news.isNews(document)) void keptRegister.keep(document);
+  };
+  return { register, keptRegister, local, seen, close };
 }

@@ -1,4 +1,7 @@
-/** The newest document that this host has read in etcd, in a file (cluster/etcd/register-memory.ts has the reason). */
+/**
+ * The newest document that this host has read in etcd (cluster/etcd/register-memory.ts has the reason) or on a quorum
+ * disk, in a file.
+ */
 import { readFileSync } from 'node:fs';
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -9,7 +9,7 @@ import { reportVotes } from './vote-reports.ts';
 
 const PEEK_TIMEOUT_MS = 2_000;
 
-export type VoteOrderOptions = Pick<HostRegister, 'register' | 'keptRegister'> & { readonly clock: Clock };
+export type VoteOrderOptions = Pick<HostRegister, 'register' | 'keptRegister' | 'local'> & { readonly clock: Clock };
 
 export function voteOrders({
   register,
