@@ -11,6 +11,9 @@ export interface WitnessParameters {
   readonly WitnessHost?: string | undefined;
 }
 
+export const WITNESS_MISSING =
+  'an even number of nodes votes without a witness. Join one with New-ClusterToken -Witness, or run Set-ClusterQuorum -WitnessShare';
+
 export function nodesOf(acceptors: readonly AcceptorReport[]): readonly string[] {
   return acceptors.filter(({ kind }) => kind === 'host').map(({ name }) => name);
 }

@@ -7,6 +7,7 @@ import { unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import { openForks, uncomparedCopies } from '../../cluster/register/rollback-findings.ts';
 import { FORCE_QUORUM_ADVICE } from '../../cluster/votes/acceptor-places.ts';
+import { WITNESS_MISSING } from '../cluster/quorum.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
 import type { AcceptorReport, ClusterNetworks, HostReport } from '../context.ts';
@@ -43,7 +44,7 @@ export function quorumChecks(
   const quorum =
     votes < majority
       ? `${votes} of ${acceptors.length} votes answer, ${majority} are needed: ${faults(acceptors)}. ${FORCE_QUORUM_ADVICE}`
-      : (registerFault ?? lostVotes(acceptors, silent));
+      : (registerFault ?? lostVotes(acceptors, silent) ?? (acceptors.length % 2 === 0 ? WITNESS_MISSING : undefined));
   return [
     {
       server: asked,

@@ -161,7 +161,7 @@ test('join listener: what cannot work: is refused with the next step, and the to
   stopGreeting();
   cluster.acceptorPlaces = ['a', 'b', 'c'].map((name) => ({ kind: 'host' as const, name }));
   cluster.witness = undefined;
-  await refused({}, /Name a witness with Set-ClusterQuorum/);
+  await refused({}, /Join a witness first \(New-ClusterToken -Witness\)/);
   assert.equal(Object.values(cluster.joining ?? {})[0]?.claimedBy, undefined);
 });
 

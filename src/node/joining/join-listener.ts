@@ -306,7 +306,7 @@ async function mustHaveMajority(
         'two nodes need a witness. Run its join command on a third machine; New-ClusterToken -Witness prints one';
       throw temporaryProblem('WitnessMissing', `Cannot join as ${name} yet: ${state}.`);
     }
-    const then = 'Name a witness with Set-ClusterQuorum, then run the command again.';
+    const then = 'Join a witness first (New-ClusterToken -Witness), then run the command again.';
     throw new Problem(error.code, `Cannot join as ${name}: ${error.message} ${then}`, { cause: error });
   }
 }

@@ -115,6 +115,21 @@ test('evict: a hub: only while another one is there, and nothing waits in its qu
   assert.deepEqual([cluster.evicted, votes(cluster)], [['hub1'], [FIRST, SECOND, 'witness']]);
 });
 
+test('evict: a witness whose vote is lost: it goes without a successor, from format level 8 on', async () => {
+  const cluster = new FakeCluster();
+  cluster.networks = { ...cluster.networks, hosts: [...cluster.networks.hosts, { name: 'witness1', isNode: false }] };
+  cluster.witness = { host: 'witness1' };
+  cluster.acceptorPlaces = [...cluster.acceptorPlaces.slice(0, 2), { kind: 'process', name: 'witness1' }];
+  cluster.acceptorFailures.set('witness1', 'it does not answer');
+  const evict = () => run(cluster, 'Remove-ClusterNode', { Identity: 'witness1' });
+  cluster.formatLevel = 7;
+  await assert.rejects(evict(), /run Set-ClusterVersion\. Or name another witness/);
+  cluster.formatLevel = 8;
+  await evict();
+  await evict();
+  assert.deepEqual([cluster.evicted, votes(cluster)], [['witness1'], [FIRST, SECOND]]);
+});
+
 test('evict: a witness that votes: not before another one is named, which takes its place', async () => {
   const cluster = new FakeCluster();
   cluster.networks = { ...cluster.networks, hosts: [...cluster.networks.hosts, { name: 'witness1', isNode: false }] };

@@ -4,12 +4,15 @@
  * it knew of ballots and epochs is worth nothing from then on: to come back it is added again, with an empty folder.
  */
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { setLocation } from '../../../cluster/placement/placement-changes.ts';
 import { keepCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { evictNode, removeCopy, removeMachine } from '../../../cluster/register/configuration-changes.ts';
-import type { Witness } from '../../../cluster/votes/acceptor-places.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
+import { votesOfNodes, type Witness } from '../../../cluster/votes/acceptor-places.ts';
 import { gatherFacts, isServing } from '../../cluster-facts.ts';
 import {
   changeAll,
@@ -26,13 +29,14 @@ import { waitingMail } from '../../mailflow/waiting-mail.ts';
 import { hostNotFound, sameName, storageGroupsOf } from '../../objects.ts';
 import { replacementLines } from '../../placement/place-copies.ts';
 import { flag, force, name } from '../../schemas.ts';
+import { nodesOf, WITNESS_MISSING } from '../quorum.ts';
 import { witnessParameters } from '../witness-parameters.ts';
 
 export const removeClusterNode = declareCommand({
   name: 'Remove-ClusterNode',
   synopsis: 'Evicts a host from the cluster.',
   description:
-    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. Its copies are replaced in the background, where another node has no copy of that storage group yet. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
+    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. Its copies are replaced in the background, where another node has no copy of that storage group yet. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. A witness whose vote no longer counts can be evicted without naming another. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
   parameters: () =>
     z.strictObject({
       Identity: name('The name of the host.'),
@@ -55,8 +59,8 @@ export const removeClusterNode = declareCommand({
     await mustLeaveFrontEnds(context, host);
     const serving = await mustBeDispensable(context, host);
     const next = withoutHost(await nextWitness(context, parameters, acceptors), host);
-    const places = nextPlaces(acceptors, (nodes) => nodes.filter((node) => node !== host), next);
     const before = await context.register();
+    const places = votesWithout(host, acceptors, next, before);
     await changeAll(context, (document) => [
       ...Object.entries(document.storageGroups).flatMap(([group, { copies }]) =>
         copies
@@ -78,8 +82,28 @@ export const removeClusterNode = declareCommand({
     ]);
     await forget(context, host, next.named);
     context.reportProgress(`${host} is evicted`);
+    if (places !== undefined && places.length % 2 === 0) context.reportProgress(`Warning: ${WITNESS_MISSING}`);
   },
 });
+
+/**
+ * A witness whose vote no longer counts may go without a successor: the nodes decide alone already, and its reinstalled
+ * machine can join only when the name is free. Problem('QuorumInvalid' | 'FormatLevelTooLow')
+ */
+function votesWithout(
+  host: string,
+  acceptors: readonly AcceptorReport[],
+  next: NextWitness,
+  document: RegisterDocument,
+) {
+  const nodes = nodesOf(acceptors);
+  const isNeeded = nodes.includes(host) || acceptors.some((vote) => vote.name === host && vote.failure === null);
+  if (isNeeded || next.witness !== undefined || nodes.length === 0 || nodes.length % 2 === 1)
+    return nextPlaces(acceptors, (all) => all.filter((node) => node !== host), next);
+  const instead = 'Or name another witness with -WitnessShare or -WitnessHost.';
+  mustWriteLevel(document, neededLevel.forcedQuorum, `Cannot evict ${host} and go on without a witness`, instead);
+  return votesOfNodes(nodes);
+}
 
 /** The witness that it is votes no more. */
 function withoutHost(next: NextWitness, host: string): NextWitness {
