@@ -11,6 +11,7 @@ import type { Network } from '../base/wire/network.ts';
 import { newestKept } from '../cluster/etcd/register-memory.ts';
 import { AcceptorSet, type KnownSet } from '../cluster/quorum/acceptor-set.ts';
 import type { EtcdAccess } from '../cluster/quorum/etcd-votes.ts';
+import { isJustForced } from '../cluster/quorum/forced-set.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../cluster/register/register-value.ts';
 import { majorityOf } from '../cluster/register/vote-set.ts';
@@ -46,6 +47,8 @@ export class MovingVotes {
   readonly #onChosen: OnChosen;
   /** Under which etcd had the register last. What votes accept under an earlier one has come there with it. */
   #etcdIncarnation = 0;
+  /** Of the last forced set. What the absent hosts decide afterwards is not the register. */
+  #lowestIncarnation = 0;
   #last: { readonly ballot: Ballot; readonly document: RegisterDocument } | undefined;
 
   constructor(identity: AcceptorIdentity, first: readonly AcceptorPlace[], onChosen: OnChosen) {
@@ -84,6 +87,16 @@ export class MovingVotes {
 
   /** A vote has stored another state than the one it had. */
   noteStored(name: string, before: AcceptorState | undefined, { identity, accepted }: AcceptorState): void {
+    if (
+      accepted !== undefined &&
+      isJustForced(identity.incarnation) &&
+      identity.incarnation > this.#lowestIncarnation
+    ) {
+      this.#lowestIncarnation = identity.incarnation;
+      // It is made from what the survivors know, so it follows no earlier version.
+      this.#note(accepted.ballot, undefined, parseRegisterValue(accepted.value).document);
+    }
+    if (identity.incarnation < this.#lowestIncarnation) return;
     // A newcomer begins with what others have accepted: that is no word of its own.
     if (accepted === undefined || before?.identity.incarnation !== identity.incarnation) return;
     if (identity.incarnation < this.#etcdIncarnation) return;

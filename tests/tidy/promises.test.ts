@@ -26,6 +26,8 @@ const ARCHIVE = 'tests/scenarios/archive.test.ts';
 const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
 const ETCD = 'tests/scenarios/etcd.test.ts';
 const REAL_ETCD = 'tests/long/etcd.test.ts';
+const FORCED = 'tests/scenarios/forced-quorum.test.ts';
+const REAL_FORCED = 'tests/long/forced-quorum.test.ts';
 const ACCEPTORS = 'src/node/votes/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
@@ -201,6 +203,13 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['Restore-ClusterVote lets', ACCEPTORS, 'acceptor set: a vote is lost and given back:'],
   ['A majority of the others', ACCEPTORS, 'acceptor set: an old backup of a vote'],
   ['The old state of that acceptor', ACCEPTORS, 'acceptor set: an old backup of a vote'],
+  ['[Start-ClusterNode -ForceQuorum]', FORCED, 'forced quorum: the active node and the witness are lost'],
+  ['It states the possible loss', REAL_FORCED, 'status names the command, and -WhatIf the risks'],
+  ['It is refused while a majority', REAL_FORCED, 'forced quorum: a majority answers: it is refused'],
+  ['No UID of the absent hosts', FORCED, 'forced quorum: the survivor has missed mail and takeovers:'],
+  ['An absent host that returns', FORCED, 'forced quorum: the old majority is ahead in every number:'],
+  ['Its mail can be recovered', REAL_FORCED, 'its mail comes back once'],
+  ['The floating address stays', REAL_FORCED, 'floating address: etcd has no majority:'],
   ['A cluster certificate permits', 'tests/system/who-may-call.test.ts', 'who may call: a copy, service by service:'],
   ['No certificate lets a host', 'src/host/network/tls-network.test.ts', 'network of TLS: no certificate claims'],
   ['The cluster identifies each host', 'src/node/service/host-keys.test.ts', 'host keys: a cluster that has none:'],

@@ -7,6 +7,7 @@
  */
 import { present } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
+import { makeLsn } from '../../base/lsn.ts';
 import { giveAddressesBack } from '../addresses/address-changes.ts';
 import type { CopyView } from '../copy-control.ts';
 import { hostOf } from '../copy-name.ts';
@@ -34,6 +35,8 @@ import { type ForcedDocument, forcedSet } from './forced-set.ts';
 export const SKIPPED_EPOCHS = 100;
 /** Years of lease renewals. A front end that has followed the absent hosts ignores versions below theirs. */
 const SKIPPED_VERSIONS = 1_000_000_000;
+
+const FIRST_RECORD = { lsn: makeLsn(1, 1), generation: 0 };
 
 export interface SurvivingCopy {
   readonly storageGroup: string;
@@ -120,8 +123,10 @@ function forcedGroup(survivors: Survivors, name: string, group: StorageGroupReco
   const lossy = lossOf(group, { copy, view: best?.view, epoch }, formatLevelOf(survivors.document));
   // With one copy, sync-strict would never commit.
   const mode = group.mode === 'sync-strict' && activeCandidates(left, copy) < 2 ? 'sync' : group.mode;
-  // Without a usable copy the hint stays, so that an empty one is not served unless an administrator activates it.
-  return { ...left, mode, inSync: [copy], lossy, ...(best && { active: copy, hint: lossy.lastKept }) };
+  const forced = { ...left, mode, inSync: [copy], lossy };
+  if (best !== undefined) return { ...forced, active: copy, hint: lossy.lastKept };
+  // Only the hint keeps an empty copy from being served, and a register that was kept from etcd may have none.
+  return { ...forced, hint: group.hint.lsn > 0 ? group.hint : FIRST_RECORD };
 }
 
 function activeCandidates(group: StorageGroupRecord, chosen: string): number {
@@ -155,7 +160,7 @@ function bestCopy({ copies, nodes }: Survivors, name: string, group: StorageGrou
       group.copies.includes(copy) &&
       nodes.includes(hostOf(copy)) &&
       copyUnfit(view) === undefined &&
-      (view.durableLsn > 0 || group.hint.lsn === 0),
+      (view.durableLsn > 0 || group.epoch === 0),
   );
   const rank = ({ copy }: SurvivingCopy): number => (copy === group.active ? 0 : activatesItself(group, copy) ? 1 : 2);
   return usable.toSorted((one, other) => other.view.durableLsn - one.view.durableLsn || rank(one) - rank(other))[0];

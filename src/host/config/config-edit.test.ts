@@ -44,6 +44,14 @@ test('configuration: a node comes and goes: it stands in the file as if it had b
   assert.deepEqual(parseConfig(textWithoutHost(three, PATH, 'node3', undefined), PATH), parseConfig(TEXT, PATH));
 });
 
+test('configuration: an eviction leaves two nodes and no witness: the file says so, until there is one again', () => {
+  const without = stringify({ ...parseConfig(textWithHost(TEXT, PATH, third, undefined), PATH), witness: undefined });
+  const two = textWithoutHost(without, PATH, 'node3', undefined);
+  assert.equal(parseConfig(two, PATH).lacksWitness, true);
+  assert.equal(parseConfig(textWithHost(two, PATH, third, undefined), PATH).lacksWitness, undefined);
+  assert.equal(parseConfig(textWithoutHost(two, PATH, 'node9', { share: '/mnt/new' }), PATH).lacksWitness, undefined);
+});
+
 test('configuration: another witness is written with it', () => {
   const text = textWithoutHost(TEXT, PATH, 'node9', { share: '/mnt/other' });
   assert.deepEqual(parseConfig(text, PATH).witness, { share: '/mnt/other' });

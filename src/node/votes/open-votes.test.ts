@@ -9,6 +9,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
+import { forcedSet, forceRequest } from '../../cluster/quorum/forced-set.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import { evictNode } from '../../cluster/register/configuration-changes.ts';
 import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
@@ -113,6 +114,28 @@ test('witness process: a node that was evicted looks at the register: it reads t
   await assert.rejects(ask('mbx01-node9', 'prepare'), { code: 'NotAllowed' });
   await assert.rejects(ask('mbx01-node8', 'peek'), { code: 'NotAllowed' }, 'nobody has heard of it');
   assert.equal((await ask(NODE, 'prepare')).kind, 'promised');
+});
+
+test('forced quorum: a host of the old set looks at the vote: it is led out of its set, and reads its eviction', async () => {
+  const clusterId = config.cluster.id;
+  const folder = await mkdtemp(join(root, 'vote-'));
+  const local = new FileAcceptor({ name: NODE, identity: { clusterId, incarnation: 1 }, folder });
+  const votes = forcedSet(NODE, 1);
+  await local.ask(forceRequest({ ...(formCluster(clusterId)(undefined) ?? assert.fail()), votes }));
+  // The absent hosts have added it, so the register does not name it.
+  const stranger = 'mbx01-node8';
+  const peek = async (incarnation: number): Promise<AcceptorReply> => {
+    const request = Buffer.from(JSON.stringify({ kind: 'peek', identity: { clusterId, incarnation } }));
+    return JSON.parse(
+      String(await voteHandler(gateBy(config), local)['acceptor']?.(request, stranger)),
+    ) as AcceptorReply;
+  };
+  const refusal = await peek(40);
+  assert.ok(refusal.kind === 'not-admitted' && refusal.set !== undefined && refusal.set.incarnation > 40);
+  const reply = await peek(refusal.set.incarnation);
+  assert.ok(reply.kind === 'state' && reply.accepted !== undefined);
+  assert.deepEqual(parseRegisterValue(reply.accepted.value).document.evicted, [stranger]);
+  await assert.rejects(peek(votes.incarnation), { code: 'NotAllowed' }, 'a new host that is not added yet');
 });
 
 test('votes: a share is gone and comes back: each is noticed once', async () => {

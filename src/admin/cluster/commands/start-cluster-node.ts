@@ -16,6 +16,7 @@ import { prepareHost } from '../../storage/storage-group-list.ts';
 import { untilServed } from '../../until-obeyed.ts';
 import { describeLoss, type ForcePlan, planForcedQuorum } from '../forced-quorum.ts';
 import { forcedQuorumMethods } from '../forced-quorum-methods.ts';
+import { WITNESS_MISSING } from '../quorum.ts';
 
 export const startClusterNode = declareCommand({
   name: 'Start-ClusterNode',
@@ -51,6 +52,7 @@ export const startClusterNode = declareCommand({
     }
     await informSurvivors(context, plan);
     await changeVotes(context, plan.places);
+    if (plan.places.length % 2 === 0) context.reportProgress(`Warning: ${WITNESS_MISSING}`);
     const groups = storageGroupsOf(plan.document);
     for (const group of groups) await prepareHost(context, group, hostOf(group.record.inSync[0] ?? plan.node));
     const owned = groups.filter(({ record }) => record.active !== null).map(({ name }) => name);

@@ -1,0 +1,240 @@
+/** docs/failures/forced-quorum.md, played on real processes: with a witness, and with etcd. */
+import assert from 'node:assert/strict';
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { hostFiles } from '../../src/host/config/cluster-files.ts';
+import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
+import type { ImapClient } from '../support/imap-client.ts';
+import type { Joining } from '../support/joining.ts';
+import { clusterIn, holdfast, signInAt, untilCopiesHealthy } from '../support/lost-site.ts';
+import { appendNumbers, numbersIn } from '../support/numbered-mail.ts';
+import { PlannedCluster } from '../support/planned-cluster.ts';
+import { runHoldfast } from '../support/program.ts';
+import { SmtpClient } from '../support/smtp-client.ts';
+import { waitFor } from '../support/wait.ts';
+
+const ANNA = { address: 'anna@example.org', password: 'secret1' };
+const FLOATING = '127.0.0.10';
+const GROUP = 'First Storage Group';
+const FORCE = ['Start-ClusterNode', '-ForceQuorum'];
+const TAKEOVER_SECONDS = 6;
+const BYTES = 1_000;
+const ALL_ROLES = ['mailbox', 'hub', 'access'];
+
+async function asAnna<T>(cluster: PlannedCluster, work: (client: ImapClient) => Promise<T>): Promise<T> {
+  const client = await signInAt(FLOATING, cluster.ports.imap, ANNA);
+  return await work(client).finally(() => client.close());
+}
+
+function inbox(cluster: PlannedCluster): Promise<readonly number[]> {
+  return waitFor('the inbox is read', () => asAnna(cluster, (client) => numbersIn(client, 'INBOX', BYTES)));
+}
+
+function append(cluster: PlannedCluster, ...numbers: readonly number[]): Promise<void> {
+  return asAnna(cluster, (client) => appendNumbers(client, numbers, BYTES));
+}
+
+async function inboxStatus(cluster: PlannedCluster, item: 'UIDNEXT' | 'MESSAGES'): Promise<number> {
+  const { untagged } = await asAnna(cluster, (client) => client.ok(`STATUS INBOX (${item})`));
+  return Number(/(\d+)\)/.exec(untagged[0]?.text ?? '')?.[1]);
+}
+
+async function begin(cluster: PlannedCluster, ...hosts: readonly string[]): Promise<void> {
+  cluster.start(...hosts);
+  await waitFor('the takeover time is set', () =>
+    cluster.cmdlet('Set-Cluster', { TakeoverTime: `${TAKEOVER_SECONDS}s` }),
+  );
+  await untilOnline(cluster);
+  await cluster.cmdlet('New-Mailbox', { Identity: ANNA.address, Password: ANNA.password, StorageGroup: GROUP });
+  await append(cluster, 1, 2);
+}
+
+async function untilRow(cluster: PlannedCluster, command: string, isSo: (row: Record<string, unknown>) => boolean) {
+  return await waitFor(`${command} shows it`, async () => {
+    const rows = await cluster.cmdlet(command);
+    return rows.find(isSo) ?? Promise.reject(new Error(JSON.stringify(rows)));
+  });
+}
+
+async function untilOnline(cluster: PlannedCluster): Promise<void> {
+  await untilRow(cluster, 'Get-ClusteredMailboxServerStatus', (row) => row['State'] === 'Online');
+}
+
+async function assertStatusNamesCommand(cluster: PlannedCluster): Promise<void> {
+  await waitFor('no majority answers', async () => (await cluster.votes()).length < 2 || undefined);
+  for (const command of ['Get-ClusteredMailboxServerStatus', 'Get-ClusterQuorum', 'Test-ReplicationHealth'])
+    assert.match((await cluster.type(command, '-Format', 'List')).text, /Start-ClusterNode -ForceQuorum/, command);
+}
+
+/** Only node2 has messages 3 and 4. node1 then starts alone, so no copy runs there. */
+async function loseMajority(cluster: PlannedCluster): Promise<void> {
+  await untilRow(cluster, 'Get-StorageGroup', (row) => String(row['InSyncCopies']).includes(','));
+  await cluster.kill('node1');
+  cluster.asked = 'node2';
+  await untilRow(cluster, 'Get-StorageGroup', (row) => String(row['InSyncCopies']) === 'node2');
+  await append(cluster, 3, 4);
+  await cluster.kill('node2', 'witness1');
+  cluster.start('node1');
+  cluster.asked = 'node1';
+}
+
+async function sendTo(cluster: PlannedCluster, address: string): Promise<void> {
+  const message = Buffer.from('Subject: queued\r\n\r\nNo copy takes it.\r\n');
+  const client = new SmtpClient({ address, port: cluster.ports.smtp, protocol: 'smtp' });
+  await waitFor('the message is acknowledged', async () => {
+    const [outcome] = await client.send({ sender: 'sender@example.net', recipients: [ANNA.address] }, message);
+    return outcome === 'acknowledged' || Promise.reject(new Error(client.lastRefusal));
+  }).finally(() => client.close());
+}
+
+async function recoverMailOf(cluster: PlannedCluster, old: string, node: string): Promise<void> {
+  cpSync(hostFiles.copy(cluster.dataOf(old), GROUP), hostFiles.copy(cluster.dataOf(node), GROUP), { recursive: true });
+  const copy = { Identity: GROUP, StandbyMachine: node };
+  await cluster.cmdlet('Enable-StorageGroupCopy', { ...copy, SeedingPostponed: true });
+  await cluster.cmdlet('Update-StorageGroupCopy', { ...copy, DeleteExistingFiles: true });
+  await cluster.cmdlet('Restore-QuarantinedMail', { Identity: GROUP, Server: node });
+}
+
+void test('forced quorum: the survivor was not in sync', async (t) => {
+  const hosts = [
+    { name: 'node1', roles: ALL_ROLES, address: '127.0.0.2' },
+    { name: 'node2', roles: ALL_ROLES, address: '127.0.0.3' },
+    { name: 'witness1', roles: ['witness'], address: '127.0.0.4' },
+  ];
+  const cluster = await PlannedCluster.form(t, hosts, { witness: { host: 'witness1' }, address: FLOATING });
+  await begin(cluster, 'node1', 'node2', 'witness1');
+  const archive = [join(cluster.root, 'archive'), join(cluster.root, 'archive.key')] as const;
+  await holdfast(['Enable-Archive', ...archive, '--data', cluster.folder]);
+  const before = await untilRow(cluster, 'Get-Archive', (row) => row['Status'] === 'Healthy');
+
+  await t.test('forced quorum: a majority answers: it is refused', async () => {
+    await assert.rejects(cluster.cmdlet('Start-ClusterNode', { ForceQuorum: true }), { code: 'QuorumHolds' });
+  });
+
+  await t.test('forced quorum: no majority answers: status names the command, and -WhatIf the risks', async () => {
+    await loseMajority(cluster);
+    await assertStatusNamesCommand(cluster);
+    const { text } = await cluster.type(...FORCE, '-WhatIf');
+    assert.match(text, /node2, witness1 will be evicted.*split brain.*acknowledged mail may be lost/s);
+    await assert.rejects(cluster.cmdlet('Get-StorageGroup'), { code: 'NoQuorum' });
+  });
+
+  await t.test(
+    'forced quorum: afterwards: the node serves, skips UIDs, records the loss and is backed up',
+    async () => {
+      const { code, text } = await cluster.type(...FORCE, '-Confirm:false');
+      assert.equal(code, 0, text);
+      assert.deepEqual(await inbox(cluster), [1, 2]);
+      assert((await inboxStatus(cluster, 'UIDNEXT')) > 100_000_000);
+      await append(cluster, 5);
+      assert.match((await cluster.type('Get-LossReport')).text, /node1 took over.*Start-ClusterNode -ForceQuorum/);
+      await cluster.cmdlet('Backup-StorageGroup', { Identity: GROUP, Path: join(cluster.root, 'backup') });
+      await untilRow(
+        cluster,
+        'Get-Archive',
+        (row) => row['Status'] === 'Healthy' && row['History'] !== before['History'],
+      );
+      await assert.rejects(cluster.cmdlet('Start-ClusterNode', { ForceQuorum: true }), { code: 'QuorumHolds' });
+    },
+  );
+
+  let witness: Joining | undefined;
+  let node: Joining | undefined;
+  await t.test('forced quorum: a new witness and a new node: both join and vote', async () => {
+    witness = await cluster.join(await cluster.joinWords('witness2', '127.0.0.6', { Witness: true }), 'is the witness');
+    node = await cluster.join(await cluster.joinWords('node3', '127.0.0.5'), 'It has no copy of the mail yet');
+    assert.deepEqual(await cluster.votes(), ['node1', 'node3', 'witness2']);
+  });
+
+  await t.test('forced quorum: the old majority returns and serves: it stops on first contact', async () => {
+    await cluster.kill('node1');
+    cluster.start('node2', 'witness1');
+    const client = await signInAt('127.0.0.3', cluster.ports.imap, ANNA);
+    await appendNumbers(client, [6], BYTES).finally(() => client.close());
+    await clusterIn(cluster.dataOf('node2')).cmdlet('Dismount-Database', { Identity: GROUP });
+    await sendTo(cluster, '127.0.0.3');
+    cluster.start('node1');
+    await cluster.untilEvicted('node2', 'witness1');
+    assert.deepEqual(await inbox(cluster), [1, 2, 5]);
+  });
+
+  await t.test('forced quorum: the copy of an old node is put on a new one: its mail comes back once', async () => {
+    await recoverMailOf(cluster, 'node2', 'node3');
+    await waitFor('the mail is back', async () => (await inbox(cluster)).length >= 6 || undefined);
+    await untilCopiesHealthy(cluster, 1);
+    assert.deepEqual(await inbox(cluster), [1, 2, 3, 4, 5, 6]);
+  });
+
+  await t.test('forced quorum: the queue of an old hub is put on a new node: its mail is delivered', async () => {
+    await node?.kill();
+    const queues = hostFiles.queues(cluster.dataOf('node3'));
+    rmSync(queues, { recursive: true });
+    cpSync(hostFiles.queues(cluster.dataOf('node2')), queues, { recursive: true });
+    cluster.start('node3');
+    await waitFor('queued mail arrives', async () => (await inboxStatus(cluster, 'MESSAGES')) === 7 || undefined);
+  });
+
+  await t.test('witness: it is reinstalled: the steps that join and Remove-ClusterNode name work', async () => {
+    await witness?.kill();
+    rmSync(cluster.dataOf('witness2'), { recursive: true });
+    const words = await cluster.joinWords('witness2', '127.0.0.6', { Witness: true });
+    assert.match((await runHoldfast(['join', ...words])).stderr, /evict it first with Remove-ClusterNode/);
+    assert.match((await cluster.type('Remove-ClusterNode', 'witness2')).text, /New-ClusterToken -Witness/);
+    await cluster.join(words, 'is the witness');
+    assert.deepEqual(await cluster.votes(), ['node1', 'node3', 'witness2']);
+  });
+});
+
+void test('forced quorum: etcd and one of three nodes are lost', { skip: withoutEtcd }, async (t) => {
+  const etcd = await EtcdCluster.start(t);
+  const hosts = [
+    { name: 'node1', roles: ALL_ROLES, address: '127.0.0.2' },
+    { name: 'node2', roles: ALL_ROLES, address: '127.0.0.3' },
+    { name: 'node3', roles: ['mailbox'], address: '127.0.0.5' },
+  ];
+  const storageGroups = [GROUP, 'Second', 'Third'];
+  const plan = { witness: { etcd: etcd.settings }, address: FLOATING, storageGroups, copies: 1 };
+  const cluster = await PlannedCluster.form(t, hosts, plan);
+  await begin(cluster, 'node1', 'node2', 'node3');
+  const states = async () => (await cluster.cmdlet('Get-ClusteredMailboxServerStatus')).map((row) => row['State']);
+
+  await t.test('floating address: etcd has no majority: it stays, and the hubs queue mail', async () => {
+    await etcd.killAll();
+    // No lease lasts so long. A slow machine only makes the pause longer.
+    await pause(TAKEOVER_SECONDS * 1_000);
+    await sendTo(cluster, FLOATING);
+  });
+
+  await t.test('forced quorum: two nodes survive: both vote, and queued mail is delivered', async () => {
+    await cluster.kill('node3');
+    await assertStatusNamesCommand(cluster);
+    const { code, text } = await cluster.type(...FORCE, '-Confirm:false');
+    assert.equal(code, 0, text);
+    assert.match(text, /Third: no usable copy survives/);
+    assert.deepEqual(await cluster.votes(), ['node1', 'node2']);
+    await waitFor('queued mail arrives', async () => (await inboxStatus(cluster, 'MESSAGES')) === 3 || undefined);
+  });
+
+  await t.test('forced quorum: etcd and the old node return: the node stops', async () => {
+    await etcd.startAll();
+    cluster.start('node3');
+    await cluster.untilEvicted('node3');
+  });
+
+  await t.test('forced quorum: a storage group without a copy gets its files back: it is served', async () => {
+    assert.notDeepEqual(await states(), ['Online']);
+    await cluster.kill('node1');
+    const folder = hostFiles.copy(cluster.dataOf('node1'), 'Third');
+    rmSync(folder, { recursive: true });
+    cpSync(hostFiles.copy(cluster.dataOf('node3'), 'Third'), folder, { recursive: true });
+    cluster.start('node1');
+    await untilOnline(cluster);
+  });
+
+  await t.test('forced quorum: a witness joins two survivors: it votes', async () => {
+    await cluster.join(await cluster.joinWords('witness1', '127.0.0.4', { Witness: true }), 'is the witness');
+    assert.deepEqual(await cluster.votes(), ['node1', 'node2', 'witness1']);
+  });
+});
