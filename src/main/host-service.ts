@@ -162,11 +162,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
-    frontEnds.seen(document);
+    for (const part of [frontEnds, notes, votes, admin.internet]) part.seen(document);
     void orders.copyMoves.look(document);
-    notes.seen(document);
-    votes.seen(document);
-    admin.internet.seen(document);
     forgetOldTokens(document, register);
   };
   const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };

@@ -1,72 +1,30 @@
-/** docs/failures/forced-quorum.md, played on real processes: with a witness, and with etcd. */
+/** docs/failures/forced-quorum.md, played on real processes. tests/large/forced-quorum.test.ts plays it with etcd. */
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { hostFiles } from '../../src/host/config/cluster-files.ts';
-import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
-import type { ImapClient } from '../support/imap-client.ts';
 import type { Joining } from '../support/joining.ts';
+import {
+  ALL_ROLES,
+  ANNA,
+  append,
+  assertStatusNamesCommand,
+  BYTES,
+  begin,
+  FLOATING,
+  FORCE,
+  GROUP,
+  inbox,
+  inboxStatus,
+  sendTo,
+  untilRow,
+} from '../support/lost-majority.ts';
 import { clusterIn, holdfast, signInAt, untilCopiesHealthy } from '../support/lost-site.ts';
-import { appendNumbers, numbersIn } from '../support/numbered-mail.ts';
+import { appendNumbers } from '../support/numbered-mail.ts';
 import { PlannedCluster } from '../support/planned-cluster.ts';
 import { runHoldfast } from '../support/program.ts';
-import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
-
-const ANNA = { address: 'anna@example.org', password: 'secret1' };
-const FLOATING = '127.0.0.10';
-const GROUP = 'First Storage Group';
-const FORCE = ['Start-ClusterNode', '-ForceQuorum'];
-const TAKEOVER_SECONDS = 6;
-const BYTES = 1_000;
-const ALL_ROLES = ['mailbox', 'hub', 'access'];
-
-async function asAnna<T>(cluster: PlannedCluster, work: (client: ImapClient) => Promise<T>): Promise<T> {
-  const client = await signInAt(FLOATING, cluster.ports.imap, ANNA);
-  return await work(client).finally(() => client.close());
-}
-
-function inbox(cluster: PlannedCluster): Promise<readonly number[]> {
-  return waitFor('the inbox is read', () => asAnna(cluster, (client) => numbersIn(client, 'INBOX', BYTES)));
-}
-
-function append(cluster: PlannedCluster, ...numbers: readonly number[]): Promise<void> {
-  return asAnna(cluster, (client) => appendNumbers(client, numbers, BYTES));
-}
-
-async function inboxStatus(cluster: PlannedCluster, item: 'UIDNEXT' | 'MESSAGES'): Promise<number> {
-  const { untagged } = await asAnna(cluster, (client) => client.ok(`STATUS INBOX (${item})`));
-  return Number(/(\d+)\)/.exec(untagged[0]?.text ?? '')?.[1]);
-}
-
-async function begin(cluster: PlannedCluster, ...hosts: readonly string[]): Promise<void> {
-  cluster.start(...hosts);
-  await waitFor('the takeover time is set', () =>
-    cluster.cmdlet('Set-Cluster', { TakeoverTime: `${TAKEOVER_SECONDS}s` }),
-  );
-  await untilOnline(cluster);
-  await cluster.cmdlet('New-Mailbox', { Identity: ANNA.address, Password: ANNA.password, StorageGroup: GROUP });
-  await append(cluster, 1, 2);
-}
-
-async function untilRow(cluster: PlannedCluster, command: string, isSo: (row: Record<string, unknown>) => boolean) {
-  return await waitFor(`${command} shows it`, async () => {
-    const rows = await cluster.cmdlet(command);
-    return rows.find(isSo) ?? Promise.reject(new Error(JSON.stringify(rows)));
-  });
-}
-
-async function untilOnline(cluster: PlannedCluster): Promise<void> {
-  await untilRow(cluster, 'Get-ClusteredMailboxServerStatus', (row) => row['State'] === 'Online');
-}
-
-async function assertStatusNamesCommand(cluster: PlannedCluster): Promise<void> {
-  await waitFor('no majority answers', async () => (await cluster.votes()).length < 2 || undefined);
-  for (const command of ['Get-ClusteredMailboxServerStatus', 'Get-ClusterQuorum', 'Test-ReplicationHealth'])
-    assert.match((await cluster.type(command, '-Format', 'List')).text, /Start-ClusterNode -ForceQuorum/, command);
-}
 
 /** Only node2 has messages 3 and 4. node1 then starts alone, so no copy runs there. */
 async function loseMajority(cluster: PlannedCluster): Promise<void> {
@@ -78,15 +36,6 @@ async function loseMajority(cluster: PlannedCluster): Promise<void> {
   await cluster.kill('node2', 'witness1');
   cluster.start('node1');
   cluster.asked = 'node1';
-}
-
-async function sendTo(cluster: PlannedCluster, address: string): Promise<void> {
-  const message = Buffer.from('Subject: queued\r\n\r\nNo copy takes it.\r\n');
-  const client = new SmtpClient({ address, port: cluster.ports.smtp, protocol: 'smtp' });
-  await waitFor('the message is acknowledged', async () => {
-    const [outcome] = await client.send({ sender: 'sender@example.net', recipients: [ANNA.address] }, message);
-    return outcome === 'acknowledged' || Promise.reject(new Error(client.lastRefusal));
-  }).finally(() => client.close());
 }
 
 async function recoverMailOf(cluster: PlannedCluster, old: string, node: string): Promise<void> {
@@ -184,57 +133,5 @@ void test('forced quorum: the survivor was not in sync', async (t) => {
     assert.match((await cluster.type('Remove-ClusterNode', 'witness2')).text, /New-ClusterToken -Witness/);
     await cluster.join(words, 'is the witness');
     assert.deepEqual(await cluster.votes(), ['node1', 'node3', 'witness2']);
-  });
-});
-
-void test('forced quorum: etcd and one of three nodes are lost', { skip: withoutEtcd }, async (t) => {
-  const etcd = await EtcdCluster.start(t);
-  const hosts = [
-    { name: 'node1', roles: ALL_ROLES, address: '127.0.0.2' },
-    { name: 'node2', roles: ALL_ROLES, address: '127.0.0.3' },
-    { name: 'node3', roles: ['mailbox'], address: '127.0.0.5' },
-  ];
-  const storageGroups = [GROUP, 'Second', 'Third'];
-  const plan = { witness: { etcd: etcd.settings }, address: FLOATING, storageGroups, copies: 1 };
-  const cluster = await PlannedCluster.form(t, hosts, plan);
-  await begin(cluster, 'node1', 'node2', 'node3');
-  const states = async () => (await cluster.cmdlet('Get-ClusteredMailboxServerStatus')).map((row) => row['State']);
-
-  await t.test('floating address: etcd has no majority: it stays, and the hubs queue mail', async () => {
-    await etcd.killAll();
-    // No lease lasts so long. A slow machine only makes the pause longer.
-    await pause(TAKEOVER_SECONDS * 1_000);
-    await sendTo(cluster, FLOATING);
-  });
-
-  await t.test('forced quorum: two nodes survive: both vote, and queued mail is delivered', async () => {
-    await cluster.kill('node3');
-    await assertStatusNamesCommand(cluster);
-    const { code, text } = await cluster.type(...FORCE, '-Confirm:false');
-    assert.equal(code, 0, text);
-    assert.match(text, /Third: no usable copy survives/);
-    assert.deepEqual(await cluster.votes(), ['node1', 'node2']);
-    await waitFor('queued mail arrives', async () => (await inboxStatus(cluster, 'MESSAGES')) === 3 || undefined);
-  });
-
-  await t.test('forced quorum: etcd and the old node return: the node stops', async () => {
-    await etcd.startAll();
-    cluster.start('node3');
-    await cluster.untilEvicted('node3');
-  });
-
-  await t.test('forced quorum: a storage group without a copy gets its files back: it is served', async () => {
-    assert.notDeepEqual(await states(), ['Online']);
-    await cluster.kill('node1');
-    const folder = hostFiles.copy(cluster.dataOf('node1'), 'Third');
-    rmSync(folder, { recursive: true });
-    cpSync(hostFiles.copy(cluster.dataOf('node3'), 'Third'), folder, { recursive: true });
-    cluster.start('node1');
-    await untilOnline(cluster);
-  });
-
-  await t.test('forced quorum: a witness joins two survivors: it votes', async () => {
-    await cluster.join(await cluster.joinWords('witness1', '127.0.0.4', { Witness: true }), 'is the witness');
-    assert.deepEqual(await cluster.votes(), ['node1', 'node2', 'witness1']);
   });
 });

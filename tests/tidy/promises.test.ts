@@ -209,7 +209,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['No UID of the absent hosts', FORCED, 'forced quorum: the survivor has missed mail and takeovers:'],
   ['An absent host that returns', FORCED, 'forced quorum: the old majority is ahead in every number:'],
   ['Its mail can be recovered', REAL_FORCED, 'its mail comes back once'],
-  ['The floating address stays', REAL_FORCED, 'floating address: etcd has no majority:'],
+  ['The floating address stays', 'tests/large/forced-quorum.test.ts', 'floating address: etcd has no majority:'],
   ['A cluster certificate permits', 'tests/system/who-may-call.test.ts', 'who may call: a copy, service by service:'],
   ['No certificate lets a host', 'src/host/network/tls-network.test.ts', 'network of TLS: no certificate claims'],
   ['The cluster identifies each host', 'src/node/service/host-keys.test.ts', 'host keys: a cluster that has none:'],
