@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { sampled } from '../base/testing/sample.ts';
-import { compose } from './register/changes.ts';
+import { compose, renewLease } from './register/changes.ts';
 import {
   addCopy,
   evictNode,
@@ -382,6 +382,28 @@ test('ownership: two machines under one name: the older run steps down and ends'
   await world.passUntil(() => world.hosts.A.isSuperseded, 3_000);
   assert.equal(first.grant, undefined);
   await world.passUntil(() => world.copy('A').isServing || world.copy('B').isServing);
+});
+
+test('ownership: a machine is reverted with its memory: the register has a later lease of its run, so it ends', async () => {
+  const world = await ClusterWorld.running();
+  const { epoch } = await world.group();
+  await world.administer((document) => {
+    const node = document?.nodes['A'];
+    return node && renewLease(document, { host: 'A', incarnation: node.incarnation, lease: node.lease + 1_000 });
+  });
+  assert.notEqual(await world.clock.until(world.service('A').requestShrink(GROUP, epoch, ['A'])), 'changed');
+  assert(world.hosts.A.isSuperseded);
+  await world.passUntil(() => world.copy('B').isServing);
+});
+
+test('ownership: a peer has committed records that the restarted owner cannot fetch: the owner makes way', async () => {
+  const world = await ClusterWorld.running();
+  const restarted = world.restartCopy('A');
+  restarted.comparison = { silent: ['B'], lack: 'B has acknowledged changes that this copy lacks' };
+  world.service('A').attach(GROUP, restarted);
+  await world.passUntil(() => world.copy('B').isServing);
+  assert.equal(restarted.grant, undefined);
+  assert.match((await world.document()).takeOvers?.at(-1)?.reason ?? '', /B has acknowledged changes/);
 });
 
 test('ownership: a node is evicted while it is dead: back, it leads and joins nothing, and says so; added again, it joins', async () => {

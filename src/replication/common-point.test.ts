@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
 import { makeLsn } from '../base/lsn.ts';
-import { lastCommonLsn } from './common-point.ts';
+import { lastCommonLsn, searchCommonLsn } from './common-point.ts';
 
 const end = (epoch: number, number: number) => ({ epoch, lastLsn: makeLsn(epoch, number) });
 
@@ -24,4 +25,28 @@ test('common point: epochs of a loser that the active one never saw: they count 
 test('common point: no epoch in common: there is none', () => {
   assert.equal(lastCommonLsn([end(7, 1)], [end(3, 100)]), 0);
   assert.equal(lastCommonLsn([end(7, 1)], []), 0);
+});
+
+test('common point: one epoch had two writers: the search finds the last equal record in few comparisons', async () => {
+  const lengths = fc.array(fc.integer({ min: 1, max: 100_000 }), { minLength: 1, maxLength: 4 });
+  await fc.assert(
+    fc.asyncProperty(lengths, lengths, fc.nat(3), fc.nat(100_000), async (own, other, forkIndex, forkNumber) => {
+      const rangesOf = (counts: readonly number[]) =>
+        counts.map((count, index) => ({ ...end(index + 1, count), firstLsn: makeLsn(index + 1, 1) }));
+      const lastEqualLsn = makeLsn(forkIndex + 1, forkNumber);
+      let comparisons = 0;
+      const found = await searchCommonLsn(rangesOf(own), rangesOf(other), async (lsn) => {
+        comparisons += 1;
+        return lsn <= lastEqualLsn;
+      });
+      const shared = own
+        .slice(0, other.length)
+        .map((count, index) => makeLsn(index + 1, Math.min(count, other[index] ?? 0)));
+      const candidates = shared.map((lsn, index) =>
+        lastEqualLsn > makeLsn(index + 1, 0) ? Math.min(lsn, lastEqualLsn) : 0,
+      );
+      assert.equal(found, Math.max(...candidates));
+      assert(comparisons <= 2 * own.length + 17, `${comparisons} comparisons`);
+    }),
+  );
 });

@@ -86,3 +86,26 @@ test('crash: a seed takes the place of the old files: all of it or nothing, at e
     },
   });
 });
+
+test('crash: a seed replaces a forked copy whose mail was exported: its database and packs are kept, at every stop', async () => {
+  const files = ['database.sqlite', 'packs/00000001.pack'].map((name) => ({ name, sizeBytes: 700 }));
+  const manifest = { lsn: 4_294_967_300, signature: '07'.repeat(16), files, ends: [] };
+  const note = { behindLsn: 1, isDamaged: false, returns: true, fork: 'copy', exportedLsn: 2 } as const;
+  await stops.run({
+    begin: () => new MemoryDisk(new Map(OLD.map((name) => [name, Buffer.from(`old ${name}`)]))),
+    run: async (disk) => {
+      const place = new SeedPlace(disk);
+      await place.begin(manifest);
+      for (const file of files) await place.finish(file);
+      await place.install(manifest, { keep: false, surplus: ['E00.log'], fork: { folder: 'quarantine/fork', note } });
+    },
+    check: async (state, _promised, label) => {
+      await finishSeed(state);
+      const found = new Map(state.files());
+      for (const name of OLD) {
+        const kept = found.has('seeded.json') ? `quarantine/fork/${name.replace('log/', '')}` : name;
+        assert.equal(found.get(kept)?.toString(), `old ${name}`, `${label}: ${kept}`);
+      }
+    },
+  });
+});

@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import type { Channel } from '../../src/base/wire/network.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../src/cluster/limits.ts';
+import { formatRange } from '../../src/cluster/register/format-level.ts';
+import { emptyHello } from '../../src/replication/testing/empty-hello.ts';
 import { logBounds } from '../../src/replication/upkeep/log-keeping.ts';
 import { snapshotMachine, snapshotMajority } from '../../src/sim/faults/rollback-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
@@ -90,6 +93,19 @@ test('case 22: the passive node is reverted, and the active copy is given up: th
     await stage.well();
     assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4, 5]);
     assert.equal(groupOf(stage).unverified, undefined);
+  }));
+
+test('case 22: the active copy is reverted with its memory: a follower with more of its epoch makes it give up', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const { epochSeen: epoch, endLsn } = present(active.view, 'The copy runs');
+    const channel = { remoteHost: passive.name, close: () => undefined } as unknown as Channel;
+    active.copy.accept(channel, {
+      ...emptyHello(epoch),
+      formats: formatRange,
+      ends: [{ epoch, lastLsn: endLsn + 100 }],
+    });
+    await stage.servesOn(passive, TAKEOVER_MS);
   }));
 
 test('case 23: a power cut, and one node stays off: the other serves unverified, skips ahead once, and is settled later', () =>

@@ -46,6 +46,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'copy files: rot in an old file that the database has',
   ],
   ['Damage in older files', 'src/log/header-cache.test.ts', 'in an old file: is never read out, is told'],
+  ['These hold from format level 8 on, for snapshots', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['In the sync modes, reverting one machine', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['No UID is reused, and no action', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['A copy that cannot reach the others', ROLLBACK, 'case 23: a power cut, and one node stays off'],

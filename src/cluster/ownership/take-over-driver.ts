@@ -126,7 +126,7 @@ export class TakeOverDriver {
     return taken && { ...taken, calledMs };
   }
 
-  /** The peers that the copy leads without (C16); undefined if it must not lead. Only an administrator overrides that. */
+  /** The peers that the copy leads without (C16); undefined if it must not lead, unless an administrator says so. */
   async #compare(
     resource: CopyResource,
     seen: RegisterDocument,

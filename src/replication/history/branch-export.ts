@@ -6,7 +6,6 @@
 import * as b from '../../base/binary.ts';
 import { crc32, sha256 } from '../../base/checksum.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
-import { MAX_UID } from '../../mail/limits.ts';
 import { appendedFields, id } from '../../store/database/fact-fields.ts';
 import type { TailRecord } from '../../store/delivery/divergent-tail.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
@@ -98,9 +97,9 @@ function* foldersOf(queries: Queries): Generator<{ address: string; folder: Fold
 
 async function* rowsOf(queries: Queries, folder: Folder, { yieldTurn }: ExportOptions): AsyncGenerator<MessageRow> {
   for (let firstUid = 1; firstUid < folder.uidNext; await yieldTurn()) {
-    const rows = queries.messages(folder.id, firstUid, MAX_UID, ROWS_PER_TURN);
+    const rows = queries.messages(folder.id, firstUid, folder.uidNext, ROWS_PER_TURN);
     yield* rows;
-    firstUid = (rows.at(-1)?.uid ?? MAX_UID) + 1;
+    firstUid = (rows.at(-1)?.uid ?? folder.uidNext) + 1;
   }
 }
 

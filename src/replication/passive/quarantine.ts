@@ -224,7 +224,7 @@ export class Quarantine {
     }
   }
 
-  /** Before any mail returns: a client must not take another message for one that it has cached from the other branch. */
+  /** Before any mail returns: a client must not confuse a message with one that it cached from the other branch. */
   async #renewFolders({ tail, found }: Part, host: string): Promise<void> {
     const places = await this.#ask((queries) => {
       if (queries.tally.appliedLsn >= tail.behindLsn) return found.changedPlaces(queries);

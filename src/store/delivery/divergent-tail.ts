@@ -309,6 +309,7 @@ const SILENT_TYPES = [
   'MessagesSaved',
   'SentCounted',
   'MarksSet',
+  'UidValidityRenewed',
 ] as const;
 
 type SilentFact = FactOf<(typeof SILENT_TYPES)[number]>;
@@ -370,8 +371,6 @@ function describe(fact: OtherFact): string {
       return `folders were created: ${fact.folders.map(({ name }) => name).join(', ')}`;
     case 'FoldersRenamed':
       return `folders were renamed, to ${fact.folders.map(({ name }) => name).join(', ')}`;
-    case 'UidValidityRenewed':
-      return 'the folder got a new UIDVALIDITY';
     case 'FoldersDeleted':
       return `${fact.folderIds.length} folders were deleted`;
     case 'SubscriptionSet':

@@ -1,11 +1,11 @@
 /** The active copy's turn every second: migrate, purge, commit the database, publish the hint, truncate the log. */
 import { isProblem } from '../../base/problem.ts';
-import type { ActiveCopy } from '../active/active-copy.ts';
-import { publishHint } from '../active/hints.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyOptions, Serving } from '../copy-options.ts';
-import type { DeletedItemPurge } from './deleted-item-purge.ts';
-import { migrate } from './migrate.ts';
+import type { DeletedItemPurge } from '../upkeep/deleted-item-purge.ts';
+import { migrate } from '../upkeep/migrate.ts';
+import type { ActiveCopy } from './active-copy.ts';
+import { publishHint } from './hints.ts';
 
 export interface ServedParts {
   readonly files: CopyFiles;
