@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
+import { neededLevel } from '../base/format-levels.ts';
 import { sampled } from '../base/testing/sample.ts';
 import { compose, renewLease } from './register/changes.ts';
 import {
@@ -16,6 +17,7 @@ import {
   startServer,
   stopServer,
 } from './register/configuration-changes.ts';
+import { raiseFormatLevel } from './register/format-level.ts';
 import type { RegisterDocument } from './register/register-document.ts';
 import { ClusterWorld, GROUP } from './testing/cluster-world.ts';
 import type { StormTotals } from './testing/ownership-storm.ts';
@@ -398,6 +400,8 @@ test('ownership: a machine is reverted with its memory: the register has a later
 
 test('ownership: a peer has committed records that the restarted owner cannot fetch: the owner makes way', async () => {
   const world = await ClusterWorld.running();
+  await world.administer((document) => document && raiseFormatLevel(document, neededLevel.rollbacks));
+  await world.pass(3_000);
   const restarted = world.restartCopy('A');
   restarted.comparison = { silent: ['B'], lack: 'B has acknowledged changes that this copy lacks' };
   world.service('A').attach(GROUP, restarted);
