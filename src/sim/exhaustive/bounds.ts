@@ -19,6 +19,12 @@ export interface Bounds {
   readonly isPrepareWhole: boolean;
   /** Records lie in the log for a while before they are synced. */
   readonly isSyncSlow: boolean;
+  /** A change of the register is one step, and `ballots` counts those of both hosts together (whole-calls.ts). */
+  readonly isCallWhole: boolean;
+  /** One of these happens to one machine. They need whole calls. */
+  readonly diskFaults: readonly ('wiped' | 'rolled back')[];
+  /** Snapshots after the one that is taken at the beginning. A rollback goes to the last. */
+  readonly snapshots: number;
 }
 
 /** Searched to the end in seconds. */
@@ -31,6 +37,18 @@ export const smallBounds: Bounds = {
   strays: 1,
   isPrepareWhole: true,
   isSyncSlow: false,
+  isCallWhole: false,
+  diskFaults: [],
+  snapshots: 0,
+};
+
+/** A crash, and a disk that is wiped or rolled back, in any order. Also searched to the end in seconds. */
+export const diskBounds: Bounds = {
+  ...smallBounds,
+  crashes: 1,
+  ballots: 4,
+  isCallWhole: true,
+  diskFaults: ['wiped', 'rolled back'],
 };
 
 /**
@@ -38,6 +56,11 @@ export const smallBounds: Bounds = {
  */
 export const largerBounds: readonly { readonly name: string; readonly bounds: Bounds }[] = [
   { name: 'small', bounds: smallBounds },
+  { name: 'a crash and a lost disk', bounds: diskBounds },
+  {
+    name: 'a lost disk, later snapshots, three epochs',
+    bounds: { ...diskBounds, snapshots: 1, epochs: 3, ballots: 5 },
+  },
   { name: 'slow disks, two records', bounds: { ...smallBounds, records: 2, isSyncSlow: true } },
   { name: 'a renewal', bounds: { ...smallBounds, renewals: 1 } },
   { name: 'prepares one by one', bounds: { ...smallBounds, isPrepareWhole: false } },

@@ -13,10 +13,12 @@ import {
   type Disk,
   describeLsn,
   epochOf,
+  epochStart,
   HOST_INDICES,
   HOSTS,
   type HostIndex,
   isClientRecord,
+  lastUid,
   lsnOf,
   otherHost,
   proposerOf,
@@ -35,6 +37,11 @@ export function durableLsn(disk: Disk): number {
 
 export function endLsn(disk: Disk): number {
   return disk.log.at(-1) ?? 0;
+}
+
+/** Of the next client's record. */
+export function nextLsn(disk: Disk): number {
+  return Math.max(endLsn(disk) + 1, lsnOf(epochOf(endLsn(disk)), 2));
 }
 
 function epochEnds(log: readonly number[]): EpochEnd[] {
@@ -86,12 +93,12 @@ function savedFrom(commit: CommitPoint, host: HostIndex, epoch: number): ActiveS
 function noteAcknowledged(world: World, host: HostIndex): World {
   const { active, disk } = world.hosts[host];
   const { acknowledged } = world.observed;
-  const fresh = disk.log.filter(
-    (lsn) => isClientRecord(lsn) && lsn <= (active?.committed ?? 0) && !acknowledged.includes(lsn),
-  );
+  const committed = disk.log.filter((lsn) => lsn <= (active?.committed ?? 0));
+  const fresh = committed.filter((lsn) => isClientRecord(lsn) && !acknowledged.includes(lsn));
   if (fresh.length === 0) return world;
   const all = [...acknowledged, ...fresh].sort((left, right) => left - right);
-  return { ...world, observed: { ...world.observed, acknowledged: all } };
+  const highestUid = Math.max(world.observed.highestUid, lastUid(committed));
+  return { ...world, observed: { ...world.observed, acknowledged: all, highestUid } };
 }
 
 // ── the active copy ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -99,7 +106,7 @@ function noteAcknowledged(world: World, host: HostIndex): World {
 export function append(world: World, host: HostIndex, rules: Rules): World {
   const { active, disk } = world.hosts[host];
   if (active === undefined) return world;
-  const log = [...disk.log, endLsn(disk) + 1];
+  const log = [...disk.log, nextLsn(disk)];
   const appended = withHost({ ...world, used: { ...world.used, records: world.used.records + 1 } }, host, {
     disk: { ...disk, log },
   });
@@ -117,10 +124,16 @@ function reportDurable(world: World, host: HostIndex, lsn: number): World {
   return changeCommit(world, host, (commit) => commit.localDurable(lsn));
 }
 
-export function activate(world: World, host: HostIndex, epoch: number, inSync: readonly string[]): World {
+export function activate(
+  world: World,
+  host: HostIndex,
+  epoch: number,
+  inSync: readonly string[],
+  hasGap = false,
+): World {
   const { disk, resource } = world.hosts[host];
-  const log = [...disk.log, lsnOf(epoch, 1)];
-  const durable = lsnOf(epoch, 1);
+  const durable = epochStart(epoch, hasGap);
+  const log = [...disk.log, durable];
   const commit = new CommitPoint({
     mode: 'sync',
     copies: new CopyHosts(HOSTS[host], { copies: HOSTS }),
@@ -132,8 +145,40 @@ export function activate(world: World, host: HostIndex, epoch: number, inSync: r
     disk: { ...disk, epochInUse: Math.max(disk.epochInUse, epoch), log, durable: log.length },
     resource: { ...resource, activeEpoch: epoch, activeInSync: inSync },
     active: savedFrom(commit, host, epoch),
+    isVerified: true,
   });
-  return noteOwner(noteAcknowledged(leading, host), host, epoch);
+  const owned = noteOwner(noteAcknowledged(leading, host), host, epoch);
+  // Unless records were abandoned, a reused UID is reported as the loss of its record.
+  // A successor may learn late that it has won, when a later epoch has gone on already.
+  const isLatest = world.observed.acknowledged.every((lsn) => epochOf(lsn) < epoch);
+  const { highestUid, abandoned } = world.observed;
+  return isLatest && abandoned.length > 0 && lastUid(log) < highestUid
+    ? withViolation(owned, `UID ${highestUid} was acknowledged, and ${HOSTS[host]} will use it again`)
+    : owned;
+}
+
+/** The observer's note: the guarantee does not cover what a damaged copy lacks while the other one is silent. */
+export function noteSilentPeer(world: World, host: HostIndex): World {
+  const { observed, hosts } = world;
+  if (observed.damagedHost !== host) return world;
+  const lacking = observed.acknowledged.filter((lsn) => !hosts[host].disk.log.includes(lsn));
+  return { ...world, observed: { ...observed, abandoned: lacking } };
+}
+
+/** C15: an unverified copy fetches what the other one has beyond its own end. */
+export function fetchLog(world: World, host: HostIndex, rules: Rules): World {
+  const [{ disk }, { disk: peer }] = [world.hosts[host], world.hosts[otherHost(host)]];
+  if (durableLsn(peer) <= endLsn(disk)) return world;
+  const log = peer.log.slice(0, peer.durable);
+  return withHost(disconnect(world), host, { disk: withLog(world, disk, log, epochOf(durableLsn(peer)), rules) });
+}
+
+/** Quarantine is tracked only after a disk fault: without one, it holds nothing that was acknowledged. */
+function withLog(world: World, disk: Disk, log: readonly number[], epoch: number, rules: Rules): Disk {
+  const isKept = rules.keepsQuarantine && world.observed.damagedHost !== undefined;
+  const cut = isKept ? disk.log.filter((lsn) => isClientRecord(lsn) && !log.includes(lsn)) : [];
+  const quarantine = [...disk.quarantine, ...cut];
+  return { ...disk, epochInUse: Math.max(disk.epochInUse, epoch), log, durable: log.length, quarantine };
 }
 
 function noteOwner(world: World, host: HostIndex, epoch: number): World {
@@ -166,11 +211,15 @@ export function connect(world: World, target: HostIndex, rules: Rules): World {
   if (rules.refusesLowerEpochs && epochFloor(disk) > active.epoch) return stepDown(world, source);
   const common = lastCommonLsn(epochEnds(sourceDisk.log), epochEnds(disk.log));
   const log = disk.log.filter((lsn) => lsn <= common);
-  const follows = withHost(world, target, {
-    disk: { ...disk, epochInUse: Math.max(disk.epochInUse, active.epoch), log, durable: log.length },
-  });
-  const channel = { source, acknowledging: endLsn({ ...disk, log }), acknowledged: 0 };
-  return { ...follows, channel };
+  const kept = withLog(world, disk, log, active.epoch, rules);
+  const isCaughtUp = !rules.verifiesWhenCaughtUp || endLsn(kept) >= endLsn(sourceDisk);
+  const isVerified = world.hosts[target].isVerified || isCaughtUp;
+  const verifiedAt = isVerified ? 0 : endLsn(sourceDisk);
+  const channel = { source, acknowledging: endLsn(kept), acknowledged: 0, verifiedAt };
+  const follows = { ...withHost(world, target, { disk: kept, isVerified }), channel };
+  // It has less than it had acknowledged. From here on the active copy may ask to go on without it.
+  if (endLsn(disk) >= active.otherDurable) return follows;
+  return changeCommit(follows, source, (commit) => commit.forget(HOSTS[target]));
 }
 
 /** The next record that the target lacks, or undefined when it has them all. */
@@ -188,8 +237,9 @@ export function receive(world: World, target: HostIndex, lsn: number, rules: Rul
   if (channel === undefined) return world;
   if (rules.refusesLowerEpochs && epochFloor(disk) > epoch) return stepDown(world, source);
   const log = [...disk.log, lsn];
-  const received = withHost(world, target, { disk: { ...disk, log, durable: log.length } });
-  return { ...received, channel: { ...channel, acknowledging: lsn } };
+  const isVerified = lsn >= channel.verifiedAt;
+  const received = withHost(world, target, { disk: { ...disk, log, durable: log.length }, isVerified });
+  return { ...received, channel: { ...channel, acknowledging: lsn, verifiedAt: isVerified ? 0 : channel.verifiedAt } };
 }
 
 export function acknowledge(world: World): World {
@@ -211,12 +261,24 @@ export function disconnect(world: World): World {
 
 // ── what must hold ─────────────────────────────────────────────────────────────────────────────────────────────────
 
+function promised({ observed: { acknowledged, abandoned } }: World): readonly number[] {
+  return abandoned.length === 0 ? acknowledged : acknowledged.filter((lsn) => !abandoned.includes(lsn));
+}
+
+/** An abandoned record can still be merged back. */
+export function nothingIsDeleted({ observed, hosts }: World): string | undefined {
+  const isKept = (lsn: number): boolean =>
+    hosts.some(({ disk }) => disk.log.includes(lsn) || disk.quarantine.includes(lsn));
+  const lost = observed.abandoned.find((lsn) => !isKept(lsn));
+  return lost === undefined ? undefined : `record ${describeLsn(lost)} was acknowledged, and no disk has it any more`;
+}
+
 /** Who leads has every record that was acknowledged in its epoch or before it. */
 export function activeCopiesHoldAll(world: World): string | undefined {
   for (const host of HOST_INDICES) {
     const { active, disk } = world.hosts[host];
     if (active === undefined) continue;
-    const lost = world.observed.acknowledged.find((lsn) => epochOf(lsn) <= active.epoch && !disk.log.includes(lsn));
+    const lost = promised(world).find((lsn) => epochOf(lsn) <= active.epoch && !disk.log.includes(lsn));
     if (lost !== undefined) {
       return `record ${describeLsn(lost)} was acknowledged, and ${HOSTS[host]} leads epoch ${active.epoch} without it`;
     }
@@ -224,13 +286,17 @@ export function activeCopiesHoldAll(world: World): string | undefined {
   return undefined;
 }
 
-/** Whoever the register names as in sync holds, synced, every record that was acknowledged: it may lead next. */
+/**
+ * Whoever the register names as in sync holds, synced, every record that was acknowledged: it may lead next. A copy on
+ * a damaged disk does so once it is verified.
+ */
 export function inSyncHoldAll(world: World, inSync: readonly string[]): string | undefined {
   for (const host of HOST_INDICES) {
     if (!inSync.includes(HOSTS[host])) continue;
-    const { disk } = world.hosts[host];
+    const { disk, isVerified } = world.hosts[host];
+    if (world.observed.damagedHost === host && !isVerified) continue;
     const held = disk.log.slice(0, disk.durable);
-    const lost = world.observed.acknowledged.find((lsn) => !held.includes(lsn));
+    const lost = promised(world).find((lsn) => !held.includes(lsn));
     if (lost !== undefined) {
       return `record ${describeLsn(lost)} was acknowledged, and ${HOSTS[host]}, in sync by the register, lacks it`;
     }

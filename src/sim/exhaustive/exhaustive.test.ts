@@ -1,7 +1,7 @@
 /** The register, the lease and the in-sync set of two nodes and a witness, searched to the end within small bounds. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { smallBounds } from './bounds.ts';
+import { diskBounds, smallBounds } from './bounds.ts';
 import { exhaustiveModel } from './model.ts';
 import { plantedFaults } from './planted-faults.ts';
 import { searchBreadthFirst } from './search.ts';
@@ -10,12 +10,17 @@ import { searchBreadthFirst } from './search.ts';
 const SMALL_LIMIT_STATES = 400_000;
 const LEAST_STATES = 10_000;
 
-test('exhaustive: production rules, small bounds: every world is seen and no promise is broken', () => {
-  const result = searchBreadthFirst(exhaustiveModel(smallBounds), SMALL_LIMIT_STATES);
-  assert.deepEqual(result.violation, undefined);
-  assert(result.isComplete, `the search was cut off after ${result.states} states`);
-  assert(result.states > LEAST_STATES, `only ${result.states} states: the search did not look`);
-});
+for (const [name, bounds] of [
+  ['small bounds', smallBounds],
+  ['a crash, and a wiped or rolled-back disk', diskBounds],
+] as const) {
+  test(`exhaustive: production rules, ${name}: every world is seen and no promise is broken`, () => {
+    const result = searchBreadthFirst(exhaustiveModel(bounds), SMALL_LIMIT_STATES);
+    assert.deepEqual(result.violation, undefined);
+    assert(result.isComplete, `the search was cut off after ${result.states} states`);
+    assert(result.states > LEAST_STATES, `only ${result.states} states: the search did not look`);
+  });
+}
 
 for (const { name, rules, bounds, promise } of plantedFaults) {
   test(`exhaustive: planted: ${name}: is found by a short path`, () => {

@@ -1,7 +1,7 @@
 /**
  * The searched world's steps: everything that may happen next, within bounds. Two nodes and a
  * witness; crashes and restarts, lost and late messages, lost replies, connections that break,
- * records, changes of the in-sync set, takeovers.
+ * records, changes of the in-sync set, takeovers, and disks that are wiped or rolled back.
  *
  * What the steps leave out must be no loss: an accept that would change nothing is forgotten, a promise below the
  * epoch in use says nothing, and a proposer that starts knows the ballot that its own vote has promised (the
@@ -9,11 +9,12 @@
  */
 import { assert } from '../../base/assert.ts';
 import { leaseMarkOf } from '../../cluster/lease.ts';
+import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
 import { formCluster, growInSync, startNode, takeOver } from '../../cluster/register/changes.ts';
 import { addStorageGroup } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { compareBallots } from '../../cluster/votes/acceptor.ts';
-import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
+import { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import type { Bounds } from './bounds.ts';
 import {
   acknowledge,
@@ -24,10 +25,13 @@ import {
   disconnect,
   endLsn,
   inSyncHoldAll,
+  nextLsn,
   nextRecord,
+  nothingIsDeleted,
   receive,
   sync,
 } from './copies.ts';
+import { diskFaultSteps, withSnapshot } from './disk-faults.ts';
 import {
   arrive,
   beginAttempt,
@@ -40,6 +44,7 @@ import {
   isSettled,
   learn,
   type Machine,
+  respondingVotes,
 } from './rounds.ts';
 import { productionRules, type Rules } from './rules.ts';
 import type { Graph, Step } from './search.ts';
@@ -55,9 +60,11 @@ import {
   peekedDocument,
 } from './service.ts';
 import { GROUP, groupOf, ValueTree } from './value-tree.ts';
+import { wholeCalls, withFirstHint } from './whole-calls.ts';
 import {
   type Disk,
   describeLsn,
+  EMPTY_DISK,
   HOST_INDICES,
   HOSTS,
   type Host,
@@ -70,33 +77,39 @@ import {
   VOTE_INDICES,
   VOTES,
   type World,
-  WorldKeys,
   withHost,
   withVote,
 } from './world.ts';
+import { WorldKeys } from './world-keys.ts';
 
 type WorldStep = Step<World>;
-
-const EMPTY: Disk = { epochInUse: 0, epochPromised: 0, log: [], durable: 0 };
 
 export function exhaustiveModel(bounds: Bounds, changed: Partial<Rules> = {}): Graph<World> {
   const rules = { ...productionRules, ...changed };
   const values = new ValueTree();
-  const machine: Machine = { values, rules, decide: decideCall(rules), finish: finishCall({ values, rules }) };
+  const decide = bounds.isCallWhole ? withFirstHint(decideCall(rules), rules) : decideCall(rules);
+  const machine: Machine = { values, rules, decide, finish: finishCall({ values, rules }) };
   const keys = new WorldKeys();
   const both = initialWorld(values, true);
   const model = new Model(machine, bounds, both.votes);
+  const hasDiskFaults = bounds.diskFaults.length > 0;
+  assert(bounds.isCallWhole || !hasDiskFaults, 'Disk faults are searched with whole calls');
+  const roots = [
+    { label: 'A leads epoch 1, A and B are in sync', world: leading(both, HOSTS) },
+    { label: 'A leads epoch 1 alone, B is not in sync', world: leading(initialWorld(values, false), ['A']) },
+    { label: 'A owns epoch 1 and has just started, A and B are in sync', world: both },
+  ];
   return {
-    roots: [
-      { label: 'A leads epoch 1, A and B are in sync', world: leading(both, HOSTS) },
-      { label: 'A leads epoch 1 alone, B is not in sync', world: leading(initialWorld(values, false), ['A']) },
-      { label: 'A owns epoch 1 and has just started, A and B are in sync', world: both },
-    ],
+    // With whole calls, a crash leads to the last root in a few steps.
+    roots: hasDiskFaults
+      ? roots.slice(0, -1).map(({ label, world }) => ({ label, world: withSnapshot(world) }))
+      : roots,
     steps: (world) => model.steps(world),
     keyOf: (world) => keys.keyOf(world),
     violationIn: (world) =>
       world.observed.violation ??
       activeCopiesHoldAll(world) ??
+      nothingIsDeleted(world) ??
       inSyncHoldAll(world, values.group(world.observed.chosen).inSync),
   };
 }
@@ -104,9 +117,9 @@ export function exhaustiveModel(bounds: Bounds, changed: Partial<Rules> = {}): G
 class Model {
   readonly #machine: Machine;
   readonly #bounds: Bounds;
-  readonly #firstVotes: readonly AcceptorState[];
+  readonly #firstVotes: World['votes'];
 
-  constructor(machine: Machine, bounds: Bounds, firstVotes: readonly AcceptorState[]) {
+  constructor(machine: Machine, bounds: Bounds, firstVotes: World['votes']) {
     this.#machine = machine;
     this.#bounds = bounds;
     this.#firstVotes = firstVotes;
@@ -119,10 +132,11 @@ class Model {
   *#allSteps(world: World): Generator<WorldStep> {
     for (const host of HOST_INDICES) {
       if (!world.hosts[host].isUp) {
-        yield { label: `${HOSTS[host]} starts`, world: start(world, host) };
+        yield { label: `${HOSTS[host]} starts`, world: this.#start(world, host) };
         continue;
       }
-      if (world.hosts[host].call === undefined) yield* this.#beginnings(world, host);
+      if (this.#bounds.isCallWhole) yield* this.#wholeCalls(world, host);
+      else if (world.hosts[host].call === undefined) yield* this.#beginnings(world, host);
       else yield* this.#roundSteps(world, host);
       yield* this.#copySteps(world, host);
       if (world.used.crashes < this.#bounds.crashes) {
@@ -130,11 +144,20 @@ class Model {
       }
     }
     yield* this.#channelSteps(world);
+    const powerOff = (before: World, host: HostIndex): World => this.#powerOff(before, host);
+    yield* diskFaultSteps(world, { bounds: this.#bounds, values: this.#machine.values, powerOff });
     for (const stray of world.strays) {
       if (!isVoteUp(world, stray.vote)) continue;
       const rest = { ...world, strays: world.strays.filter((other) => other !== stray) };
       const label = `the accept of ${stray.proposer} under ballot ${stray.counter} arrives late at ${nameOf(stray.vote)}`;
       yield { label, world: arrive(this.#machine, rest, stray).world };
+    }
+  }
+
+  *#wholeCalls(world: World, host: HostIndex): Generator<WorldStep> {
+    for (const begun of this.#beginnings(world, host)) {
+      for (const ended of wholeCalls(this.#machine, begun.world, host))
+        yield { label: `${begun.label}: ${ended.label}`, world: ended.world };
     }
   }
 
@@ -195,20 +218,23 @@ class Model {
 
   /** Whatever a majority of votes would show to somebody who reads without a ballot. */
   *#looks(world: World, host: HostIndex): Generator<WorldStep> {
+    const { values, rules } = this.#machine;
+    const responding = respondingVotes(this.#machine, world);
     const seen = new Set<string>();
     for (const absent of VOTE_INDICES) {
-      const asked = VOTE_INDICES.filter((vote) => vote !== absent && isVoteUp(world, vote));
+      const asked = responding.filter((vote) => vote !== absent);
       if (asked.length + 1 < VOTES.length) continue;
-      seen.add(highestOf(asked.map((vote) => world.votes[vote].accepted)).value);
+      seen.add(highestOf(asked.map((vote) => world.votes[vote]?.accepted)).value);
     }
     for (const value of seen) {
-      const document = peekedDocument(this.#machine.values, value);
-      const taken = look(world, host, document, this.#machine.rules);
-      if (taken === undefined || taken.epoch > this.#bounds.epochs) continue;
-      const what = taken.does === 'take' ? 'asks to take over under' : 'asks what became of';
-      const group = groupOf(document);
-      const label = `${HOSTS[host]} sees ${group.active ?? 'nobody'} lead epoch ${group.epoch} and ${what} epoch ${taken.epoch}`;
-      yield { label, world: taken.world };
+      const document = peekedDocument(values, value);
+      const { active, epoch } = groupOf(document);
+      for (const looked of look(world, host, document, rules, this.#bounds.diskFaults.length === 0)) {
+        // Skipped epochs do not count.
+        if (looked.epoch % UNVERIFIED_EPOCH_SKIP > this.#bounds.epochs) continue;
+        const label = `${HOSTS[host]} sees ${active ?? 'nobody'} lead epoch ${epoch} and ${looked.does} epoch ${looked.epoch}`;
+        yield { label, world: looked.world };
+      }
     }
   }
 
@@ -223,7 +249,7 @@ class Model {
       return;
     }
     if (world.used.records < this.#bounds.records) {
-      yield { label: `${name} appends record ${describeLsn(endLsn(disk) + 1)}`, world: this.#append(world, host) };
+      yield { label: `${name} appends record ${describeLsn(nextLsn(disk))}`, world: this.#append(world, host) };
     }
     if (disk.durable < disk.log.length) yield { label: `${name} has synced its log`, world: sync(world, host) };
   }
@@ -253,12 +279,22 @@ class Model {
   }
 
   #crash(world: World, host: HostIndex): World {
-    const used = { ...world.used, crashes: world.used.crashes + 1 };
-    const astray = goAstray({ ...world, used }, host);
+    return this.#powerOff({ ...world, used: { ...world.used, crashes: world.used.crashes + 1 } }, host);
+  }
+
+  #start(world: World, host: HostIndex): World {
+    const { run, ballotCounter: last } = world.hosts[host];
+    const ballotCounter = this.#bounds.isCallWhole ? last : (world.votes[host]?.promised.counter ?? 0);
+    return withHost(world, host, { isUp: true, run: run + 1, ballotCounter });
+  }
+
+  #powerOff(world: World, host: HostIndex): World {
+    const astray = goAstray(world, host);
     const apart = world.channel?.source === host ? { ...astray, channel: undefined } : disconnect(astray);
     const { run, disk } = apart.hosts[host];
     const log = disk.log.slice(0, disk.durable);
-    const down = withHost(apart, host, { ...hostWith({ ...disk, log }), isUp: false, run });
+    const ballotCounter = this.#bounds.isCallWhole ? apart.hosts[host].ballotCounter : 0;
+    const down = withHost(apart, host, { ...hostWith({ ...disk, log }), isUp: false, run, ballotCounter });
     const forgotten = this.#machine.rules.remembersVotes ? undefined : this.#firstVotes[host];
     return forgotten === undefined ? down : withVote(down, host, forgotten);
   }
@@ -267,7 +303,7 @@ class Model {
   #tidy(world: World): World {
     const strays = world.strays.length === 0 ? world.strays : this.#tidyStrays(world);
     const observed = tidyObserved(world, strays);
-    const tidied = { ...world, strays, observed };
+    const tidied = strays === world.strays && observed === world.observed ? world : { ...world, strays, observed };
     return tidyPromise(tidyPromise(tidied, 0), 1);
   }
 
@@ -338,11 +374,6 @@ function mayGrow(world: World, host: HostIndex): boolean {
   return !active.inSync.includes(HOSTS[otherHost(host)]) && channel.acknowledged >= endLsn(disk);
 }
 
-function start(world: World, host: HostIndex): World {
-  const ballotCounter = world.votes[host].promised.counter;
-  return withHost(world, host, { isUp: true, run: world.hosts[host].run + 1, ballotCounter });
-}
-
 function hostWith(disk: Disk): Host {
   return {
     isUp: true,
@@ -354,6 +385,7 @@ function hostWith(disk: Disk): Host {
     resource: { unsettledEpoch: 0, settledEpoch: 0, activeEpoch: 0, activeInSync: [] },
     disk,
     active: undefined,
+    isVerified: false,
   };
 }
 
@@ -368,24 +400,27 @@ export function initialWorld(values: ValueTree, isBothInSync: boolean): World {
   const { state } = stepAcceptor(undefined, { kind: 'initialise', identity: IDENTITY, promised: written, accepted });
   assert(state !== undefined, 'A vote without state can be initialised');
   const idle = { incarnation: 1, ballotCounter: 1 };
-  const begun = { epochInUse: 1, epochPromised: 0, log: [lsnOf(1, 1)], durable: 1 };
+  const begun = { ...EMPTY_DISK, epochInUse: 1, log: [lsnOf(1, 1)], durable: 1 };
   return {
     votes: [state, state, state],
+    doubtedVote: undefined,
+    snapshot: undefined,
     hosts: [
       { ...hostWith(begun), ...idle },
-      { ...hostWith(isBothInSync ? begun : EMPTY), ...idle },
+      { ...hostWith(isBothInSync ? begun : EMPTY_DISK), ...idle, isVerified: isBothInSync },
     ],
     channel: undefined,
     strays: [],
-    observed: { acknowledged: [], chosen, accepted: [], owners: [[1, 'A#0']] },
-    used: { records: 0, crashes: 0, renewals: 0 },
+    observed: { acknowledged: [], highestUid: 0, abandoned: [], chosen, accepted: [], owners: [[1, 'A#0']] },
+    used: { records: 0, crashes: 0, renewals: 0, snapshots: 0 },
   };
 }
 
 /** A in the middle of its epoch, B connected to it. */
 function leading(world: World, inSync: readonly string[]): World {
-  const began = withHost({ ...world, observed: { ...world.observed, owners: [] } }, 0, { disk: EMPTY });
-  return { ...activate(began, 0, 1, inSync), channel: { source: 0, acknowledging: 0, acknowledged: 0 } };
+  const began = withHost({ ...world, observed: { ...world.observed, owners: [] } }, 0, { disk: EMPTY_DISK });
+  const verifiedAt = world.hosts[1].isVerified ? 0 : lsnOf(1, 1);
+  return { ...activate(began, 0, 1, inSync), channel: { source: 0, acknowledging: 0, acknowledged: 0, verifiedAt } };
 }
 
 function initialDocument(isBothInSync: boolean): RegisterDocument {

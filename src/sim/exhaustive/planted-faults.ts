@@ -4,9 +4,9 @@
  */
 import { decideTakeOver, type TakeOverFacts } from '../../cluster/decisions/take-over.ts';
 import type { ClusterTiming } from '../../cluster/timing.ts';
-import type { AcceptorRequest } from '../../cluster/votes/acceptor.ts';
+import { type AcceptorRequest, NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { type AcceptorState, type AcceptorStep, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
-import type { Bounds } from './bounds.ts';
+import { type Bounds, diskBounds } from './bounds.ts';
 import type { Rules } from './rules.ts';
 
 export interface PlantedFault {
@@ -19,6 +19,9 @@ export interface PlantedFault {
 
 const TWO_HISTORIES = /two histories/;
 const LOST = /was acknowledged, and/;
+
+const wiped: Bounds = { ...diskBounds, crashes: 0, diskFaults: ['wiped'] };
+const rolledBack: Bounds = { ...diskBounds, crashes: 0, diskFaults: ['rolled back'] };
 
 export const plantedFaults: readonly PlantedFault[] = [
   {
@@ -61,7 +64,47 @@ export const plantedFaults: readonly PlantedFault[] = [
     bounds: { isSyncSlow: true },
     promise: LOST,
   },
+  {
+    name: 'a wiped vote counts like any other',
+    rules: { stepAcceptor: countWhenEmpty, isConclusive: () => true },
+    bounds: wiped,
+    promise: TWO_HISTORIES,
+  },
+  {
+    name: 'a wiped copy is verified as soon as it connects',
+    rules: { verifiesWhenCaughtUp: false },
+    bounds: wiped,
+    promise: /in sync by the register, lacks it/,
+  },
+  {
+    name: 'a rolled-back vote is not compared',
+    rules: { isConclusive: () => true },
+    bounds: rolledBack,
+    promise: TWO_HISTORIES,
+  },
+  {
+    name: 'a rolled-back copy leads without comparing logs',
+    rules: { decideComparison: () => undefined },
+    bounds: rolledBack,
+    promise: /leads epoch 2 without it/,
+  },
+  {
+    name: 'an unverified copy leaves no gap of UIDs',
+    rules: { skipsUids: false },
+    bounds: rolledBack,
+    promise: /will use it again/,
+  },
+  {
+    name: 'the records of an abandoned branch are dropped',
+    rules: { keepsQuarantine: false },
+    bounds: rolledBack,
+    promise: /no disk has it any more/,
+  },
 ];
+
+function countWhenEmpty(state: AcceptorState | undefined, request: AcceptorRequest): AcceptorStep {
+  return stepAcceptor(state ?? { identity: request.identity, promised: NO_BALLOT, accepted: undefined }, request);
+}
 
 export function acceptWithoutPromise(state: AcceptorState | undefined, request: AcceptorRequest): AcceptorStep {
   if (state === undefined || request.kind !== 'accept') return stepAcceptor(state, request);

@@ -52,7 +52,7 @@ function changed(document: RegisterDocument | undefined): RegisterDocument | und
 
 /** Written under a ballot of nobody's, so that it does not matter what the proposers' runs are called. */
 function firstVote(values: ValueTree): AcceptorState {
-  const [{ identity, accepted }] = initialWorld(values, true).votes;
+  const { identity, accepted } = present(initialWorld(values, true).votes[0], 'The first votes have a state');
   const ballot = { counter: 1, proposer: '' };
   return { identity, promised: ballot, accepted: accepted && { ...accepted, ballot } };
 }
@@ -143,7 +143,7 @@ function asSteps(seed: number, calls: readonly HostIndex[]): Ended[] {
     }
     if (kind === 'changed') lostRounds[host] = 0;
     const read = (value: string) => values.document(Number(value));
-    ended.push({ kind, votes: world.votes.map((vote) => summary(vote, read)) });
+    ended.push({ kind, votes: world.votes.map((vote) => summary(present(vote, 'No disk is wiped'), read)) });
   }
   return ended;
 }

@@ -35,6 +35,7 @@ import {
 } from './world.ts';
 
 export const IDENTITY: AcceptorIdentity = { clusterId: 'c', incarnation: 1 };
+const PEEK = { kind: 'peek', identity: IDENTITY } as const;
 const MAJORITY = majorityOf(VOTES.length);
 const NOT_ANSWERED: readonly Answer[] = ['?', '?', '?'];
 
@@ -109,7 +110,7 @@ function deliverPrepare(
 }
 
 /** A majority has promised: what is to be accepted? */
-function propose(
+export function propose(
   machine: Machine,
   world: World,
   host: HostIndex,
@@ -190,10 +191,21 @@ interface Asked {
   readonly reply: AcceptorReply;
 }
 
-function ask({ rules }: Machine, world: World, vote: number, request: Parameters<Rules['stepAcceptor']>[1]): Asked {
+export function ask(
+  { rules }: Machine,
+  world: World,
+  vote: number,
+  request: Parameters<Rules['stepAcceptor']>[1],
+): Asked {
   const before = world.votes[vote];
   const { state, reply } = rules.stepAcceptor(before, request);
   return { world: state === undefined || state === before ? world : withVote(world, vote, state), reply };
+}
+
+/** Those whose machine is up, and that count. */
+export function respondingVotes(machine: Machine, world: World): readonly number[] {
+  const isUp = (vote: number): boolean => world.hosts[vote]?.isUp ?? true;
+  return VOTE_INDICES.filter((vote) => isUp(vote) && ask(machine, world, vote, PEEK).reply.kind === 'state');
 }
 
 export function highestOf(accepted: readonly (Accepted | undefined)[]): Accepted {

@@ -2,12 +2,16 @@
  * What decides in the searched world: the production functions, and a few places at which a rule of the protocol can be
  * broken on purpose. A search that does not find what a broken rule leads to proves nothing about the unbroken ones.
  */
+import { decideComparison } from '../../cluster/decisions/compare.ts';
 import { decideTakeOver } from '../../cluster/decisions/take-over.ts';
 import { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
+import { isConclusive } from '../../cluster/votes/vote-comparison.ts';
 
 export interface Rules {
   readonly stepAcceptor: typeof stepAcceptor;
   readonly decideTakeOver: typeof decideTakeOver;
+  readonly decideComparison: typeof decideComparison;
+  readonly isConclusive: typeof isConclusive;
   /** C4: a successor promises the epoch before it tries. */
   readonly promisesFirst: boolean;
   /** C2: a copy refuses what is of a lower epoch than it knows. */
@@ -26,11 +30,19 @@ export interface Rules {
   readonly remembersVotes: boolean;
   /** Whoever changed the register leads only if the register then names it, under that epoch. */
   readonly checksOwner: boolean;
+  /** C15: a copy is verified when it has caught up, not when it connects. */
+  readonly verifiesWhenCaughtUp: boolean;
+  /** C16: an epoch that begins without a comparison leaves a gap of UIDs. */
+  readonly skipsUids: boolean;
+  /** C17: records that are cut off a log go to quarantine. */
+  readonly keepsQuarantine: boolean;
 }
 
 export const productionRules: Rules = {
   stepAcceptor,
   decideTakeOver,
+  decideComparison,
+  isConclusive,
   promisesFirst: true,
   refusesLowerEpochs: true,
   shrinksByRegister: true,
@@ -40,4 +52,7 @@ export const productionRules: Rules = {
   waitsForSync: true,
   remembersVotes: true,
   checksOwner: true,
+  verifiesWhenCaughtUp: true,
+  skipsUids: true,
+  keepsQuarantine: true,
 };

@@ -3,21 +3,32 @@
  * and what follows from each outcome. Mirrors cluster-service.ts, take-over-driver.ts, node-session.ts and
  * in-sync-membership.ts around the production decisions and changes.
  *
- * Left out, and so not proved by the search: giving up in the register, hints, planned moves, administrators' words.
+ * Left out, and so not proved by the search: giving up in the register, later hints, planned moves, administrators'
+ * words, merging quarantined mail back, and that one skip of UIDs covers a whole absence.
  */
 import { assert } from '../../base/assert.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
-import type { TakeOverDecision } from '../../cluster/decisions/take-over.ts';
+import type { TakeOverDecision, TakeOverFacts } from '../../cluster/decisions/take-over.ts';
 import { leaseMarkOf } from '../../cluster/lease.ts';
+import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
 import { growInSync, renewLease, shrinkInSync, startNode, takeOver } from '../../cluster/register/changes.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
-import { activate, changeCommit, durableLsn, endLsn, epochFloor, stepDown } from './copies.ts';
+import {
+  activate,
+  changeCommit,
+  durableLsn,
+  endLsn,
+  epochFloor,
+  fetchLog,
+  noteSilentPeer,
+  stepDown,
+} from './copies.ts';
 import { beginCall, type Decided, type Machine, type Outcome } from './rounds.ts';
 import type { Rules } from './rules.ts';
 import { GROUP, groupOf, type ValueTree } from './value-tree.ts';
-import { type Call, type Disk, HOSTS, type HostIndex, otherHost, type World, withHost } from './world.ts';
+import { type Call, HOSTS, type Host, type HostIndex, otherHost, type World, withHost } from './world.ts';
 
 /** Longer than every grace and every patience. */
 const LONG_MS = 60_000;
@@ -28,9 +39,10 @@ function emptyCall(kind: Call['kind'], epoch: number): Call {
   return { kind, epoch, writes: [], drawn: [] };
 }
 
-function viewOf(disk: Disk, isActive: boolean): CopyView {
+function viewOf({ disk, active, isVerified }: Host): CopyView {
   return {
-    state: isActive ? 'active' : 'passive',
+    state: active === undefined ? 'passive' : 'active',
+    verifiedEpoch: isVerified ? disk.epochInUse : 0,
     epochSeen: epochFloor(disk),
     endLsn: endLsn(disk),
     durableLsn: durableLsn(disk),
@@ -46,17 +58,19 @@ function viewOf(disk: Disk, isActive: boolean): CopyView {
 }
 
 function consider(world: World, host: HostIndex, document: RegisterDocument, rules: Rules): TakeOverDecision {
-  const { disk, active } = world.hosts[host];
-  const facts = {
+  return rules.decideTakeOver(factsOf(world, host, document), defaultTiming);
+}
+
+function factsOf(world: World, host: HostIndex, document: RegisterDocument): TakeOverFacts {
+  return {
     copy: HOSTS[host],
     storageGroup: GROUP,
     document,
-    view: viewOf(disk, active !== undefined),
+    view: viewOf(world.hosts[host]),
     stoodStillMs: LONG_MS,
     ownedIdleMs: LONG_MS,
     isAbstaining: false,
   };
-  return rules.decideTakeOver(facts, defaultTiming);
 }
 
 // ── calls begin ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -65,31 +79,63 @@ export function beginJoin(world: World, host: HostIndex): World {
   return beginCall(world, host, emptyCall('join', 0));
 }
 
-/** The watcher saw `document`: take over, find out about an old promise, or nothing (undefined). */
+export interface Looked {
+  readonly world: World;
+  readonly epoch: number;
+  readonly does: string;
+}
+
+/**
+ * The watcher saw `document`: it takes over, finds out about an old promise, or does nothing. `isLinkSafe`: the other
+ * copy responds to a comparison whenever its host is up.
+ */
 export function look(
   world: World,
   host: HostIndex,
   document: RegisterDocument,
   rules: Rules,
-): { readonly world: World; readonly epoch: number; readonly does: 'take' | 'settle' } | undefined {
+  isLinkSafe: boolean,
+): readonly Looked[] {
+  const decision = consider(world, host, document, rules);
+  if (decision.kind !== 'take') return settle(world, host, document);
+  const request = rules.decideComparison(factsOf(world, host, document), decision, defaultTiming);
+  if (request === undefined) return [beginTake(world, host, document, rules, false)];
+  const peer = world.hosts[otherHost(host)];
+  // An empty copy in sync has lost its disk, and proves nothing.
+  const canRespond = peer.isUp && (peer.disk.log.length > 0 || !request.areInSync);
+  const looked: Looked[] = [];
+  if (canRespond)
+    looked.push(beginTake(request.areInSync ? fetchLog(world, host, rules) : world, host, document, rules, false));
+  if (!canRespond || !isLinkSafe) looked.push(beginTake(world, host, document, rules, true));
+  return looked;
+}
+
+function beginTake(
+  world: World,
+  host: HostIndex,
+  document: RegisterDocument,
+  rules: Rules,
+  isUnverified: boolean,
+): Looked {
+  const { disk } = world.hosts[host];
+  const epoch = Math.max(groupOf(document).epoch + (isUnverified ? UNVERIFIED_EPOCH_SKIP : 0), epochFloor(disk)) + 1;
+  const expected = leaseMarkOf(document, GROUP);
+  assert(expected !== undefined, 'The storage group stays in the register');
+  const promised = rules.promisesFirst
+    ? withHost(world, host, { disk: { ...disk, epochPromised: Math.max(epoch, disk.epochPromised) } })
+    : world;
+  const begun = beginCall(promised, host, { ...emptyCall('take', epoch), expected, isUnverified });
+  return { world: begun, epoch, does: `asks to take over${isUnverified ? ', unverified,' : ''} under` };
+}
+
+function settle(world: World, host: HostIndex, document: RegisterDocument): readonly Looked[] {
   const { disk, resource } = world.hosts[host];
-  const group = groupOf(document);
   const seen = epochFloor(disk);
-  if (consider(world, host, document, rules).kind === 'take') {
-    const epoch = Math.max(group.epoch, seen) + 1;
-    const expected = leaseMarkOf(document, GROUP);
-    assert(expected !== undefined, 'The storage group stays in the register');
-    const promised = rules.promisesFirst
-      ? withHost(world, host, { disk: { ...disk, epochPromised: Math.max(epoch, disk.epochPromised) } })
-      : world;
-    const begun = beginCall(promised, host, { ...emptyCall('take', epoch), expected });
-    return { world: begun, epoch, does: 'take' };
-  }
-  const isOldPromise = seen > group.epoch && seen > resource.settledEpoch;
+  const isOldPromise = seen > groupOf(document).epoch && seen > resource.settledEpoch;
   const epoch = resource.unsettledEpoch === 0 && isOldPromise ? seen : resource.unsettledEpoch;
-  if (epoch === 0) return undefined;
+  if (epoch === 0) return [];
   const noted = withHost(world, host, { resource: { ...resource, unsettledEpoch: epoch } });
-  return { world: beginCall(noted, host, emptyCall('settle', epoch)), epoch, does: 'settle' };
+  return [{ world: beginCall(noted, host, emptyCall('settle', epoch)), epoch, does: 'asks what became of' }];
 }
 
 export function beginShrink(world: World, host: HostIndex, rules: Rules): World {
@@ -158,7 +204,8 @@ function decideTake(
   const decision = consider(world, host, document, rules);
   const { expected, epoch } = call;
   if (decision.kind !== 'take' || expected === undefined) return { document: undefined, call };
-  const { inSync, lossy } = decision;
+  const { lossy } = decision;
+  const inSync = call.isUnverified === true ? [HOSTS[host]] : decision.inSync;
   const node = { host: HOSTS[host], incarnation: world.hosts[host].incarnation, lease: attempt };
   return {
     document: takeOver(document, { ...node, copy: node.host, storageGroup: GROUP, expected, epoch, inSync, lossy }),
@@ -224,7 +271,7 @@ function settled(world: World, host: HostIndex, epoch: number, document: Registe
 function finishTake(
   world: World,
   host: HostIndex,
-  { epoch, drawn }: Call,
+  { epoch, drawn, isUnverified = false }: Call,
   outcome: Outcome,
   document: RegisterDocument | undefined,
   rules: Rules,
@@ -242,7 +289,14 @@ function finishTake(
   const isGranted = outcome.kind === 'changed' && isMine && isSent;
   const mayLead = epoch >= epochFloor(known.hosts[host].disk);
   if ((isGranted || !rules.checksOwner) && mayLead) {
-    return activate(known, host, epoch, rules.checksOwner ? group.inSync : [HOSTS[host]]);
+    const inSync = rules.checksOwner ? group.inSync : [HOSTS[host]];
+    return activate(
+      isUnverified ? noteSilentPeer(known, host) : known,
+      host,
+      epoch,
+      inSync,
+      isUnverified && rules.skipsUids,
+    );
   }
   return unfenceUnlessUsed(known, host, epoch, document);
 }

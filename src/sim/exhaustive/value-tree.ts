@@ -23,12 +23,11 @@ export class ValueTree {
   }
 
   add(value: RegisterValue, parent = NO_PARENT): number {
-    const text = encodeRegisterValue(value);
-    const key = `${parent} ${text}`;
+    const key = `${parent} ${JSON.stringify(value)}`;
     const known = this.#ids.get(key);
     if (known !== undefined) return known;
     const id = this.#values.length;
-    this.#values.push(parseRegisterValue(text));
+    this.#values.push(parseRegisterValue(encodeRegisterValue(value)));
     this.#parents.push(parent);
     this.#ids.set(key, id);
     return id;

@@ -15,12 +15,10 @@ export const HOSTS = ['A', 'B'] as const;
 export const HOST_INDICES: readonly HostIndex[] = [0, 1];
 export const VOTES = ['A', 'B', 'W'] as const;
 export const VOTE_INDICES = [0, 1, 2] as const;
+export const WITNESS = 2;
 
 /** LSNs are epoch * RECORDS_PER_EPOCH + n here: as ordered as the real ones, and shorter. */
 const RECORDS_PER_EPOCH = 100;
-/** A number takes two characters of a key. */
-const LOW_BITS_COUNT = 15;
-const LOW_BITS = 2 ** LOW_BITS_COUNT - 1;
 
 /** What one change of the register is for, and what its closure remembers between attempts. */
 export interface Call {
@@ -29,6 +27,8 @@ export interface Call {
   readonly epoch: number;
   /** take: what the watcher saw. */
   readonly expected?: LeaseMark;
+  /** take: the other copy was asked for its log, and did not respond (C16). */
+  readonly isUnverified?: boolean;
   /** Ids of this call's writes that some vote may have stored. */
   readonly writes: readonly string[];
   /** Lease numbers (join: incarnations) that its attempts drew. */
@@ -75,6 +75,18 @@ export interface Disk {
   readonly log: readonly number[];
   /** How many records of the log are synced. */
   readonly durable: number;
+  /** Clients' records that were cut off the log, to be merged back. */
+  readonly quarantine: readonly number[];
+}
+
+export const EMPTY_DISK: Disk = { epochInUse: 0, epochPromised: 0, log: [], durable: 0, quarantine: [] };
+
+/** Undefined on a wiped disk. */
+export type Vote = AcceptorState | undefined;
+
+export interface Snapshot {
+  readonly votes: readonly [Vote, Vote, Vote];
+  readonly disks: readonly [Disk, Disk];
 }
 
 /** The active copy's commit point, as commit-point.ts keeps it; `other` is the one other copy. */
@@ -101,6 +113,8 @@ export interface Host {
   readonly resource: ResourceState;
   readonly disk: Disk;
   readonly active: ActiveState | undefined;
+  /** Its copy has led, or caught up with an active one, since it started (C15). */
+  readonly isVerified: boolean;
 }
 
 /** A passive copy's connection to the active one. */
@@ -110,6 +124,8 @@ export interface Channel {
   readonly acknowledging: number;
   /** The highest that arrived by this connection. */
   readonly acknowledged: number;
+  /** The record with which an unverified copy has caught up; 0 for a verified one. */
+  readonly verifiedAt: number;
 }
 
 /** An accept that nobody waits for any more and that may still arrive. */
@@ -123,6 +139,12 @@ export interface Stray {
 /** What an all-seeing observer notes; no step looks at it. */
 export interface Observed {
   readonly acknowledged: readonly number[];
+  /** The highest UID of those. */
+  readonly highestUid: number;
+  /** Acknowledged records that a damaged copy lacked when it led while the other one was silent. */
+  readonly abandoned: readonly number[];
+  /** Whose disk was wiped or rolled back. */
+  readonly damagedHost?: HostIndex;
   /** The last of the chosen values. */
   readonly chosen: number;
   /** Accepts that may yet become chosen: ballot, value and the votes (a bit each) that accepted. */
@@ -137,10 +159,15 @@ export interface Used {
   readonly records: number;
   readonly crashes: number;
   readonly renewals: number;
+  readonly snapshots: number;
 }
 
 export interface World {
-  readonly votes: readonly [AcceptorState, AcceptorState, AcceptorState];
+  readonly votes: readonly [Vote, Vote, Vote];
+  /** Rolled back, and not trusted until it accepts again (V1). */
+  readonly doubtedVote: number | undefined;
+  /** Undefined when no disk may fail any more. */
+  readonly snapshot: Snapshot | undefined;
   readonly hosts: readonly [Host, Host];
   readonly channel: Channel | undefined;
   readonly strays: readonly Stray[];
@@ -156,7 +183,18 @@ export function epochOf(lsn: number): number {
   return Math.floor(lsn / RECORDS_PER_EPOCH);
 }
 
-/** The first record of an epoch only says that it began; every other one is a client's. */
+/** The first record of an epoch only says that it began. It has the number 0 if it leaves a gap of UIDs, else 1. */
+export function epochStart(epoch: number, hasGap: boolean): number {
+  return lsnOf(epoch, hasGap ? 0 : 1);
+}
+
+/** The UID of the last client's record in `log`, or the end of a gap after it. */
+export function lastUid(log: readonly number[]): number {
+  const uidsOf = (lsn: number): number =>
+    lsn % RECORDS_PER_EPOCH === 0 ? RECORDS_PER_EPOCH : Number(isClientRecord(lsn));
+  return log.reduce((sum, lsn) => sum + uidsOf(lsn), 0);
+}
+
 export function isClientRecord(lsn: number): boolean {
   return lsn % RECORDS_PER_EPOCH > 1;
 }
@@ -178,7 +216,7 @@ export function withHost(world: World, host: HostIndex, changes: Partial<Host>):
   return { ...world, hosts: host === 0 ? [changed, world.hosts[1]] : [world.hosts[0], changed] };
 }
 
-export function withVote(world: World, vote: number, state: AcceptorState): World {
+export function withVote(world: World, vote: number, state: Vote): World {
   const [a, b, w] = world.votes;
   return { ...world, votes: [vote === 0 ? state : a, vote === 1 ? state : b, vote === 2 ? state : w] };
 }
@@ -186,50 +224,4 @@ export function withVote(world: World, vote: number, state: AcceptorState): Worl
 export function withViolation(world: World, violation: string): World {
   if (world.observed.violation !== undefined) return world;
   return { ...world, observed: { ...world.observed, violation } };
-}
-
-/** Worlds as short keys: each part is numbered once, and parts that worlds share are not looked at again. */
-export class WorldKeys {
-  readonly #numbers = new Map<string, number>();
-  readonly #known = new WeakMap<object, number>();
-
-  keyOf(world: World): string {
-    const { votes, hosts, channel, strays, observed, used } = world;
-    const numbers = [
-      ...votes.map((vote) => this.#numberOf(vote)),
-      ...hosts.map((host) => this.#numberOfText(this.#hostText(host))),
-      this.#numberOf(channel),
-      this.#numberOf(strays),
-      this.#numberOfText(this.#observedText(observed)),
-      this.#numberOf(used),
-    ];
-    return numbers.map((number) => String.fromCharCode(number & LOW_BITS, number >> LOW_BITS_COUNT)).join('');
-  }
-
-  #hostText({ isUp, run, incarnation, ballotCounter, call, round, resource, disk, active }: Host): string {
-    const parts = [call, round, resource, disk, active].map((part) => this.#numberOf(part)).join();
-    return `host ${isUp ? 1 : 0},${run},${incarnation},${ballotCounter},${parts}`;
-  }
-
-  #observedText({ acknowledged, chosen, accepted, owners, violation = '' }: Observed): string {
-    const parts = [acknowledged, accepted, owners].map((part) => this.#numberOf(part)).join();
-    return `observed ${chosen},${parts},${violation}`;
-  }
-
-  #numberOf(part: object | undefined): number {
-    if (part === undefined) return 0;
-    const known = this.#known.get(part);
-    if (known !== undefined) return known;
-    const number = this.#numberOfText(JSON.stringify(part));
-    this.#known.set(part, number);
-    return number;
-  }
-
-  #numberOfText(text: string): number {
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    const number = this.#numbers.size + 1;
-    this.#numbers.set(text, number);
-    return number;
-  }
 }
