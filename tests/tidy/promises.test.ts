@@ -28,6 +28,7 @@ const ETCD = 'tests/scenarios/etcd.test.ts';
 const REAL_ETCD = 'tests/long/etcd.test.ts';
 const FORCED = 'tests/scenarios/forced-quorum.test.ts';
 const REAL_FORCED = 'tests/long/forced-quorum.test.ts';
+const REVERTED_VOTES = 'tests/scenarios/rolled-back-votes.test.ts';
 const ACCEPTORS = 'src/node/votes/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
@@ -49,6 +50,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['These hold from format level 8 on, for snapshots', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['In the sync modes, reverting one machine', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['No UID is reused, and no action', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
+  ['A reverted vote loses no decision', REVERTED_VOTES, 'case 13: a reverted witness and a node that missed'],
+  ['If a majority of the votes was reverted', REVERTED_VOTES, 'case 13: a majority is reverted'],
   ['A copy that cannot reach the others', ROLLBACK, 'case 23: a power cut, and one node stays off'],
   ['Acknowledged changes that the active copy lacks', ROLLBACK, 'case 25: the passive node and the witness'],
   ['Their mail is merged back', 'tests/system/reverted-machine.test.ts', 'reverted machine: a node and the witness'],

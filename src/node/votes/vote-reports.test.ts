@@ -10,6 +10,8 @@ import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
+import { formCluster } from '../../cluster/register/changes.ts';
+import { encodeRegisterValue } from '../../cluster/register/register-value.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { FileAcceptor } from '../../host/disk/file-acceptor.ts';
 import { ShareAcceptor } from '../../host/disk/share-acceptor.ts';
@@ -24,7 +26,8 @@ after(() => rm(root, { recursive: true, force: true }));
 async function openVotes() {
   const cluster = new FakeCluster();
   const share = { isReadOnly: false };
-  const folderOf = (name: string): string => join(root, name);
+  const folder = await mkdtemp(join(root, 'votes-'));
+  const folderOf = (name: string): string => join(folder, name);
   const votes = await Promise.all(
     cluster.acceptorPlaces.map(async ({ name, kind }) => {
       const place = { name, identity, folder: folderOf(name) };
@@ -58,7 +61,15 @@ async function openVotes() {
     const { rows } = await execute(cluster, request, 'View-Only Administrator');
     return rows.map((row) => `${String(row['Check'])}: ${String(row['Error'])}`);
   };
-  return { share, folderOf, votes, failed };
+  const verified = async (): Promise<readonly unknown[]> => {
+    const { rows } = await execute(
+      cluster,
+      { command: 'Get-ClusterQuorum', parameters: {} },
+      'View-Only Administrator',
+    );
+    return rows.map((row) => row['Verified']);
+  };
+  return { share, folderOf, votes, failed, verified };
 }
 
 test('replication health: a vote that can be read and not written: told, by its name, until it can be', async () => {
@@ -80,4 +91,17 @@ test('replication health: a vote that can be read and not written: told, by its 
   assert.deepEqual(others, []);
   await rmdir(obstacle);
   assert.deepEqual(await failed(), []);
+});
+
+test('quorum: the register names an absent vote: no vote is shown as verified until that is settled', async () => {
+  const { votes, verified } = await openVotes();
+  const document = present(formCluster(identity.clusterId)(undefined), 'A cluster is formed');
+  const decide = async (counter: number, absent: readonly string[]): Promise<void> => {
+    const value = encodeRegisterValue({ document, writes: {}, absent });
+    for (const vote of votes.slice(1)) await vote.accept({ counter, proposer: 'test' }, value);
+  };
+  await decide(1, ['mbx01-node1']);
+  assert.deepEqual(await verified(), [false, false, false]);
+  await decide(2, []);
+  assert.deepEqual(await verified(), [true, true, true]);
 });
