@@ -26,8 +26,11 @@ export const MAX_SWITCH_POINTS = 12;
 export const MAX_UID_GAPS = 6;
 /** Of one storage group: the newest ones are kept. */
 export const MAX_FORKS = 4;
-/** Epochs that an unverified copy skips: more than an absent copy is likely to have used since the snapshot. */
-export const UNVERIFIED_EPOCH_SKIP = 64;
+/**
+ * Epochs that an unverified copy skips: more than an absent copy is likely to have used since the snapshot. Several
+ * skips must fit into the hundred epochs that a restored cluster or a forced quorum allows for.
+ */
+export const UNVERIFIED_EPOCH_SKIP = 16;
 /** How long a copy waits for its peers before it leads unverified, however long the takeover time is. */
 export const MAX_COMPARISON_WAIT_MS = 3_000;
 /** Tests of a takeover that the register lists. */
