@@ -9,9 +9,11 @@ import {
   type PrepareReply,
 } from '../../cluster/votes/acceptor.ts';
 import type { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
+import { comparisonRules } from '../../cluster/votes/vote-comparison.ts';
 import { acceptWithoutPromise, promiseAnything } from '../exhaustive/planted-faults.ts';
 import { altered, type PlantedBug } from './planted-bug.ts';
 import { rewrittenGroups } from './register-changes.ts';
+import { anyMajority } from './rolled-back-votes.ts';
 
 /** Of what a majority reports it goes on with the value that came first, not with that of the highest ballot. */
 function firstValueTaken(acceptors: readonly Acceptor[]): readonly Acceptor[] {
@@ -103,6 +105,8 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
     faults: ['vote lost', 'power loss', 'share lost', 'power loss of all'],
     mode: 'sync',
     ports: {
+      // The comparison of votes would treat it as rolled back, and mostly hide the bug.
+      voteComparison: { ...comparisonRules, isConclusive: anyMajority },
       wrapStep: (step) => (state, request) =>
         step(state ?? { identity: request.identity, promised: NO_BALLOT, accepted: undefined }, request),
     },

@@ -5,7 +5,7 @@ import type { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { type ComparisonRules, comparisonRules } from '../../cluster/votes/vote-comparison.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-const anyMajority: ComparisonRules['isConclusive'] = (responses, voteCount) =>
+export const anyMajority: ComparisonRules['isConclusive'] = (responses, voteCount) =>
   responses.length >= majorityOf(voteCount);
 
 const highestBallot: ComparisonRules['newestValue'] = (held) =>
