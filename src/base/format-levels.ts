@@ -107,6 +107,8 @@ export const neededLevel = {
   forcedQuorum: 8,
   /** Rolled-back votes heal. Hosts of an earlier version would drop the branches from the register's value. */
   comparedVotes: 8,
+  /** Branches in the archive, and checksums and clock readings in its names. */
+  archiveBranches: 8,
 };
 
 /** This version of the software writes at any level up to it. */

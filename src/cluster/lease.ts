@@ -24,7 +24,7 @@ export interface ClockReading {
   readonly wallMs: number;
 }
 
-export function readClock(clock: Clock): ClockReading {
+export function readClock(clock: Pick<Clock, 'monotonicMs' | 'wallMs'>): ClockReading {
   return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
 }
 
@@ -54,6 +54,11 @@ export class LeaseHolder {
   /** The last confirmed end, on the monotonic clock. */
   get untilMs(): number {
     return this.#untilMs;
+  }
+
+  /** When the last confirmed renewal was sent, on the monotonic clock. */
+  get sentMs(): number {
+    return this.#sentMs;
   }
 
   /** Takes what CopyControl.leaseHeldUntil brings. A renewal that comes late, after a newer one, changes nothing. */

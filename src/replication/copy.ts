@@ -95,7 +95,7 @@ export class Copy implements CopyControl {
       obstacle: () => obstacleOf({ ...this.#condition, failure: this.#failure, isSeeding: this.#isSeeding }),
       mounted: () => this.#serving?.store,
       seed: () => this.#seeding.report,
-      quarantine: () => this.quarantine.facts,
+      quarantine: () => this.quarantine,
       servedMs: () => this.#purge?.servedMs ?? null,
     });
     this.quarantine = new Quarantine({

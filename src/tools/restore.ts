@@ -25,6 +25,7 @@ interface RestoreArguments extends ArchiveValues {
   readonly from: string;
   readonly to: string;
   readonly until: RestorePoint | undefined;
+  readonly branch: number | undefined;
   readonly mailbox?: string | undefined;
   readonly 'storage-group'?: string | undefined;
 }
@@ -70,7 +71,9 @@ async function restoreCopy(given: RestoreArguments, onProgress: Print): Promise<
   const history = opened.top.below(opened.history);
   const stream = chooseStream(await streamsIn(history), wanted, until);
   const bodies = mailbox === undefined ? 'all' : { ofMailbox: mailbox };
-  const { lsn } = await assembleFromArchive(history, { ...stream, to, until, acceptsLess: false, bodies, onProgress });
+  const order = { ...stream, to, until, branch: given.branch, acceptsLess: false, onProgress } as const;
+  const { lsn, branch, liveBranch } = await assembleFromArchive(history, { ...order, bodies });
+  if (branch !== liveBranch) onProgress(`this is branch ${branch}, which was abandoned; the live one is ${liveBranch}`);
   onProgress(`${stream.storageGroup} as of ${formatLsn(lsn)}, from the history ${opened.history} of the archive`);
   return stream.signature;
 }
@@ -79,20 +82,22 @@ async function restoreCopy(given: RestoreArguments, onProgress: Print): Promise<
 function restoreArguments(words: readonly string[]): RestoreArguments {
   const usage =
     'Usage: --from DIR|s3://BUCKET/PATH --to DIR [--until TIME|LSN] [--mailbox ADDRESS] [--storage-group NAME]' +
-    ' [--key FILE [--endpoint URL] [--region NAME] [--history ID]].';
+    ' [--key FILE [--endpoint URL] [--region NAME] [--history ID] [--branch NUMBER]].';
   const invalid = (why: string, cause?: unknown): Problem =>
     new Problem('ArgumentInvalid', `Cannot restore: ${why}. ${usage}`, { cause });
   const text = { type: 'string' } as const;
-  const options = { ...archiveOptions, to: text, until: text, mailbox: text, 'storage-group': text };
+  const options = { ...archiveOptions, to: text, until: text, branch: text, mailbox: text, 'storage-group': text };
   let values: Partial<Record<keyof typeof options, string>>;
   try {
     values = parseArgs({ args: [...words], options, strict: true }).values;
   } catch (error) {
     throw invalid(messageOf(error).split(/\.\s/)[0] ?? '', error);
   }
-  const { from = '', to = '', until, key, endpoint, region, history } = values;
+  const { from = '', to = '', until, key, endpoint, region, history, branch } = values;
   if (from === '' || to === '') throw invalid('--from and --to are needed');
-  if (key === undefined && (isBucket(from) || (endpoint ?? region ?? history) !== undefined))
+  if (key === undefined && (isBucket(from) || (endpoint ?? region ?? history ?? branch) !== undefined))
     throw invalid('an archive cannot be read without --key');
-  return { ...values, from, to, until: until === undefined ? undefined : parseRestorePoint(until) };
+  if (branch !== undefined && !/^\d{1,9}$/.test(branch)) throw invalid('--branch is a number, such as 0');
+  const point = until === undefined ? undefined : parseRestorePoint(until);
+  return { ...values, from, to, until: point, branch: branch === undefined ? undefined : Number(branch) };
 }

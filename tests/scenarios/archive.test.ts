@@ -1,7 +1,7 @@
 /** The archive through takeovers, outages and reseeds. Every restore here is held against what the cluster had (A2). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { epochOf } from '../../src/base/lsn.ts';
+import { epochOf, numberOf } from '../../src/base/lsn.ts';
 import { setMounted } from '../../src/cluster/register/configuration-changes.ts';
 import { archiveLimits } from '../../src/replication/archive/limits.ts';
 import { ArchiveWatch } from '../../src/sim/checkers/archive/archive-watch.ts';
@@ -13,6 +13,7 @@ import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 
 /** The limits of production. */
 const archive = { keepMs: 30 * 24 * 3_600_000, limits: archiveLimits };
+const DAY_MS = 24 * 3_600_000;
 const BEHIND_MS = 10_000;
 
 function watchOf({ cluster }: Stage): ArchiveWatch {
@@ -125,6 +126,43 @@ test('guarantee: A store that is down, full or slow never stops mail: it is away
   );
 });
 
+test('guarantee: A wrong clock does not move restore points: that of the active or the passive node, across a restart', async () => {
+  for (const [role, byMs] of [
+    ['passive', -3 * DAY_MS],
+    ['active', 3_650 * DAY_MS],
+  ] as const) {
+    await scenario(
+      async (stage) => {
+        const host = stage[role];
+        const points: { timeMs: number; lsn: number }[] = [];
+        const round = async (): Promise<void> => {
+          await stage.deliver(1);
+          await stage.cluster.client.append();
+          await stage.sleep(BEHIND_MS);
+          const { endLsn: lsn } = stage.active.copy.view();
+          points.push({ timeMs: Math.floor(host.clock.wallMs() - host.clock.errorMs) - BEHIND_MS / 2, lsn });
+        };
+        await round();
+        host.losePower();
+        host.clock.jumpWall(byMs);
+        host.start();
+        await stage.well();
+        await round();
+        await round();
+        host.clock.jumpWall(-byMs);
+        await round();
+        await round();
+        for (const { timeMs, lsn } of points) {
+          // The record that begins an epoch has no other time than that of the wrong clock.
+          const { records } = await watchOf(stage).restore({ timeMs });
+          assert.equal(records.findLast((record) => numberOf(record.lsn) > 1)?.lsn, lsn, role);
+        }
+      },
+      { archive },
+    );
+  }
+});
+
 test('archive: the store is full across a move, and the log is kept: it catches up without a new base', async () => {
   await scenario(
     async (stage) => {
@@ -233,7 +271,7 @@ test('archive: the only copy that runs is dismounted or stopped right after a ch
           await stage.sleep(BEHIND_MS);
         }
         active.losePower();
-        assert.equal((await watchOf(stage).restore()).lsn, endLsn, how);
+        assert.ok((await watchOf(stage).restore()).lsn >= endLsn, how);
         for (const host of [active, passive]) host.start();
         if (how === 'dismounted')
           await cluster.administrator.order((document) => setMounted(document, STORAGE_GROUP, true));

@@ -161,7 +161,10 @@ export class StorageUnderTest {
       role: () => undefined,
       yieldTurn,
       seed: () => null,
-      quarantine: () => ({ messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 }),
+      quarantine: () => ({
+        facts: { messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 },
+        look: () => undefined,
+      }),
     });
     const place = openBackupFolder(join(this.root, 'backups'), machineClock);
     return (await upkeep.backUp(place, 'Full', () => undefined)).id;

@@ -23,6 +23,8 @@ const HOST_CHECKS = 'src/admin/watching/commands/host-conditions.test.ts';
 const FORCE = 'src/admin/cluster/commands/decisions.test.ts';
 const RULES = 'src/store/rules/rules.test.ts';
 const ARCHIVE = 'tests/scenarios/archive.test.ts';
+const ARCHIVE_FORK = 'tests/scenarios/archive-fork.test.ts';
+const ARCHIVE_CLOCKS = 'src/transfer/restore/archive-clocks.test.ts';
 const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
 const ETCD = 'tests/scenarios/etcd.test.ts';
 const REAL_ETCD = 'tests/long/etcd.test.ts';
@@ -244,6 +246,11 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A store that is down', ARCHIVE, 'guarantee: A store that is down, full or slow never stops mail:'],
   ['The log is kept for it', ARCHIVE, 'archive: the store is full across a move, and the log is kept:'],
   ['Beyond them the archive', ARCHIVE, 'guarantee: A store that is down, full or slow never stops mail:'],
+  ['A drill makes the choices', 'src/transfer/restore/archive-drill.test.ts', 'guarantee: A drill makes the choices'],
+  ['If the archive has committed records', ARCHIVE_FORK, 'guarantee: If the archive has committed records'],
+  ['The abandoned branch stays', ARCHIVE_FORK, 'archive fork: the abandoned branch expires once'],
+  ['A wrong clock does not move', ARCHIVE_CLOCKS, 'guarantee: A wrong clock does not move restore points:'],
+  ['Nothing in the archive expires', ARCHIVE_CLOCKS, 'guarantee: Nothing in the archive expires by the wall clock:'],
   ['The store sees sizes', 'tests/system/archive.test.ts', 'archive: whoever has the store:'],
   ['Mail never passes through', REAL_ETCD, 'at the end nothing that was acknowledged is missing'],
   ['While etcd has no majority', ETCD, 'etcd: it is full: nobody serves'],

@@ -1,4 +1,5 @@
 /** The archive as a copy's process knows it: from the note that its host's service keeps of the register. */
+import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { type ArchiveAccess, openForRestore, openForSending } from '../../host/archive/open-archive.ts';
@@ -15,16 +16,18 @@ import type { DrillOrder } from './archive-drill-thread.ts';
 /** `root`: the copy's folder. */
 export function notedArchive(dataFolder: string, root: string): () => ArchiveSetup | undefined {
   const noted = notedSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
+  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
   let lastDrill: Promise<unknown> = Promise.resolve();
   const setupOf = ({ history, keepMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
     history,
     keepMs,
+    formatLevel: () => written().level,
     open: () => openForSending(access()).below(history),
     gather: (seed) => gatherFromArchive(openForRestore(access()).below(history), seed),
     // One that began before a takeover or a change of settings may still have the folder.
-    drill: (signature, onProgress) => {
-      const drill = lastDrill.then(() => runDrill({ access: access(), history, signature, root }, onProgress));
+    drill: (subject, onProgress) => {
+      const drill = lastDrill.then(() => runDrill({ ...subject, access: access(), history, root }, onProgress));
       lastDrill = drill.catch(() => undefined);
       return drill;
     },

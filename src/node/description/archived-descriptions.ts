@@ -5,6 +5,7 @@
  */
 import { isProblem } from '../../base/problem.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
+import { archiveLimits } from '../../replication/archive/limits.ts';
 import { numbersIn, uniqueName } from '../../replication/archive/stream.ts';
 import { type ClusterDescription, parseDescription } from './cluster-description.ts';
 
@@ -58,6 +59,21 @@ export async function lastDescription(
     }
   }
   return { description: undefined, damage };
+}
+
+/**
+ * How many had been written at `timeMs`. One whose date is wrong counts from the next one on: its date is earlier than
+ * that of one before it, or later than `nowMs`.
+ */
+export function countUpTo(listed: readonly ListedDescription[], timeMs: number, nowMs: number): number {
+  if (timeMs === Number.POSITIVE_INFINITY) return listed.length;
+  let [count, floorMs] = [0, 0];
+  for (const [index, { takenMs }] of listed.entries()) {
+    if (takenMs > Math.max(nowMs, timeMs) || takenMs < floorMs - archiveLimits.clockToleranceMs) continue;
+    floorMs = Math.max(floorMs, takenMs);
+    if (takenMs <= timeMs) count = index + 1;
+  }
+  return count;
 }
 
 /** Those whose successor is old too, but for the last `alwaysKept`. */

@@ -21,7 +21,7 @@ import { historiesIn, newHistoryId, putHistory } from '../../replication/archive
 import { MemoryStore } from '../../replication/archive/testing/memory-store.ts';
 import { demoSpecification, STORAGE_GROUP } from '../../tools/demo/specification.ts';
 import { foundCluster, foundingOf } from '../forming/form-cluster.ts';
-import { expiredDescriptions, lastDescription, listDescriptions } from './archived-descriptions.ts';
+import { countUpTo, expiredDescriptions, lastDescription, listDescriptions } from './archived-descriptions.ts';
 import { DescriptionKeeper } from './description-keeper.ts';
 import { HostDescriptions } from './host-descriptions.ts';
 import { descriptionLimits } from './limits.ts';
@@ -178,6 +178,19 @@ test('description: old ones expire, but not the one in force when the retention 
   world.clock.jumpWall(-11 * 365 * 24 * 3_600_000);
   await world.pass(180);
   assert.equal(world.store.objects.size, descriptionLimits.alwaysKept);
+});
+
+test('description: one with a wrong date: is not in force before the next one', () => {
+  const at = (hour: number): number => (1_000 + hour) * 3_600_000;
+  const listed = [10, 20, -900, 30, 9_000, 40].map((hour, number) => ({
+    name: `${number}`,
+    number,
+    takenMs: at(hour),
+  }));
+  assert.deepEqual(
+    [15, 25, 35, 45].map((hour) => countUpTo(listed, at(hour), at(50))),
+    [1, 2, 4, 6],
+  );
 });
 
 test('description: a restored cluster: begins one history when it runs, and the old site learns of it', async () => {

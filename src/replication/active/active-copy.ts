@@ -153,6 +153,12 @@ export class ActiveCopy implements Journal {
     return this.#commitTimes.facts;
   }
 
+  /** By which the archive tells a fork from a recorded loss, and from a successor's records. */
+  get standing(): { readonly lossEpoch: number | undefined; readonly confirmedMs: number | undefined } {
+    const { lossy, lease, epoch } = this.#options;
+    return { lossEpoch: lossy?.epoch, confirmedMs: lease.epoch === epoch ? lease.sentMs : undefined };
+  }
+
   get hasEnded(): boolean {
     return this.#ended !== undefined;
   }

@@ -12,13 +12,22 @@ export interface ArchiveSetup {
   /** As gatherFromArchive. Absent: this copy is not seeded from the archive. */
   readonly gather?: (seed: SeedFromArchive) => Promise<void>;
   readonly keepMs: number;
+  /** Of the cluster, as it is now. */
+  readonly formatLevel: () => number;
   /**
    * Restores the storage group from the archive and compares it with this copy. Resolves with the record at which they
    * are equal. Problem('DrillFailed') if the archive is at fault. Absent: this copy makes no drills.
    */
-  readonly drill?: (signature: string, onProgress: (line: string) => void) => Promise<number>;
+  readonly drill?: (subject: DrillSubject, onProgress: (line: string) => void) => Promise<number>;
   /** Absent: archiveLimits. */
   readonly limits?: ArchiveLimits;
+}
+
+export interface DrillSubject {
+  readonly storageGroup: string;
+  readonly signature: string;
+  /** The restore must reach this record: it was committed when the drill began. */
+  readonly committedLsn: number;
 }
 
 export interface DrillResult {

@@ -9,9 +9,9 @@ import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { Turnstile } from '../../base/turnstile.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
-import type { Sending } from './archived-copy.ts';
+import { checkActive, type Sending } from './archived-copy.ts';
 import type { LogSender } from './log-sender.ts';
-import { countExpired, removeExpired } from './retention.ts';
+import { BaseAges, countExpired, removeAbandoned, removeExpired } from './retention.ts';
 import type { Base } from './stream.ts';
 import {
   baseIntervalMs,
@@ -43,6 +43,7 @@ export class ArchiveKeeper {
   #quietSinceMs: number;
   #ownBase: Base | undefined;
   #needsTidying = true;
+  readonly #ages = new BaseAges();
   readonly #turns = new Turnstile({ maxInside: 1, maxInsideBytes: 0 });
 
   constructor(sending: Sending, setup: ArchiveSetup, sender: LogSender, epoch: number) {
@@ -87,11 +88,13 @@ export class ArchiveKeeper {
 
   async #doWhatIsDue(): Promise<void> {
     const { clock, limits } = this.#sending;
+    if (this.#sending.hasBranches() && !(await this.#sender.isOnLiveBranch())) return;
     const survey = await this.#survey();
+    const agesMs = this.#agesOf(survey.bases);
     if (isBaseDue(survey, this.#schedule)) return this.#takeBase(survey);
     // Nor is the hour after a takeover the time for a drill.
     if (clock.monotonicMs() - this.#quietSinceMs < limits.upkeepMs) return;
-    await this.#removeExpired(survey);
+    await this.#removeExpired(survey, agesMs);
     if (this.#setup.drill !== undefined && isDrillDue(survey, this.#schedule))
       await this.#drill(survey, () => undefined);
   }
@@ -126,10 +129,18 @@ export class ArchiveKeeper {
     logger.info({ lsn: formatLsn(lsn), sizeBytes }, 'a base was sent to the archive');
   }
 
-  async #removeExpired({ bases, plan }: Survey): Promise<void> {
+  #agesOf(bases: readonly Base[]): number[] {
+    const { clock, servedMs, hasBranches } = this.#sending;
+    if (!hasBranches()) return bases.map(({ takenMs }) => clock.wallMs() - takenMs);
+    return this.#ages.of(bases, { monotonicMs: clock.monotonicMs(), servedMs: servedMs() });
+  }
+
+  async #removeExpired({ bases, plan }: Survey, agesMs: readonly number[]): Promise<void> {
     if (plan === undefined) return;
-    const schedule = this.#schedule;
-    const count = countExpired(bases, { ...schedule, baseIntervalMs: baseIntervalMs(schedule), current: plan.base });
+    const { keepMs } = this.#setup;
+    if ((agesMs[0] ?? 0) >= keepMs) await removeAbandoned(this.#sending, () => this.#checkActive());
+    const retention = { keepMs, agesMs, baseIntervalMs: baseIntervalMs(this.#schedule), current: plan.base };
+    const count = countExpired(bases, retention);
     if (count === 0 && !this.#needsTidying) return;
     const [expired, kept] = [bases.slice(0, count), bases.slice(count)];
     this.#needsTidying = true;
@@ -161,8 +172,10 @@ export class ArchiveKeeper {
 
   async #restoreAndCompare(listeners: readonly Progress[]): Promise<Pick<DrillResult, 'lsn' | 'failure'>> {
     const drill = present(this.#setup.drill, 'A drill is ordered only where there is one');
+    const { storageGroup, signature, role } = this.#sending;
+    if (!(await this.#sender.isOnLiveBranch())) return { lsn: 0, failure: this.#forkFailure };
     try {
-      const lsn = await drill(this.#sending.signature, (line) => {
+      const lsn = await drill({ storageGroup, signature, committedLsn: role()?.committedLsn ?? 0 }, (line) => {
         for (const tell of listeners) tell(line);
       });
       return { lsn, failure: null };
@@ -170,6 +183,15 @@ export class ArchiveKeeper {
       if (!isProblem(error, 'DrillFailed')) throw error;
       return { lsn: 0, failure: error.message };
     }
+  }
+
+  get #forkFailure(): string {
+    const state =
+      'A restore would follow another branch: the archive ends with records that this cluster does not have';
+    const next = this.#sending.hasBranches()
+      ? 'The archive starts a new branch by itself. Run Test-Archive again when Get-Archive shows its base'
+      : 'Run Disable-Archive and Enable-Archive to start a new history';
+    return `${state}, as after a revert to snapshots. ${next}.`;
   }
 
   async #working<T>(what: 'base' | 'drill', work: (onProgress: Progress) => Promise<T>): Promise<T> {
@@ -189,12 +211,7 @@ export class ArchiveKeeper {
   }
 
   #checkActive(): void {
-    const { role, storageGroup } = this.#sending;
-    if (role()?.epoch === this.epoch) return;
-    throw temporaryProblem(
-      'NotActive',
-      `Cannot work on the archive of ${storageGroup}: this copy is no longer active.`,
-    );
+    checkActive(this.#sending, this.epoch);
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

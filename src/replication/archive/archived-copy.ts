@@ -5,7 +5,9 @@ import { formatLsn } from '../../base/lsn.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { CopyFiles } from '../copy-files.ts';
+import type { CopyStorage } from '../copy-storage.ts';
 import type { Archive } from './archive.ts';
+import type { Fork } from './branches.ts';
 import type { ArchiveLimits } from './limits.ts';
 
 export interface CopyRole {
@@ -17,6 +19,10 @@ export interface CopyRole {
   readonly committedLsn: number;
   /** How far the active copy has committed by now; undefined while this copy does not hear it. */
   readonly activeLsn: number | undefined;
+  /** Of an active copy: the epoch of the last takeover that the register records as a loss. */
+  readonly lossEpoch?: number | undefined;
+  /** Of an active copy: the register named it as the owner at this time or later. Monotonic. */
+  readonly confirmedMs?: number | undefined;
 }
 
 export interface ArchivedCopy {
@@ -26,6 +32,11 @@ export interface ArchivedCopy {
   readonly role: () => CopyRole | undefined;
   /** Of the large messages in its packs. */
   readonly pieceBytes: number;
+  readonly storage: Pick<CopyStorage, 'disk' | 'freeBytes'>;
+  /** The storage group's time in service; null while it is not known. */
+  readonly servedMs: () => number | null;
+  /** There is a new tail in its quarantine. */
+  readonly onPutAside: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly yieldTurn: () => Promise<void>;
@@ -34,8 +45,21 @@ export interface ArchivedCopy {
 /** One log on its way into one archive. */
 export interface Sending extends ArchivedCopy {
   readonly signature: string;
+  /** The stream's folder. */
+  readonly root: Archive;
+  /** That began the branch which is sent to; undefined for the first branch. */
+  readonly fork: Fork | undefined;
+  /** The folder of that branch. */
   readonly stream: Archive;
+  /** Whether the cluster's format level allows branches, and checksums and clock readings in names. */
+  readonly hasBranches: () => boolean;
   readonly limits: ArchiveLimits;
+}
+
+/** Problem('NotActive') */
+export function checkActive({ role, storageGroup }: Sending, epoch: number): void {
+  if (role()?.epoch === epoch) return;
+  throw temporaryProblem('NotActive', `Cannot work on the archive of ${storageGroup}: this copy is no longer active.`);
 }
 
 /** The log is not cut, closed or replaced meanwhile. Problem('CopyNotOpen') */

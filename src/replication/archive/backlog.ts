@@ -5,38 +5,46 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { epochOf } from '../../base/lsn.ts';
+import { readClock, wallOffsetMs } from '../../cluster/lease.ts';
 
 /** The log was committed up to `lsn`, and no further, at two looks and all between. */
 interface Mark {
   lsn: number;
   /** Monotonic. */
   readonly firstSeenMs: number;
-  /** On the wall clock. */
+  /** Monotonic. */
   lastSeenMs: number;
+  /** Of the wall clock from the monotonic one, at that time. */
+  offsetMs: number;
 }
 
 export class Backlog {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
   readonly #maxMarks: number;
   readonly #marks: Mark[] = [];
+  /** The highest since the archive last advanced: a wall clock that is behind for a moment dates no record. */
+  #offsetMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Pick<Clock, 'monotonicMs' | 'wallMs'>, maxMarks: number) {
     this.#clock = clock;
     this.#maxMarks = maxMarks;
   }
 
-  /** The log is committed up to `lsn` now, and was no further at `lastSeenMs`. */
-  note(lsn: number, lastSeenMs = this.#clock.wallMs()): void {
+  /** The log is committed up to `lsn` now, and was no further at `seen`. */
+  note(lsn: number, seen = readClock(this.#clock)): void {
+    this.#offsetMs = Math.max(this.#offsetMs, wallOffsetMs(seen));
+    const times = { lastSeenMs: seen.monotonicMs, offsetMs: this.#offsetMs };
     const last = this.#marks.at(-1);
     if (last !== undefined && lsn < last.lsn) return;
     if (last !== undefined && (lsn === last.lsn || this.#marks.length >= this.#maxMarks))
-      Object.assign(last, { lsn, lastSeenMs });
-    else this.#marks.push({ lsn, firstSeenMs: this.#clock.monotonicMs(), lastSeenMs });
+      Object.assign(last, { lsn, ...times });
+    else this.#marks.push({ lsn, firstSeenMs: this.#clock.monotonicMs(), ...times });
   }
 
   /** The mark before the next record stays: it says when that one was not there yet. */
   forgetUpTo(lsn: number): void {
-    this.#marks.splice(0, Math.max(0, this.#countBelow(lsn + 1) - 1));
+    const forgotten = this.#marks.splice(0, Math.max(0, this.#countBelow(lsn + 1) - 1));
+    if (forgotten.length > 0) this.#offsetMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Of the oldest record behind `lsn`; 0 without one. */
@@ -47,11 +55,13 @@ export class Backlog {
 
   /**
    * A time at which the record `lsn` was not committed yet; 0 if none is known. A look at an earlier epoch proves
-   * nothing: its active copy may have been replaced without knowing it.
+   * nothing: its active copy may have been replaced without knowing it. If the wall clock was set back since, the
+   * time is set back with it. A jump forward is not applied, since the machine may have been paused instead.
    */
-  notBeforeMs(lsn: number): number {
+  notBeforeMs(lsn: number, now = readClock(this.#clock)): number {
     const mark = this.#marks[this.#countBelow(lsn) - 1];
-    return mark !== undefined && epochOf(mark.lsn) === epochOf(lsn) ? mark.lastSeenMs : 0;
+    if (mark === undefined || epochOf(mark.lsn) !== epochOf(lsn)) return 0;
+    return mark.lastSeenMs + Math.min(mark.offsetMs, wallOffsetMs(now));
   }
 
   #countBelow(lsn: number): number {

@@ -5,6 +5,7 @@
 import * as b from '../../base/binary.ts';
 import { epochOf } from '../../base/lsn.ts';
 import type { LogReader } from '../../log/log-reader.ts';
+import { readFrame } from '../../log/record.ts';
 
 const batchLayout = b.list(
   b.union(
@@ -24,6 +25,8 @@ export type BatchItem = b.ValueOf<typeof batchLayout>[number];
 export interface BatchContent {
   readonly bytes: Buffer;
   readonly lastLsn: number;
+  /** The checksum of that record. */
+  readonly chain: number;
 }
 
 export interface BatchBounds {
@@ -37,7 +40,7 @@ export interface BatchBounds {
 /** Undefined if no record in these bounds is durable here. Problem('LogTruncated' | 'LogDamaged') */
 export async function readBatch(reader: LogReader, bounds: BatchBounds): Promise<BatchContent | undefined> {
   const items: BatchItem[] = [];
-  let [lastLsn, sizeBytes, toldMs] = [0, 0, 0];
+  let [lastLsn, chain, sizeBytes, toldMs] = [0, 0, 0, 0];
   for await (const item of reader.readFrom(bounds.afterLsn)) {
     if (item.type === 'file') {
       items.push(item);
@@ -48,11 +51,12 @@ export async function readBatch(reader: LogReader, bounds: BatchBounds): Promise
     if (notBeforeMs > 0 && notBeforeMs !== toldMs) items.push({ type: 'time', notBeforeMs });
     items.push(item);
     [lastLsn, sizeBytes, toldMs] = [item.lsn, sizeBytes + item.frame.length, notBeforeMs];
+    chain = readFrame(item.frame).crc;
     if (lastLsn === bounds.throughLsn || sizeBytes >= bounds.batchBytes) break;
   }
   if (lastLsn === 0) return undefined;
   const whole = items.slice(0, items.findLastIndex(({ type }) => type === 'record') + 1);
-  return { bytes: b.encode(batchLayout, whole, Math.ceil(sizeBytes * 1.1)), lastLsn };
+  return { bytes: b.encode(batchLayout, whole, Math.ceil(sizeBytes * 1.1)), lastLsn, chain };
 }
 
 export function decodeBatch(bytes: Buffer): readonly BatchItem[] {

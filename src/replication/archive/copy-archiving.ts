@@ -3,11 +3,15 @@
  * files, up to the bound for a copy that is away, and shows in the status. It never costs service.
  */
 import type { Cancel } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { lookUntil } from '../../base/look-until.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import { quarantineAbandoned } from './abandoned-log.ts';
+import type { Archive } from './archive.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
 import { ArchiveKeeper, NOT_SURVEYED } from './archive-keeper.ts';
 import type { ArchivedCopy, CopyRole, Sending } from './archived-copy.ts';
+import { branchOf, type Fork } from './branches.ts';
 import { archiveLimits } from './limits.ts';
 import { LogSender } from './log-sender.ts';
 import { streamOf } from './stream.ts';
@@ -65,7 +69,16 @@ interface Run {
   activeSinceMs?: number | undefined;
   /** What it committed as the active copy, until that is in the archive or it hears of another one. */
   servedLsn?: number | undefined;
-  active?: { readonly keeper: ArchiveKeeper; readonly job: Job } | undefined;
+  active?: ActiveWork | undefined;
+}
+
+/** Of one activation, on one branch. */
+interface ActiveWork {
+  readonly keeper: ArchiveKeeper;
+  readonly job: Job;
+  /** Fetches abandoned branches. It runs beside the keeper: neither mail nor the first base should wait. */
+  readonly mergeJob: Job;
+  hasMerged: boolean;
 }
 
 export class CopyArchiving {
@@ -119,7 +132,7 @@ export class CopyArchiving {
   facts(): ArchiveFacts | null {
     if (this.#run === undefined) return null;
     const { setup, parts, sendingJob, active, activeSinceMs } = this.#run;
-    const failed = [sendingJob, active?.job].find((job) => job !== undefined && job.failure !== null);
+    const failed = [sendingJob, active?.job, active?.mergeJob].find((job) => job !== undefined && job.failure !== null);
     const nowMs = this.#copy.clock.monotonicMs();
     const secondsSince = (ms = nowMs): number => Math.floor((nowMs - ms) / 1000);
     return {
@@ -163,9 +176,21 @@ export class CopyArchiving {
     void run.sendingJob.run(() => this.#send(run), retryMs);
     if (run.parts === undefined || role.epoch === undefined) return;
     const { sending, sender } = run.parts;
-    run.active ??= { keeper: new ArchiveKeeper(sending, run.setup, sender, role.epoch), job: new Job(this.#copy) };
-    const { keeper, job } = run.active;
-    void job.run(() => keeper.step(), 0);
+    run.active ??= {
+      keeper: new ArchiveKeeper(sending, run.setup, sender, role.epoch),
+      job: new Job(this.#copy),
+      mergeJob: new Job(this.#copy),
+      hasMerged: sending.fork === undefined,
+    };
+    const { active } = run;
+    void active.job.run(() => active.keeper.step(), 0);
+    if (!active.hasMerged) void active.mergeJob.run(() => this.#merge(sending, active), sending.limits.mergeRetryMs);
+  }
+
+  async #merge(sending: Sending, active: ActiveWork): Promise<boolean> {
+    await quarantineAbandoned(sending, active.keeper.epoch);
+    active.hasMerged = true;
+    return true;
   }
 
   #roleIn(run: Run): CopyRole | undefined {
@@ -177,20 +202,28 @@ export class CopyArchiving {
   }
 
   async #send(run: Run): Promise<boolean> {
-    run.parts ??= await this.#open(run);
+    run.parts ??= this.#open(run, await streamOf(run.setup.open(), run.signature), undefined);
     return run.parts.sender.step();
   }
 
-  async #open(run: Run): Promise<NonNullable<Run['parts']>> {
+  #open(run: Run, root: Archive, fork: Fork | undefined): NonNullable<Run['parts']> {
     const { setup, signature } = run;
     const sending: Sending = {
       ...this.#copy,
-      // Work that is under way ends when the settings change.
-      role: () => (this.#run === run ? this.#roleIn(run) : undefined),
+      // Work that is under way ends when the settings or the branch change.
+      role: () => (this.#run === run && run.parts?.sending === sending ? this.#roleIn(run) : undefined),
       signature,
-      stream: await streamOf(setup.open(), signature),
+      root,
+      fork,
+      stream: branchOf(root, fork?.number ?? 0),
+      hasBranches: () => setup.formatLevel() >= neededLevel.archiveBranches,
       limits: setup.limits ?? archiveLimits,
     };
-    return { sending, sender: new LogSender(sending, () => run.active?.keeper.hurry()) };
+    const onFork = (newer: Fork): void => {
+      run.parts = this.#open(run, root, newer);
+      run.active = undefined;
+    };
+    const events = { onGap: () => run.active?.keeper.hurry(), onFork };
+    return { sending, sender: new LogSender(sending, events, run.parts?.sender) };
   }
 }

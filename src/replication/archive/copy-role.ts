@@ -9,7 +9,7 @@ import { LAST_TURN } from './log-sender.ts';
 export interface CopyLife {
   readonly files: CopyFiles;
   readonly copies: CopyHosts;
-  readonly active: Pick<ActiveCopy, 'epoch' | 'hasEnded' | 'committedLsn' | 'logNeeds'> | undefined;
+  readonly active: Pick<ActiveCopy, 'epoch' | 'hasEnded' | 'committedLsn' | 'logNeeds' | 'standing'> | undefined;
   readonly follower: Pick<Follower, 'state' | 'committedLsn'> | undefined;
 }
 
@@ -19,7 +19,8 @@ export function roleOf({ files, copies, active, follower }: CopyLife): CopyRole 
     const isFollowed = active.logNeeds().copies.some(({ host, isAbsent }) => !isAbsent && !copies.isStandby(host));
     // Right after a takeover the commit point is not known yet, but the database never holds more than it.
     const committedLsn = Math.max(active.committedLsn, files.committedLsn);
-    return { epoch: active.epoch, turn: isFollowed ? LAST_TURN : 1, committedLsn, activeLsn: committedLsn };
+    const turn = isFollowed ? LAST_TURN : 1;
+    return { epoch: active.epoch, turn, committedLsn, activeLsn: committedLsn, ...active.standing };
   }
   if (follower === undefined || copies.isStandby(copies.self)) return undefined;
   const { source, following } = follower.state;

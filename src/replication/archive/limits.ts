@@ -40,6 +40,14 @@ export const archiveLimits = {
   drillRetryMs: 24 * HOUR_MS,
   /** How long a drill waits until the archive has what it is compared with. */
   drillWaitMs: MINUTE_MS,
+  /** Clocks that differ by less, and a clock that jumps by less, are not corrected. */
+  clockToleranceMs: 2_000,
+  /** Between two batches of a storage group that is served: it records its time in service every ten minutes. */
+  longestIdleMs: 20 * MINUTE_MS,
+  /** What the log of an abandoned branch leaves free on the active copy's disk. */
+  spareBytes: 512 * MIB,
+  /** After an attempt to fetch that log has failed. */
+  mergeRetryMs: 30_000,
   /** A restore tries an object so often while the store is unreachable, with a pause that doubles. */
   fetchAttempts: 6,
   fetchRetryMs: 500,

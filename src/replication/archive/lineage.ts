@@ -1,7 +1,8 @@
 /**
  * Which batches lead to a record. After a lossy takeover the archive has records that the cluster has given up, and
- * batches overlap where two copies sent the same. An LSN is never used twice, and each batch names the record before
- * its first one. So there is exactly one way back from any record, and it passes no record of another branch.
+ * batches overlap where two copies sent the same. An LSN is never used twice in one folder (branches.ts), and each
+ * batch names the record before its first one. So there is exactly one way back from any record, and it passes no
+ * record that was given up.
  */
 import { epochOf } from '../../base/lsn.ts';
 import type { Base, Batch } from './stream.ts';
@@ -37,6 +38,18 @@ export function planUpTo({ bases, batches }: Contents, lsn: number): RestorePlan
     const plan = planAlong(bases, steps);
     const beforeGap = batches[unseen - 1];
     if (plan !== undefined || beforeGap === undefined) return plan;
+    [count, headLsn] = [unseen, beforeGap.lastLsn];
+  }
+}
+
+/** The way back from the highest record up to `lsn`. At a gap it continues with the batch before. */
+export function stepsAcrossGaps(batches: readonly Batch[], lsn: number): Step[] {
+  let found: Step[] = [];
+  for (let [count, headLsn] = [batches.length, lsn]; ; ) {
+    const { steps, unseen } = walkBack(batches, count, headLsn);
+    found = [...steps, ...found];
+    const beforeGap = batches[unseen - 1];
+    if (beforeGap === undefined) return found;
     [count, headLsn] = [unseen, beforeGap.lastLsn];
   }
 }

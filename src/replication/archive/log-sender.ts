@@ -3,33 +3,55 @@
  * has waited, and sends it if it is still missing when its turn comes: a passive copy first, the active one last. So
  * nothing is handed over at a takeover, a move or a reseed, and a sender that hangs holds up nobody. If two send the
  * same records, the archive has them twice under different names.
+ *
+ * Nobody sends while the archive ends with records that the own log lacks, until the active copy has judged them. A
+ * recorded loss explains them, and the log continues in the same folder. Otherwise they prove a fork (branches.ts).
  */
-import { formatLsn } from '../../base/lsn.ts';
+import { epochOf, formatLsn } from '../../base/lsn.ts';
+import { type ClockReading, readClock } from '../../cluster/lease.ts';
+import type { TransactionLog } from '../../log/transaction-log.ts';
+import { findFork } from './abandoned-log.ts';
 import { type CopyRole, fileStartOf, type Sending, withLog } from './archived-copy.ts';
 import { Backlog } from './backlog.ts';
 import { readBatch } from './batch.ts';
+import { type Fork, listForks, putFork } from './branches.ts';
 import { sharedEnd } from './lineage.ts';
-import { type Batch, listBases, listBatches, newBatch } from './stream.ts';
+import { type Comparison, compareWithLog } from './shared-log.ts';
+import { type Batch, inOrder, listBases, listBatches, newBatch } from './stream.ts';
 
 /** That of an active copy with a follower. */
 export const LAST_TURN = 3;
 /** Batches that are remembered for a store that lists late: a few minutes of steady traffic. */
 const RECENT_BATCHES = 100;
 
+export interface SenderEvents {
+  /** The log in the archive begins again, and is of no use without a new base. */
+  readonly onGap: () => void;
+  /** This sender's branch is abandoned. Another sender takes its place. */
+  readonly onFork: (fork: Fork) => void;
+}
+
 export class LogSender {
   readonly #sending: Sending;
   readonly #backlog: Backlog;
-  readonly #onGap: () => void;
+  readonly #events: SenderEvents;
+  readonly #id: number;
   #archivedLsn: number | undefined;
+  /** That `#archivedLsn` was found in. A cut or a seed opens another one. */
+  #comparedLog: TransactionLog | undefined;
+  /** A batch that proves a fork, if this copy was still the owner after it saw it. */
+  #suspicion: { readonly name: string; readonly epoch: number; readonly sinceMs: number } | undefined;
   #recent: { readonly batch: Batch; readonly seenMs: number }[] = [];
+  #isHeldBack = false;
   #lookDueMs = 0;
-  #notedMs = 0;
+  #noted: ClockReading | undefined;
 
-  /** `onGap`: the log in the archive begins again, and is of no use without a new base. */
-  constructor(sending: Sending, onGap: () => void) {
+  /** `before`: the sender to the abandoned branch, which knows when the waiting records were committed. */
+  constructor(sending: Sending, events: SenderEvents, before?: LogSender) {
     this.#sending = sending;
-    this.#backlog = new Backlog(sending.clock, sending.limits.keptTimes);
-    this.#onGap = onGap;
+    this.#backlog = before === undefined ? new Backlog(sending.clock, sending.limits.keptTimes) : before.#backlog;
+    this.#events = events;
+    this.#id = Number.parseInt(sending.stream.uniqueSuffix(), 16);
   }
 
   /** The record of this copy's log that the next batch goes on from. Undefined while none is known. */
@@ -52,19 +74,42 @@ export class LogSender {
    * has not heard now only says what was not committed at the tick before.
    */
   note({ activeLsn, epoch }: CopyRole): void {
-    const [beforeMs, nowMs] = [this.#notedMs, this.#sending.clock.wallMs()];
-    this.#notedMs = nowMs;
-    if (activeLsn !== undefined && activeLsn > 0) this.#backlog.note(activeLsn, epoch === undefined ? beforeMs : nowMs);
+    const [before, now] = [this.#noted, readClock(this.#sending.clock)];
+    this.#noted = now;
+    const seen = epoch === undefined ? before : now;
+    if (activeLsn !== undefined && activeLsn > 0 && seen !== undefined) this.#backlog.note(activeLsn, seen);
   }
 
   /** One at a time. False if it was not time to ask the store. Problems of the store and of the log. */
   async step(): Promise<boolean> {
     const { clock, limits, role } = this.#sending;
-    const isWaiting = this.#archivedLsn === undefined || this.behindMs >= limits.turnMs;
-    if (!this.#isDue(role()) && !(isWaiting && clock.monotonicMs() >= this.#lookDueMs)) return false;
+    const isUnknown = this.#archivedLsn === undefined || this.#suspicion !== undefined || this.#hasOtherLog;
+    const isWaiting = isUnknown || this.behindMs >= limits.turnMs;
+    if (!(this.#isDue(role()) && !this.#isHeldBack) && !(isWaiting && clock.monotonicMs() >= this.#lookDueMs))
+      return false;
     this.#lookDueMs = clock.monotonicMs() + limits.turnMs;
     for (let hasSent = true; hasSent; ) hasSent = (await this.#lookAndSend()) && this.#isDue(role());
     return true;
+  }
+
+  /**
+   * Whether the archive's end is in this copy's log, or a recorded loss explains why not. It asks the store: a machine
+   * that is reverted with its memory does not notice it.
+   */
+  async isOnLiveBranch(): Promise<boolean> {
+    const { stream } = this.#sending;
+    if (await this.#isAbandoned()) return false;
+    const knownLsn = this.#archivedLsn;
+    const batches = await Array.fromAsync(listBatches(stream, (knownLsn ?? 0) + 1));
+    const evidence = this.#evidenceIn(await compareWithLog(this.#sending, batches, knownLsn));
+    // The next step looks, and deals with it.
+    if (evidence !== undefined) this.#comparedLog = undefined;
+    return evidence === undefined;
+  }
+
+  get #hasOtherLog(): boolean {
+    const { files, hasBranches } = this.#sending;
+    return hasBranches() && files.isOpen && files.log !== this.#comparedLog;
   }
 
   #isDue(role: CopyRole | undefined): role is CopyRole {
@@ -73,7 +118,8 @@ export class LogSender {
   }
 
   async #lookAndSend(): Promise<boolean> {
-    const hasOtherSent = await this.#look();
+    const hasOtherSent = await (this.#sending.hasBranches() ? this.#look() : this.#lookByLsn());
+    if (this.#isHeldBack) return false;
     if (this.#archivedLsn === undefined && this.#sending.role()?.epoch !== undefined) return this.#beginAgain();
     const role = this.#sending.role();
     if (!this.#isDue(role) || this.#archivedLsn === undefined) return false;
@@ -85,6 +131,64 @@ export class LogSender {
 
   /** True if the archive has come further since the last look. */
   async #look(): Promise<boolean> {
+    const { stream } = this.#sending;
+    const log = await withLog(this.#sending, (open) => open);
+    const known = log === this.#comparedLog ? this.#archivedLsn : undefined;
+    const fromLsn = known === undefined ? await this.#newestBaseLsn() : known + 1;
+    const listed = await Array.fromAsync(listBatches(stream, fromLsn));
+    const batches = known === undefined ? inOrder([...listed, ...this.recentBatches]) : listed;
+    const comparison = await compareWithLog(this.#sending, batches, known);
+    const { sharedLsn, foreign } = comparison;
+    this.#isHeldBack = true;
+    if ((known === undefined || foreign.length > 0) && (await this.#isAbandoned())) return false;
+    // A full disk may have cut off the beginning of this log.
+    const isCutOff = await withLog(this.#sending, ({ firstReadableLsn }) => (sharedLsn ?? 0) < firstReadableLsn);
+    this.#remember(listed);
+    [this.#archivedLsn, this.#comparedLog] = [isCutOff ? undefined : sharedLsn, log];
+    if (sharedLsn !== undefined) this.#backlog.forgetUpTo(sharedLsn);
+    this.#isHeldBack = await this.#judge(comparison);
+    return known !== undefined && (sharedLsn ?? 0) > known;
+  }
+
+  async #isAbandoned(): Promise<boolean> {
+    const { root, fork } = this.#sending;
+    const newest = (await listForks(root)).at(-1);
+    if (newest === undefined || newest.number <= (fork?.number ?? 0)) return false;
+    this.#events.onFork(newest);
+    return true;
+  }
+
+  /** True if nothing may be sent. */
+  async #judge(comparison: Comparison): Promise<boolean> {
+    const { role, clock, root, logger } = this.#sending;
+    const { epoch, confirmedMs = Number.NEGATIVE_INFINITY } = role() ?? {};
+    const evidence = this.#evidenceIn(comparison);
+    if (epoch === undefined || evidence === undefined) {
+      this.#suspicion = undefined;
+      // Up to the fork, the log of a copy that was not reverted is in the new branch too.
+      const mayBeAbandoned = (comparison.sharedLsn ?? 0) <= (this.#sending.fork?.behindLsn ?? -1);
+      return epoch === undefined && (mayBeAbandoned || comparison.foreign.length > 0);
+    }
+    if (this.#suspicion?.epoch !== epoch)
+      this.#suspicion = { name: evidence.name, epoch, sinceMs: clock.monotonicMs() };
+    // A copy that was replaced without knowing it sees its successor's batches. It can no longer renew its lease.
+    if (confirmedMs <= this.#suspicion.sinceMs) return true;
+    const fork = await findFork(this.#sending);
+    await putFork(root, fork);
+    const found = { branch: fork.number, behindLsn: formatLsn(fork.behindLsn), batch: this.#suspicion.name };
+    logger.error(found, 'the archive has committed records that this log lacks: the log continues in a new branch');
+    this.#events.onFork(fork);
+    return true;
+  }
+
+  /** A batch that no recorded loss explains. */
+  #evidenceIn({ foreign, conflict }: Comparison): Batch | undefined {
+    const lossEpoch = this.#sending.role()?.lossEpoch ?? 0;
+    return conflict ?? foreign.find(({ lastLsn }) => epochOf(lastLsn) >= lossEpoch);
+  }
+
+  /** As `#look`, below format level 8. */
+  async #lookByLsn(): Promise<boolean> {
     const { stream } = this.#sending;
     const known = this.#archivedLsn;
     const fromLsn = known === undefined ? await this.#newestBaseLsn() : known + 1;
@@ -108,16 +212,22 @@ export class LogSender {
     });
   }
 
-  /** With the log file in which the database stands: the next base is not earlier. */
+  /**
+   * With the log file in which the database stands: the next base is not earlier. A new branch begins at its fork, so
+   * that it has everything which a second revert to the same snapshot would abandon.
+   */
   async #beginAgain(): Promise<boolean> {
-    const { files, logger, role } = this.#sending;
-    const fromLsn = await withLog(this.#sending, (log) =>
-      files.committedLsn > log.firstReadableLsn ? fileStartOf(log, files.committedLsn).logFromLsn : undefined,
-    );
+    const { files, logger, role, fork } = this.#sending;
+    const fromLsn = await withLog(this.#sending, (log) => {
+      if (files.committedLsn <= log.firstReadableLsn) return undefined;
+      const { logFromLsn } = fileStartOf(log, files.committedLsn);
+      const hasFork = fork !== undefined && log.reader.headerOfFileHolding(fork.behindLsn) !== undefined;
+      return hasFork ? Math.min(logFromLsn, fileStartOf(log, fork.behindLsn).logFromLsn) : logFromLsn;
+    });
     const batch = fromLsn === undefined ? undefined : await this.#send(fromLsn, role()?.committedLsn ?? 0);
     if (batch === undefined) return false;
     logger.info({ afterLsn: formatLsn(batch.afterLsn) }, 'the log in the archive begins here, with a new base');
-    this.#onGap();
+    this.#events.onGap();
     return this.#advance(batch);
   }
 
@@ -136,12 +246,16 @@ export class LogSender {
 
   async #send(afterLsn: number, throughLsn: number): Promise<Batch | undefined> {
     const { stream, clock, limits } = this.#sending;
-    const notBeforeMs = (lsn: number): number => this.#backlog.notBeforeMs(lsn);
+    // One reading for all times of the batch, so that a restore can correct them together.
+    const now = readClock(clock);
+    const notBeforeMs = (lsn: number): number => this.#backlog.notBeforeMs(lsn, now);
     const bounds = { afterLsn, throughLsn, batchBytes: limits.batchBytes, notBeforeMs };
     const content = await withLog(this.#sending, (log) => readBatch(log.reader, bounds));
     if (content === undefined) return undefined;
-    const { bytes, lastLsn } = content;
-    const batch = newBatch(stream, { afterLsn, lastLsn, sentMs: clock.wallMs(), sizeBytes: bytes.length });
+    const { bytes, lastLsn, chain } = content;
+    const reading = { sender: this.#id, monotonicMs: now.monotonicMs, notBeforeMs: notBeforeMs(lastLsn) };
+    const proof = this.#sending.hasBranches() && { chain, clock: reading };
+    const batch = newBatch(stream, { afterLsn, lastLsn, sentMs: now.wallMs, sizeBytes: bytes.length, ...proof });
     await stream.put(batch.name, bytes);
     this.#remember([batch]);
     return batch;

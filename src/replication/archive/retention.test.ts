@@ -8,7 +8,7 @@ function expired(days: readonly number[], nowMs: number, currentIndex = -1): num
   return countExpired(bases, {
     keepMs: 30,
     baseIntervalMs: 7,
-    nowMs,
+    agesMs: days.map((day) => nowMs - day),
     current: bases.at(currentIndex) ?? assert.fail(),
   });
 }

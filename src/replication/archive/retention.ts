@@ -6,25 +6,49 @@
  * this only on the active copy, and only when no copy has worked on a base for a long time.
  */
 
+import { replicationLimits } from '../limits.ts';
 import { forEachOverlapped } from '../overlapped.ts';
 import type { Sending } from './archived-copy.ts';
 import { chunksOf, getManifest } from './base-manifest.ts';
-import { type Base, listBatchesUpTo, listChunks } from './stream.ts';
+import { branchOf, listForks, unmergedOf } from './branches.ts';
+import { type Base, listBases, listBatches, listBatchesUpTo, listChunks } from './stream.ts';
 
 export interface Retention {
   readonly keepMs: number;
   readonly baseIntervalMs: number;
-  readonly nowMs: number;
+  /** In the order of the bases. */
+  readonly agesMs: readonly number[];
   /** From which a restore would begin now. */
   readonly current: Base;
 }
 
+/** Tells how old bases are at least, without the wall clock. Of one activation. */
+export class BaseAges {
+  /** By name, on the monotonic clock. */
+  #firstSeenMs = new Map<string, number>();
+
+  /**
+   * A base is as old as the storage group has been in service since, as long as this copy has known it, and as old as
+   * any later base. `servedMs` is recorded in steps and read in steps, so that of a base may be two steps too low.
+   */
+  of(bases: readonly Base[], now: { readonly monotonicMs: number; readonly servedMs: number | null }): number[] {
+    this.#firstSeenMs = new Map(bases.map(({ name }) => [name, this.#firstSeenMs.get(name) ?? now.monotonicMs]));
+    let ageMs = 0;
+    const ages = bases.toReversed().map(({ name, servedMs = Number.POSITIVE_INFINITY }) => {
+      const inServiceMs = (now.servedMs ?? 0) - servedMs - 2 * replicationLimits.purgeIntervalMs;
+      ageMs = Math.max(ageMs, inServiceMs, now.monotonicMs - (this.#firstSeenMs.get(name) ?? now.monotonicMs));
+      return ageMs;
+    });
+    return ages.reverse();
+  }
+}
+
 /**
  * How many of the oldest bases go. The newest one before the retention stays, since its first moment needs it. So do as
- * many as the retention has intervals, whatever their dates: a clock that is a year ahead must not empty the archive.
+ * many as the retention has intervals, whatever their ages: below format level 8 those come from the wall clock.
  */
-export function countExpired(bases: readonly Base[], { keepMs, baseIntervalMs, nowMs, current }: Retention): number {
-  const firstWithin = bases.findIndex(({ takenMs }) => takenMs > nowMs - keepMs);
+export function countExpired(bases: readonly Base[], { keepMs, baseIntervalMs, agesMs, current }: Retention): number {
+  const firstWithin = agesMs.findIndex((ageMs) => ageMs < keepMs);
   const beforeRetention = (firstWithin === -1 ? bases.length : firstWithin) - 1;
   const surplus = bases.length - (Math.ceil(keepMs / baseIntervalMs) + 1);
   const beforeCurrent = bases.findIndex(({ name }) => name === current.name);
@@ -33,15 +57,12 @@ export function countExpired(bases: readonly Base[], { keepMs, baseIntervalMs, n
 
 /** `checkWanted` throws when this copy is no longer active. Problems of the store, and as of getManifest. */
 export async function removeExpired(
-  { stream, limits, yieldTurn }: Sending,
+  sending: Sending,
   { expired, kept }: { readonly expired: readonly Base[]; readonly kept: readonly Base[] },
   checkWanted: () => void,
 ): Promise<void> {
-  const removeAll = (objects: Iterable<{ name: string }> | AsyncIterable<{ name: string }>): Promise<void> =>
-    forEachOverlapped(objects, limits.objectsAtOnce, async ({ name }) => {
-      checkWanted();
-      await stream.remove(name);
-    });
+  const { stream, yieldTurn } = sending;
+  const removeAll = remover(sending, checkWanted);
   await removeAll(expired);
   const logFromLsn = Math.min(...kept.map((base) => base.logFromLsn));
   await removeAll(listBatchesUpTo(stream, logFromLsn));
@@ -55,4 +76,25 @@ export async function removeExpired(
   const unneeded: { name: string }[] = [];
   for await (const chunk of listChunks(stream)) if (!needed.has(chunk.name)) unneeded.push(chunk);
   await removeAll(unneeded);
+}
+
+/** For when the live branch covers the whole retention. Nothing goes while abandoned mail is still to be merged. */
+export async function removeAbandoned(sending: Sending, checkWanted: () => void): Promise<void> {
+  const { root, fork } = sending;
+  if (fork === undefined || (await unmergedOf(root, [...(await listForks(root)), fork])).length > 0) return;
+  for (let number = 0; number < fork.number; number++) {
+    const stream = branchOf(root, number);
+    const removeAll = remover({ ...sending, stream }, checkWanted);
+    await removeAll(await listBases(stream));
+    for (const objects of [listBatches(stream, 0), listChunks(stream), stream.list('drills/')])
+      await removeAll(objects);
+  }
+}
+
+function remover({ stream, limits }: Sending, checkWanted: () => void) {
+  return (objects: Iterable<{ name: string }> | AsyncIterable<{ name: string }>): Promise<void> =>
+    forEachOverlapped(objects, limits.objectsAtOnce, async ({ name }) => {
+      checkWanted();
+      await stream.remove(name);
+    });
 }

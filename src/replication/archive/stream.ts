@@ -3,10 +3,12 @@
  * index has to be kept in step. Numbers are hex digits of fixed width, so names sort as the log does.
  *
  *   about/TIME-ID                       which storage group this is
- *   log/LA/S/T/LAST-AFTER-TIME-ID       a batch: the records behind AFTER up to LAST, of one epoch
- *   bases/LSN-TIME-LOGFROM-SIZE-ID      a base: the database as of LSN with its packs, as a list of chunks
+ *   log/LA/S/T/LAST-AFTER-TIME-…-ID     a batch: the records behind AFTER up to LAST, of one epoch
+ *   bases/LSN-TIME-LOGFROM-SIZE-…-ID    a base: the database as of LSN with its packs, as a list of chunks
  *   chunks/XX/HASH                      named by a keyed hash of the content, and shared by all bases
  *   drills/NUMBER-ID                    the result of a drill
+ *
+ * After a fork, all but `about/` continue in the folder of a branch (branches.ts).
  */
 import type { Archive } from './archive.ts';
 import type { StoredObject } from './object-store.ts';
@@ -20,6 +22,19 @@ export interface Batch {
   readonly sentMs: number;
   /** As stored. */
   readonly sizeBytes: number;
+  /** The checksum of its last record. This and `clock` are written from format level 8 on. */
+  readonly chain?: number;
+  readonly clock?: SenderClock;
+}
+
+/** By which a restore finds out whether `sentMs` is wrong (reading/clock-corrections.ts). */
+export interface SenderClock {
+  /** A random number that stands for one process. */
+  readonly sender: number;
+  /** Of that process, at `sentMs`. */
+  readonly monotonicMs: number;
+  /** The batch's last record was committed after this time; 0 if none is known. */
+  readonly notBeforeMs: number;
 }
 
 export interface Base {
@@ -30,6 +45,8 @@ export interface Base {
   readonly logFromLsn: number;
   /** Of its files. */
   readonly sizeBytes: number;
+  /** The storage group's time in service when it was taken. Written from format level 8 on. */
+  readonly servedMs?: number;
 }
 
 export interface StreamAbout {
@@ -66,16 +83,24 @@ export async function putAbout(stream: Archive, about: StreamAbout): Promise<voi
 }
 
 export function newBatch(stream: Archive, batch: Omit<Batch, 'name'>): Batch {
-  const { lastLsn, afterLsn, sentMs } = batch;
-  return { ...batch, name: uniqueName(stream, logFolderOf(lastLsn), lastLsn, afterLsn, sentMs) };
+  const { lastLsn, afterLsn, sentMs, chain = 0, clock } = batch;
+  const further = clock === undefined ? [] : [chain, clock.sender, clock.monotonicMs, clock.notBeforeMs];
+  return { ...batch, name: uniqueName(stream, logFolderOf(lastLsn), lastLsn, afterLsn, sentMs, ...further) };
+}
+
+/** Undefined if the object is not named like one. */
+export function batchOf({ name, sizeBytes }: StoredObject): Batch | undefined {
+  const [lastLsn = 0, afterLsn = 0, sentMs, chain = 0, sender = 0, monotonicMs = 0, notBeforeMs] = numbersIn(name);
+  if (sentMs === undefined) return undefined;
+  const batch = { name, afterLsn, lastLsn, sentMs, sizeBytes };
+  return notBeforeMs === undefined ? batch : { ...batch, chain, clock: { sender, monotonicMs, notBeforeMs } };
 }
 
 /** Those that end at `lsn` or later, in the order of their ends. */
 export async function* listBatches(stream: Archive, lsn: number): AsyncGenerator<Batch> {
-  for await (const { name, sizeBytes } of stream.list('log/', logFolderOf(lsn) + digitsOf(lsn))) {
-    const [lastLsn, afterLsn, sentMs] = numbersIn(name);
-    if (lastLsn !== undefined && afterLsn !== undefined && sentMs !== undefined)
-      yield { name, afterLsn, lastLsn, sentMs, sizeBytes };
+  for await (const object of stream.list('log/', logFolderOf(lsn) + digitsOf(lsn))) {
+    const batch = batchOf(object);
+    if (batch !== undefined) yield batch;
   }
 }
 
@@ -91,15 +116,24 @@ export async function* listBatchesUpTo(stream: Archive, lsn: number, folder = 'l
 }
 
 export function newBase(stream: Archive, base: Omit<Base, 'name'>): Base {
-  return { ...base, name: uniqueName(stream, 'bases/', base.lsn, base.takenMs, base.logFromLsn, base.sizeBytes) };
+  const { lsn, takenMs, logFromLsn, sizeBytes, servedMs } = base;
+  const further = servedMs === undefined ? [] : [servedMs];
+  return { ...base, name: uniqueName(stream, 'bases/', lsn, takenMs, logFromLsn, sizeBytes, ...further) };
 }
 
 /** The oldest first. */
 export async function listBases(stream: Archive): Promise<Base[]> {
   return (await Array.fromAsync(stream.list('bases/'))).flatMap(({ name }) => {
-    const [lsn = 0, takenMs = 0, logFromLsn = 0, sizeBytes] = numbersIn(name);
-    return sizeBytes === undefined ? [] : [{ name, lsn, takenMs, logFromLsn, sizeBytes }];
+    const [lsn = 0, takenMs = 0, logFromLsn = 0, sizeBytes, servedMs] = numbersIn(name);
+    if (sizeBytes === undefined) return [];
+    return [{ name, lsn, takenMs, logFromLsn, sizeBytes, ...(servedMs !== undefined && { servedMs }) }];
   });
+}
+
+/** Without doubles, in the order of their names. */
+export function inOrder<T extends { readonly name: string }>(objects: readonly T[]): T[] {
+  const byName = new Map(objects.map((object) => [object.name, object]));
+  return [...byName.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 const CHUNKS = 'chunks/';

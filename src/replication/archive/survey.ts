@@ -4,7 +4,7 @@ import type { Archive } from './archive.ts';
 import type { DrillResult } from './archive-facts.ts';
 import type { ArchiveLimits } from './limits.ts';
 import { planTo, type RestorePlan } from './lineage.ts';
-import { type Base, type Batch, listBases, listBatches, numbersIn, uniqueName } from './stream.ts';
+import { type Base, type Batch, inOrder, listBases, listBatches, numbersIn, uniqueName } from './stream.ts';
 
 export interface DrillRecord extends DrillResult {
   /** The name of the newest base at that time. */
@@ -40,11 +40,6 @@ export async function surveyStream(
 function unlessDamaged(error: unknown): undefined {
   if (!isProblem(error, 'ArchiveDamaged')) throw error;
   return undefined;
-}
-
-function inOrder<T extends { readonly name: string }>(objects: readonly T[]): T[] {
-  const byName = new Map(objects.map((object) => [object.name, object]));
-  return [...byName.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 /** In place of the results before it. */

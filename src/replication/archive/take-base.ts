@@ -27,12 +27,13 @@ export interface BaseOrder {
 /** Problem('BackupSourceDamaged' | 'LogTruncated' | 'DiskFull' | …), or of the store */
 export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base> {
   const { stream, files, clock, storageGroup, signature, limits } = sending;
-  await putAbout(stream, { storageGroup, signature, startedMs: clock.wallMs() });
+  await putAbout(sending.root, { storageGroup, signature, startedMs: clock.wallMs() });
   const present = new Set<string>();
   if (!order.sendsAll) for await (const { name } of listChunks(stream)) present.add(name);
   order.checkWanted();
   const releaseLog = files.backups.hold(files.committedLsn - 1);
   const takenMs = Math.floor(clock.wallMs());
+  const servedMs = sending.hasBranches() ? sending.servedMs() : null;
   let snapshot: SeedSnapshot | undefined;
   try {
     snapshot = await files.takeSnapshot();
@@ -45,7 +46,7 @@ export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base
     const sent: BaseFile[] = [];
     for (const file of snapshot.manifest.files)
       sent.push(await sendFile(sending, file, { ...order, snapshot, present, progress }));
-    const base = newBase(stream, { lsn, takenMs, logFromLsn, sizeBytes });
+    const base = newBase(stream, { lsn, takenMs, logFromLsn, sizeBytes, ...(servedMs !== null && { servedMs }) });
     order.checkWanted();
     await putManifest(stream, base, { generation, chunkBytes: limits.chunkBytes, files: sent });
     return base;

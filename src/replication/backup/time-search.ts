@@ -16,12 +16,16 @@ export type RestorePoint = { readonly lsn: number } | { readonly timeMs: number 
 /** Goes through a log, files and records in their order, and finds where it stood at a time. */
 export class TimeSearch {
   readonly #timeMs: number;
+  readonly #latestMs: number;
+  #hasPassed = false;
   #lastLsn = 0;
   #endLsn = 0;
   #isLater = false;
 
-  constructor(timeMs: number) {
+  /** `latestMs`: the whole log existed by then, so a later time in it was read from a wrong clock. */
+  constructor(timeMs: number, latestMs = Number.POSITIVE_INFINITY) {
     this.#timeMs = timeMs;
+    this.#latestMs = latestMs;
   }
 
   /** Of the last record that may belong to the time asked for; 0 without one. */
@@ -30,18 +34,20 @@ export class TimeSearch {
   }
 
   file({ createdMs }: LogFileHeader): void {
+    if (this.#hasPassed || createdMs > this.#latestMs) return;
     this.#isLater = createdMs > this.#timeMs;
     if (!this.#isLater) this.#endLsn = this.#lastLsn;
   }
 
-  /** Whoever watched the log knows that the records which follow came after `timeMs`. */
+  /** Whoever watched the log knows that the records which follow came after `timeMs`, whatever they state. */
   notBefore(timeMs: number): void {
-    this.#isLater ||= timeMs > this.#timeMs;
+    this.#hasPassed ||= timeMs > this.#timeMs && timeMs <= this.#latestMs;
   }
 
   record(record: LogRecord): void {
+    if (this.#hasPassed) return;
     const statedMs = statedTimeMs(record);
-    if (statedMs !== undefined) this.#isLater = statedMs > this.#timeMs;
+    if (statedMs !== undefined && statedMs <= this.#latestMs) this.#isLater = statedMs > this.#timeMs;
     this.#lastLsn = record.lsn;
     if (!this.#isLater) this.#endLsn = record.lsn;
   }

@@ -21,7 +21,7 @@ import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyOptions } from '../copy-options.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
-import type { QuarantineFacts } from '../passive/quarantine.ts';
+import type { Quarantine, QuarantineFacts } from '../passive/quarantine.ts';
 import type { SeedReport } from '../seeding/seed-progress.ts';
 import { type RoomFacts, RoomWatch } from './room-watch.ts';
 
@@ -60,7 +60,7 @@ export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceS
   /** Of the active copy; undefined on a passive one. */
   readonly mounted: () => StorageGroup | undefined;
   readonly seed: () => SeedReport | null;
-  readonly quarantine: () => QuarantineFacts;
+  readonly quarantine: () => Pick<Quarantine, 'facts' | 'look'>;
   readonly servedMs?: () => number | null;
 }
 
@@ -75,7 +75,9 @@ export class CopyUpkeep {
     this.room = new RoomWatch(options);
     const { obstacle, archive = () => undefined, pieceSizes: { pieceBytes } = PIECE_SIZES } = options;
     const role = () => (obstacle() === undefined ? options.role() : undefined);
-    this.archiving = new CopyArchiving({ ...options, pieceBytes, role }, archive);
+    const { servedMs = () => null, quarantine } = options;
+    const onPutAside = (): void => quarantine().look();
+    this.archiving = new CopyArchiving({ ...options, pieceBytes, role, servedMs, onPutAside }, archive);
   }
 
   /** A backup to `place`, while everything goes on. Problem('BackupNotPossible' | 'BackupSourceDamaged' | …) */
@@ -165,7 +167,7 @@ export class CopyUpkeep {
       seed: seed(),
       exposedChanges: active()?.exposedChanges ?? null,
       commitTimes: active()?.commitTimes ?? null,
-      quarantine: quarantine(),
+      quarantine: quarantine().facts,
       room: this.room.facts,
       servedMs: active() === undefined ? null : (servedMs?.() ?? null),
       archive: this.archiving.facts(),

@@ -49,6 +49,6 @@ export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
     new StandbyIsLate(cluster),
     new PeopleAreServed(cluster),
     // The last one: at the end it waits for the archive, and the others want everything at rest.
-    ...(cluster.archive === undefined ? [] : [new ArchiveWatch(cluster)]),
+    ...(cluster.archive === undefined ? [] : [ArchiveWatch.of(cluster)]),
   ];
 }

@@ -1,4 +1,4 @@
-/** What befalls the store of an archive, and the links to it; and the takeover that leaves it with two branches. */
+/** Faults of an archive's store, its links and its senders' clocks; and the takeover that leaves it a lost tail. */
 import type { Random } from '../../base/random.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { archiveOf } from '../machine/simulated-archive.ts';
@@ -10,6 +10,8 @@ import { anyHost, bothWays, cut, type Fault, nothing, oneOf } from './fault.ts';
  * production. Lists are late by up to this part of it, and requests slow by up to half of that.
  */
 const LATE_PART = 1 / 2;
+const HOUR_MS = 3_600_000;
+const CLOCK_ERRORS_MS = [2 * HOUR_MS, 3 * 24 * HOUR_MS, 10 * 365 * 24 * HOUR_MS] as const;
 
 function allMachines({ hosts }: SimulatedCluster): string[] {
   return [...new Set(hosts.map(({ name }) => hostOf(name)))];
@@ -61,6 +63,18 @@ export const storeFaultKinds = Object.keys(storeFaults) as readonly (keyof typeo
 
 export const archiveFaults = {
   ...storeFaults,
+  /** As from a start without a time server until its first answer. */
+  'clock wrong for a while': (cluster, random) => {
+    if (cluster.hosts.some(({ clock }) => clock.errorMs !== 0)) return nothing;
+    const { name, clock } = anyHost(cluster, random);
+    const byMs = oneOf(random, [-1, 1]) * oneOf(random, CLOCK_ERRORS_MS);
+    cluster.story.tell(name, `its wall clock is wrong by ${byMs} ms`);
+    clock.jumpWall(byMs);
+    return () => {
+      cluster.story.tell(name, 'its wall clock is corrected');
+      clock.jumpWall(-byMs);
+    };
+  },
   /** The active copy is lost as soon as the archive has records that no other copy has: in async a branch is left. */
   'active lost ahead in the archive': (cluster) => {
     const host = cluster.serving;

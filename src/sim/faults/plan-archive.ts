@@ -41,7 +41,10 @@ export function planArchive(seed: number, { slowness, pace }: LifePlan): Archive
   return { keepMs: baseIntervalMs * (1 + random.below(2)), limits };
 }
 
-/** Up to four faults of the store; where little log is kept, also an outage that outlasts it; in async, a branch. */
+/**
+ * Up to four faults of the store and two of a clock. Where little log is kept, also an outage that outlasts it; in
+ * async, a lost tail.
+ */
 export function planArchiveFaults(
   seed: number,
   durationMs: number,
@@ -54,7 +57,16 @@ export function planArchiveFaults(
   }));
   const outage = { kind: 'store away for all' as const, ...within(random, durationMs / 2), lastsMs: durationMs / 2 };
   const loss = { kind: 'active lost ahead in the archive' as const, ...within(random, durationMs / 2) };
-  return [...drawn, ...(isTight ? [outage] : []), ...(mode === 'async' ? [{ ...loss, lastsMs: durationMs / 3 }] : [])];
+  const clocks = Array.from({ length: random.below(3) }, () => ({
+    kind: 'clock wrong for a while' as const,
+    ...within(random, durationMs),
+  }));
+  return [
+    ...drawn,
+    ...clocks,
+    ...(isTight ? [outage] : []),
+    ...(mode === 'async' ? [{ ...loss, lastsMs: durationMs / 3 }] : []),
+  ];
 }
 
 function within(random: Random, durationMs: number): Pick<PlannedFault, 'atMs' | 'lastsMs' | 'seed'> {

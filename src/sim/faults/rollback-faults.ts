@@ -59,7 +59,7 @@ export const rollbackFaults = {
     const host = oneOf(random, cluster.hosts);
     const revert = snapshotMajority(cluster, [host]);
     return () => {
-      if (!isSparable(cluster, host) || !hasPlainVotes(cluster)) return;
+      if (!isSparable(cluster, host) || !mayRevertMajority(cluster)) return;
       revert();
       host.start();
       keepOff(cluster, othersThan(cluster, host), random);
@@ -69,15 +69,15 @@ export const rollbackFaults = {
     const revert = snapshotMajority(cluster, cluster.hosts);
     const wasWhole = cluster.isWell();
     return () => {
-      if (!wasWhole || cluster.revertedCopies.size > 0 || !hasPlainVotes(cluster)) return;
+      if (!wasWhole || cluster.revertedCopies.size > 0 || !mayRevertMajority(cluster)) return;
       revert();
       for (const host of cluster.hosts) host.start();
     };
   },
 } as const satisfies Record<string, Fault>;
 
-function hasPlainVotes({ etcd, hasMovingVotes }: SimulatedCluster): boolean {
-  return etcd === undefined && !hasMovingVotes;
+function mayRevertMajority({ etcd, hasMovingVotes, archive }: SimulatedCluster): boolean {
+  return etcd === undefined && !hasMovingVotes && archive?.isAtRest !== false;
 }
 
 function othersThan({ hosts }: SimulatedCluster, host: SimulatedHost): readonly SimulatedHost[] {

@@ -3,6 +3,7 @@
  * its answer each take time. A process that is dead or stands still sends nothing, but what it has sent still lands.
  */
 import { present } from '../../base/assert.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { Archive } from '../../replication/archive/archive.ts';
@@ -48,6 +49,8 @@ export class SimulatedArchive {
   watcher: StoreWatcher | undefined;
   readonly #time: SimulatedTime;
   readonly #random: SeededRandom;
+  /** By then every request on a slow link has arrived. */
+  #slowUntilMs = 0;
 
   constructor(time: SimulatedTime, seed: number, options: ArchiveOptions) {
     this.options = options;
@@ -57,10 +60,15 @@ export class SimulatedArchive {
     this.store = new MemoryStore(new MachineClock(time, { drift: 0, startMs: 0 }).of(new SimulatedProcess('store')));
   }
 
-  /** For the process of a copy. `wrap`: a planted bug. */
-  setupFor(machine: string, process: SimulatedProcess, wrap: (history: Archive) => Archive): ArchiveSetup {
+  /** For the process of a copy. `wrap` and `formatLevel`: planted bugs. */
+  setupFor(
+    machine: string,
+    process: SimulatedProcess,
+    wrap: (history: Archive) => Archive,
+    formatLevel = HIGHEST_LEVEL,
+  ): ArchiveSetup {
     const history = wrap(this.historyIn(this.#link(machine, process)));
-    return { ...this.options, history: HISTORY, open: () => history };
+    return { ...this.options, history: HISTORY, formatLevel: () => formatLevel, open: () => history };
   }
 
   historyIn(store: ObjectStore): Archive {
@@ -71,6 +79,11 @@ export class SimulatedArchive {
   isWellFor(machine: string): boolean {
     const { full, putAnswersToLose } = this.store;
     return !(this.failing.has(machine) || this.slowMs.has(machine) || full || putAnswersToLose > 0);
+  }
+
+  /** Every object that was sent is stored and listed. That takes far less time than a revert of machines. */
+  get isAtRest(): boolean {
+    return this.#time.nowMs >= this.#slowUntilMs && this.store.listsLateMs === 0 && !this.store.hasUnlisted;
   }
 
   mend(): void {
@@ -135,6 +148,8 @@ export class SimulatedArchive {
   }
 
   #travel(machine: string, arrive: () => void): void {
-    this.#time.after(this.#random.below(LONGEST_WAY_MS + (this.slowMs.get(machine) ?? 0)), arrive);
+    const wayMs = this.#random.below(LONGEST_WAY_MS + (this.slowMs.get(machine) ?? 0));
+    if (wayMs >= LONGEST_WAY_MS) this.#slowUntilMs = Math.max(this.#slowUntilMs, this.#time.nowMs + wayMs);
+    this.#time.after(wayMs, arrive);
   }
 }

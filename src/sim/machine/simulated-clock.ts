@@ -22,6 +22,10 @@ export class MachineClock {
   #frozenAtMs: number | undefined;
   /** Somebody has set the wall clock. */
   wasSet = false;
+  /** The sum of these jumps. */
+  errorMs = 0;
+  /** Each of them, with its true time. */
+  readonly jumps: { readonly atMs: number; readonly byMs: number }[] = [];
 
   /** `drift`: 0.01 runs one in a hundred too fast. */
   constructor(time: SimulatedTime, options: { drift: number; startMs: number }) {
@@ -42,6 +46,8 @@ export class MachineClock {
 
   jumpWall(byMs: number): void {
     this.#wallOffsetMs += byMs;
+    this.errorMs += byMs;
+    this.jumps.push({ atMs: this.#time.nowMs, byMs });
     this.wasSet = true;
   }
 

@@ -1,4 +1,5 @@
 /** Planted bugs of those who write the archive. Each stands between a copy and its stream. */
+import { neededLevel } from '../../base/format-levels.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { LogItem, LogReader } from '../../log/log-reader.ts';
@@ -6,7 +7,7 @@ import { readFrame } from '../../log/record.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { chunksOf, getManifest } from '../../replication/archive/base-manifest.ts';
 import { decodeBatch, readBatch } from '../../replication/archive/batch.ts';
-import { type Batch, listBases, listBatches, newBatch } from '../../replication/archive/stream.ts';
+import { type Batch, listBases, listBatches, newBatch, numbersIn } from '../../replication/archive/stream.ts';
 import { splitFrames } from '../../replication/passive/split-frames.ts';
 import { batchNamed } from '../checkers/archive/archive-ledger.ts';
 import { readLog } from '../checkers/read-log.ts';
@@ -74,6 +75,23 @@ const believesFullStore = inStreams((stream) => ({
     }),
 }));
 
+const statesWallClockOnly = inBatches(async ({ batch, bytes }) => {
+  const clock = { sender: batch.lastLsn, monotonicMs: 0, notBeforeMs: 0 };
+  return [{ ...batch, clock }, bytes];
+});
+
+/** Longer than the retention of any simulated archive. */
+const DAY_MS = 86_400_000;
+
+const expiresByDate = inStreams((stream) => ({
+  put: async (name, plain) => {
+    await stream.put(name, plain);
+    if (!name.startsWith('bases/')) return;
+    const [, nowMs = 0] = numbersIn(name);
+    for (const base of await listBases(stream)) if (base.takenMs < nowMs - DAY_MS) await stream.remove(base.name);
+  },
+}));
+
 const common = { hasArchive: true, mode: 'sync', budgetSeeds: 20 } as const;
 
 export const archiveBugs: readonly PlantedBug[] = [
@@ -109,5 +127,29 @@ export const archiveBugs: readonly PlantedBug[] = [
     breaks: 'A3',
     faults: ['store full'],
     ports: believesFullStore,
+  },
+  {
+    ...common,
+    name: 'batch dated by the wall clock alone',
+    what: 'the name of a batch has nothing by which a restore could tell that the clock had jumped',
+    breaks: 'A2',
+    faults: ['clock wrong for a while'],
+    ports: statesWallClockOnly,
+  },
+  {
+    ...common,
+    name: 'bases expire by their dates',
+    what: 'a base is removed when the date of a new one is far enough from its own',
+    breaks: 'A2',
+    faults: ['clock wrong for a while'],
+    ports: expiresByDate,
+  },
+  {
+    ...common,
+    name: 'archive compared by LSN alone',
+    what: 'a sender takes every record in the archive for its own if its log has that LSN, and ignores the others',
+    breaks: 'A1',
+    faults: ['move', 'all rolled back'],
+    ports: { archiveLevel: neededLevel.archive },
   },
 ];

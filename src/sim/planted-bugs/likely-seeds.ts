@@ -45,5 +45,11 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'closed front end keeps the address': 2,
   'copy that no front end reaches stays': 2,
   'front end asks once': 2,
+  'uncommitted records archived': 2,
+  'archive goes on from a lost record': 5,
+  'expired base takes its chunks along': 16,
+  'batch dated by the wall clock alone': 11,
+  'bases expire by their dates': 4,
+  'archive compared by LSN alone': 4,
   'pulse stands for the disk': 5,
 };

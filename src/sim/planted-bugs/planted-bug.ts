@@ -69,6 +69,8 @@ export interface BugPorts {
   readonly wrapStorage?: (storage: CopyStorage, disk: SimulatedDisk) => CopyStorage;
   /** The cluster's history in the archive as a copy uses it, with the disk of that copy. */
   readonly wrapArchive?: (history: Archive, disk: SimulatedDisk) => Archive;
+  /** What a copy takes the format level to be when it works on the archive. */
+  readonly archiveLevel?: number;
   /** The network as the copy's process uses it. */
   readonly wrapNetwork?: (network: Network) => Network;
   /** How a host knows its front end and the addresses that move. */

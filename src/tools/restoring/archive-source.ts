@@ -10,12 +10,14 @@ import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import type { ArchiveAccess } from '../../host/archive/open-archive.ts';
 import { openStore } from '../../host/archive/open-store.ts';
 import { replaceFile } from '../../host/disk/synced-files.ts';
-import { lastDescription, listDescriptions } from '../../node/description/archived-descriptions.ts';
+import { machineClock } from '../../host/process/machine.ts';
+import { countUpTo, lastDescription, listDescriptions } from '../../node/description/archived-descriptions.ts';
 import type { ClusterDescription } from '../../node/description/cluster-description.ts';
 import { unknownEpochs } from '../../node/restoring/restored-epoch.ts';
 import { writerOf } from '../../node/restoring/restored-site.ts';
 import { sealWithKey } from '../../node/roles/sealed-setting.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
+import { branchOf, liveBranchOf } from '../../replication/archive/branches.ts';
 import { type History, historiesIn } from '../../replication/archive/histories.ts';
 import { StreamReader } from '../../replication/archive/reading/stream-reader.ts';
 import { listBases, listBatches, streamOf, streamsIn } from '../../replication/archive/stream.ts';
@@ -77,7 +79,7 @@ async function descriptionInForce(line: Line): Promise<Pick<RestoreSource, 'desc
   const faults: string[] = [];
   for (const id of isPartial ? ids : ids.slice(0, 1)) {
     const all = await listDescriptions(top.below(id));
-    const count = Math.max(1, all.findLastIndex(({ takenMs }) => takenMs <= untilMs) + 1);
+    const count = Math.max(1, countUpTo(all, untilMs, machineClock.wallMs()));
     const { description, damage } = await lastDescription(top.below(id), all.slice(0, count));
     faults.push(...(all.length === 0 ? [`The history ${id} has no description of the cluster.`] : damage));
     if (description === undefined) continue;
@@ -136,13 +138,10 @@ async function fetchOnce({ top, untilMs, isPartial }: Line, id: string, order: G
   const until = untilMs === undefined ? undefined : { timeMs: untilMs };
   const history = top.below(id);
   const { signature } = chooseStream(await streamsIn(history), storageGroup, until);
-  const stream = await streamOf(history, signature);
-  const asked = JSON.stringify([
-    id,
-    signature,
-    untilMs,
-    await new StreamReader(stream, await listBases(stream)).endLsn(),
-  ]);
+  const root = await streamOf(history, signature);
+  const live = await liveBranchOf(root);
+  const endLsn = await new StreamReader(live, await listBases(live)).endLsn();
+  const asked = JSON.stringify([id, signature, untilMs, endLsn, live.placeOf('')]);
   const notePath = `${to}.json`;
   const note = existsSync(notePath) && existsSync(to) ? decodeNote(readFileSync(notePath)) : undefined;
   if (note?.['asked'] === asked) {
@@ -151,8 +150,8 @@ async function fetchOnce({ top, untilMs, isPartial }: Line, id: string, order: G
   }
   for (const path of [notePath, to]) rmSync(path, { recursive: true, force: true });
   const assembly = { ...order, signature, until, acceptsLess: isPartial, bodies: 'all' } as const;
-  const { lsn, generation, archiveEndLsn, shortfall, damage } = await assembleFromArchive(history, assembly);
-  const sentMs = await whenSent(stream, lsn);
+  const { lsn, generation, archiveEndLsn, branch, shortfall, damage } = await assembleFromArchive(history, assembly);
+  const sentMs = await whenSent(branchOf(root, branch), lsn);
   const reached = `up to ${formatLsn(lsn)}${sentMs === undefined ? '' : `, archived at ${isoTime(sentMs)}`}`;
   const reachedMs = Math.min(sentMs ?? 0, untilMs ?? Number.POSITIVE_INFINITY);
   const log = { lsn, generation, endLsn: archiveEndLsn };

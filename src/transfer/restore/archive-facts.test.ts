@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { yieldTurn } from '../../host/process/machine.ts';
+import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
 import { CopyArchiving } from '../../replication/archive/copy-archiving.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
@@ -11,12 +13,20 @@ import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
 test('archive: its facts: a failure is as old as its first attempt, through a takeover; new settings begin anew', async (t) => {
   const { files } = await CopyWithArchive.started(t);
   const clock = new ManualClock();
-  const unusable = (): ArchiveSetup => ({ history: 'h', keepMs: DAY_MS, open: () => assert.fail('no credentials') });
+  const unusable = (): ArchiveSetup => ({
+    history: 'h',
+    keepMs: DAY_MS,
+    formatLevel: () => HIGHEST_LEVEL,
+    open: () => assert.fail('no credentials'),
+  });
   let setup = unusable();
   let epoch: number | undefined;
   const role = () => ({ epoch, turn: 1, committedLsn: files.durableLsn, activeLsn: files.durableLsn });
   const copy = { ...PIECE_SIZES, storageGroup: 'g', files, role, clock, logger: silentLogger, yieldTurn };
-  const archiving = new CopyArchiving(copy, () => setup);
+  const archiving = new CopyArchiving(
+    { ...copy, storage: { disk: new MemoryDisk() }, servedMs: () => 0, onPutAside: () => undefined },
+    () => setup,
+  );
   const after = async (ms: number) => {
     await clock.advance(ms);
     const { failingSeconds, activeSeconds } = archiving.facts() ?? assert.fail('no facts');

@@ -22,14 +22,16 @@ import type { Database } from '../../store/database/database.ts';
 import { packName } from '../../store/maintenance/pack-name.ts';
 import { Queries } from '../../store/queries.ts';
 import { bodyIdsOf } from './backup-mail.ts';
-import { inDatabase, openDatabase, replayCopy } from './replay-copy.ts';
+import { inDatabase, openDatabase, type ReplayStop, replayCopy } from './replay-copy.ts';
 
-export interface ArchiveAssembly extends Pick<CopyFetch, 'storageGroup' | 'until' | 'acceptsLess' | 'onProgress'> {
+export interface ArchiveAssembly
+  extends Pick<CopyFetch, 'storageGroup' | 'until' | 'branch' | 'acceptsLess' | 'onProgress'> {
   readonly signature: string;
   /** The copy's folder to be made: it is not there, or empty. */
   readonly to: string;
   /** Only with `all` is it a copy that may be mounted. `checked`: they are fetched and verified, and not written. */
   readonly bodies: 'all' | 'checked' | { readonly ofMailbox: string };
+  readonly stop?: ReplayStop;
 }
 
 export interface CopyFromArchive extends Omit<FetchedCopy, 'files'> {
@@ -50,7 +52,7 @@ export async function assembleFromArchive(history: Archive, options: ArchiveAsse
     const { files, ...fetched } = await fetchCopy(stream, disk, order);
     if (bodies !== 'all') await files.fetchRanges(inDatabase(root, signature, comingRanges), disk);
     onProgress('replaying the log');
-    const { generation } = await replayCopy(root);
+    const { generation } = await replayCopy(root, options.stop);
     if (bodies === 'checked') await checkBodies(files, openDatabase(root, signature), onProgress);
     else if (bodies !== 'all') {
       onProgress(`fetching the mail of ${bodies.ofMailbox}`);

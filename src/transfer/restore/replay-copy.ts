@@ -11,8 +11,14 @@ import { Database, openReader } from '../../store/database/database.ts';
 import { type Digest, digestOf } from '../../store/digest.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
 
+/** A record at which the replay commits the database, and lets somebody read it. */
+export interface ReplayStop {
+  readonly lsn: number;
+  readonly look: (root: string) => void;
+}
+
 /** Afterwards the copy in `root` is whole, and says that it comes from a backup. Resolves with the end of its log. */
-export async function replayCopy(root: string): Promise<LogPosition> {
+export async function replayCopy(root: string, stop?: ReplayStop): Promise<LogPosition> {
   const storage = new CopyFolder(root, takeSnapshot);
   const files = new CopyFiles({
     circularLogging: false,
@@ -25,6 +31,11 @@ export async function replayCopy(root: string): Promise<LogPosition> {
   });
   try {
     await files.open();
+    if (stop !== undefined) {
+      await files.applyUpTo(stop.lsn);
+      await files.commitDatabase();
+      stop.look(root);
+    }
     await files.applyAll();
     await files.commitDatabase();
     await storage.checkpointDatabase();

@@ -1,13 +1,16 @@
 /** A lone copy with an archive in memory. The story says when time passes and when sender and keeper take a step. */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { FileSystemDisk } from '../../host/disk/disk.ts';
 import { yieldTurn } from '../../host/process/machine.ts';
 import { Archive } from '../../replication/archive/archive.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
 import { ArchiveKeeper } from '../../replication/archive/archive-keeper.ts';
 import type { CopyRole } from '../../replication/archive/archived-copy.ts';
+import { putHistory } from '../../replication/archive/histories.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { LogSender } from '../../replication/archive/log-sender.ts';
 import { streamOf } from '../../replication/archive/stream.ts';
@@ -19,13 +22,17 @@ import { checkedDigest } from '../restore/replay-copy.ts';
 import { LoneCopy } from './lone-copy.ts';
 
 export const DAY_MS = 24 * 3_600_000;
+export const HISTORY = { id: '00000000000001-00000001', cluster: 'firm', family: 'a', startedMs: 1 };
 const CHUNK_BYTES = 8 * 1024;
 
 export class CopyWithArchive extends LoneCopy {
   monotonicMs = 0;
   readonly #clock = { ...this.clock, monotonicMs: () => this.monotonicMs };
   readonly bucket = new MemoryStore(this.#clock);
-  readonly history = new Archive({ store: this.bucket, key: Buffer.alloc(32, 1), random: new SeededRandom(1) });
+  readonly top = new Archive({ store: this.bucket, key: Buffer.alloc(32, 1), random: new SeededRandom(1) });
+  readonly history = this.top.below(HISTORY.id);
+  /** The format level that sender and keeper go by. */
+  archiveLevel = HIGHEST_LEVEL;
   sender!: LogSender;
   keeper!: ArchiveKeeper;
   #restores = 0;
@@ -35,6 +42,7 @@ export class CopyWithArchive extends LoneCopy {
     const copy = new CopyWithArchive(context);
     copy.formatLevel = 4;
     await copy.start();
+    await putHistory(copy.top, HISTORY);
     await copy.restartArchiving();
     return copy;
   }
@@ -51,15 +59,22 @@ export class CopyWithArchive extends LoneCopy {
       clock: this.#clock,
       logger: silentLogger,
       yieldTurn,
+      storage: { disk: new FileSystemDisk(join(root, 'copy')) },
+      servedMs: () => this.monotonicMs,
+      onPutAside: () => undefined,
+      hasBranches: () => this.archiveLevel >= neededLevel.archiveBranches,
     };
-    const parts = { ...sending, ...PIECE_SIZES, signature, limits, stream: await streamOf(history, signature) };
+    const stream = await streamOf(history, signature);
+    const parts = { ...sending, ...PIECE_SIZES, signature, limits, root: stream, fork: undefined, stream };
     const setup: ArchiveSetup = {
-      history: 'h',
+      history: HISTORY.id,
+      formatLevel: () => this.archiveLevel,
       open: () => history,
       keepMs: 14 * DAY_MS,
-      drill: (_, onProgress) => drillArchive(history, { signature, root: join(root, 'copy'), onProgress }),
+      drill: (subject, onProgress) =>
+        drillArchive(this.top, { ...subject, history: HISTORY.id, root: join(root, 'copy'), onProgress }),
     };
-    this.sender = new LogSender(parts, () => this.keeper.hurry());
+    this.sender = new LogSender(parts, { onGap: () => this.keeper.hurry(), onFork: () => undefined });
     this.keeper = new ArchiveKeeper(parts, setup, this.sender, files.log.epoch);
   }
 

@@ -66,7 +66,10 @@ export class LoneCopy {
       role: () => undefined,
       mounted: () => undefined,
       seed: () => null,
-      quarantine: () => ({ messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 }),
+      quarantine: () => ({
+        facts: { messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 },
+        look: () => undefined,
+      }),
     });
     context.after(async () => {
       await this.files.close();

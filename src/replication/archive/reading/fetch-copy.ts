@@ -15,6 +15,7 @@ import type { RestorePoint } from '../../backup/time-search.ts';
 import { DATABASE_FILE } from '../../seeding/seed-manifest.ts';
 import type { Archive } from '../archive.ts';
 import { type BaseManifest, chunksOf, getManifest } from '../base-manifest.ts';
+import { branchOf, chooseBranch, type Fork, listForks } from '../branches.ts';
 import type { RestorePlan, Step } from '../lineage.ts';
 import { type Base, listBases } from '../stream.ts';
 import { BaseFiles, sizeOfFiles } from './base-files.ts';
@@ -30,13 +31,15 @@ export interface CopyFetch {
   readonly storageGroup: string;
   /** Absent: the end of the archive. */
   readonly until?: RestorePoint | undefined;
+  /** Absent: the branch that was live at that point (branches.ts). */
+  readonly branch?: number | undefined;
   /** If the point cannot be reached, the latest one before it will do. */
   readonly acceptsLess: boolean;
   /** Without them the packs have their lengths and no bytes; `FetchedCopy.files` fetches what is needed. */
   readonly withPacks: boolean;
   /** Before so many more bytes are written. Throws if they do not fit. */
   readonly checkRoom?: (bytes: number) => Promise<void>;
-  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
   readonly onProgress: (line: string) => void;
 }
 
@@ -45,6 +48,9 @@ export interface FetchedCopy {
   readonly lsn: number;
   /** The highest record in the archive, of any branch. Clients may have seen that much, and a little more. */
   readonly archiveEndLsn: number;
+  /** That it is on, and the newest one. */
+  readonly branch: number;
+  readonly liveBranch: number;
   readonly base: Base;
   readonly files: BaseFiles;
   /** Says how far it came, if that is not as far as was asked for. */
@@ -54,19 +60,53 @@ export interface FetchedCopy {
 }
 
 /**
- * `disk`: an empty folder. Problem('ArchiveEmpty' | 'ArchiveDamaged' | 'ArchiveIncomplete' | 'RestorePointPassed'), or
- * of the store or the disk
+ * `root`: the stream's folder. `disk`: an empty folder.
+ * Problem('ArchiveEmpty' | 'ArchiveDamaged' | 'ArchiveIncomplete' | 'RestorePointPassed'), or of the store or the disk
  */
-export async function fetchCopy(stream: Archive, disk: Disk, order: CopyFetch): Promise<FetchedCopy> {
-  const bases = await listBases(stream);
+export async function fetchCopy(root: Archive, disk: Disk, order: CopyFetch): Promise<FetchedCopy> {
+  const forks = await listForks(root);
+  const liveBranch = forks.at(-1)?.number ?? 0;
+  const branch = order.branch ?? (await chooseBranch(root, forks, { ...order, nowMs: order.clock.wallMs() }));
+  if (branch > liveBranch) {
+    const state = `the archive has no branch ${branch} of it. Its newest branch is ${liveBranch}`;
+    throw new Problem('ArchiveEmpty', `Cannot restore ${order.storageGroup}: ${state}.`);
+  }
+  const bases = await Promise.all(Array.from({ length: liveBranch + 1 }, (_, each) => listBases(branchOf(root, each))));
+  const fork = forks.find(({ number }) => number === branch);
+  const usable = bases.findLastIndex((each, number) => each.length > 0 && number <= branch);
+  const isEarlier = fork !== undefined && usable >= 0 && usable < branch;
+  if (isEarlier && !order.acceptsLess) {
+    const next = `Wait for that base. To restore the abandoned branch, give \`holdfast restore\` --branch ${usable}`;
+    throw new Problem('ArchiveEmpty', `Cannot restore ${order.storageGroup}: ${withoutBase(fork)} ${next}.`);
+  }
+  const chosen = isEarlier ? usable : branch;
+  const fetched = await fetchFromBranch(branchOf(root, chosen), bases[chosen] ?? [], disk, order);
+  const ends = bases.map((each, number) => new StreamReader(branchOf(root, number), each));
+  const others = await Promise.all(ends.filter((_, number) => number !== chosen).map((reader) => reader.endLsn()));
+  const shortfall = isEarlier ? `${withoutBase(fork)} The abandoned branch is restored.` : fetched.shortfall;
+  const archiveEndLsn = Math.max(fetched.archiveEndLsn, ...others);
+  return { ...fetched, shortfall, archiveEndLsn, branch: chosen, liveBranch };
+}
+
+function withoutBase({ number, foundMs }: Fork): string {
+  return `the archive began its branch ${number} at ${timeOf(foundMs)}, after a fork, and has no base of it.`;
+}
+
+async function fetchFromBranch(
+  stream: Archive,
+  bases: readonly Base[],
+  disk: Disk,
+  order: CopyFetch,
+): Promise<Omit<FetchedCopy, 'branch' | 'liveBranch'>> {
   if (bases.length === 0) {
-    const state = 'the archive has no base of it. Its first base was not finished, or is not listed yet';
+    const state = 'the archive has no base of it. Its first base was not finished, is not listed yet, or has expired';
     throw new Problem('ArchiveEmpty', `Cannot restore ${order.storageGroup}: ${state}.`);
   }
   const reader = new StreamReader(stream, bases);
   const archiveEndLsn = await reader.endLsn();
   const { until = { lsn: archiveEndLsn } } = order;
-  const wantedLsn = 'lsn' in until ? until.lsn : await lsnAtTime(stream, bases, until.timeMs);
+  const nowMs = order.clock.wallMs();
+  const wantedLsn = 'lsn' in until ? until.lsn : await lsnAtTime(stream, bases, { ...until, nowMs });
   for (;;) {
     const plan = await reader.plan(wantedLsn);
     if (plan === undefined) throw noWay(order, wantedLsn, reader.damage);

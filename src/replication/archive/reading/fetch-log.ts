@@ -21,7 +21,7 @@ export interface LogFetch {
   readonly onStep: (step: Step) => void;
 }
 
-interface WholeFile {
+export interface WholeFile {
   readonly file: LogFile;
   readonly bytes: Buffer;
 }
@@ -41,7 +41,10 @@ export async function fetchLog(reader: StreamReader, disk: Disk, order: LogFetch
 }
 
 async function* filesOf(reader: StreamReader, { steps, generation, onStep }: LogFetch): AsyncGenerator<WholeFile> {
-  const fetch = async (step: Step) => ({ step, items: itemsOf(step, await reader.get(step.batch.name)) });
+  const fetch = async (step: Step) => ({
+    step,
+    items: itemsUpTo(step, decodeBatch(await reader.get(step.batch.name))),
+  });
   let open: WholeFile | undefined;
   for await (const { step, items } of overlapped(steps, archiveLimits.objectsAtOnce, fetch)) {
     const broken = () => reader.damaged(step.batch.name, `does not go on from ${formatLsn(open?.file.lastLsn ?? 0)}`);
@@ -60,14 +63,13 @@ async function* filesOf(reader: StreamReader, { steps, generation, onStep }: Log
   if (open !== undefined) yield open;
 }
 
-function itemsOf({ throughLsn }: Step, bytes: Buffer): readonly BatchItem[] {
-  const items = decodeBatch(bytes);
+export function itemsUpTo({ throughLsn }: Step, items: readonly BatchItem[]): readonly BatchItem[] {
   const last = items.findLastIndex((item) => item.type === 'record' && readFrame(item.frame).lsn <= throughLsn);
   return items.slice(0, last + 1);
 }
 
 /** False if it is not the next one. */
-function addRecord({ file, bytes }: WholeFile, frame: Buffer): boolean {
+export function addRecord({ file, bytes }: WholeFile, frame: Buffer): boolean {
   const position = file.endBytes;
   return (
     acceptRecord(file, decodeRecord(frame, 0, file.salt)) !== undefined && frame.copy(bytes, position) === frame.length

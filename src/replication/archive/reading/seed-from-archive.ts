@@ -10,6 +10,7 @@ import type { Disk } from '../../../log/disk.ts';
 import type { Gathering } from '../../seeding/seed-fetch.ts';
 import type { Archive } from '../archive.ts';
 import { getManifest } from '../base-manifest.ts';
+import { liveBranchOf } from '../branches.ts';
 import { listBases, streamOf } from '../stream.ts';
 import { BaseFiles, sizeOfFiles } from './base-files.ts';
 
@@ -22,7 +23,7 @@ export interface SeedFromArchive extends Gathering {
 /** Problem('ArchiveEmpty' | 'ArchiveDamaged'), or of the store or the disk */
 export async function gatherFromArchive(history: Archive, seed: SeedFromArchive): Promise<void> {
   const { disk, folder, clock, onProgress } = seed;
-  const stream = await streamOf(history, seed.signature);
+  const stream = await liveBranchOf(await streamOf(history, seed.signature));
   const base = (await listBases(stream)).at(-1);
   if (base === undefined) {
     const next = 'Wait for it (Get-Archive), or seed without -FromArchive';

@@ -86,6 +86,10 @@ export class MemoryStore implements ObjectStore {
     this.#listedFromMs.delete(name);
   }
 
+  get hasUnlisted(): boolean {
+    return this.#listed('').length < this.objects.size;
+  }
+
   get #time(): Clock {
     assert(this.#clock !== undefined, 'A store that is slow or lists late needs a clock');
     return this.#clock;

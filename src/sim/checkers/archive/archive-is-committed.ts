@@ -1,11 +1,11 @@
-/** A1: a batch holds committed records of one branch, as its name says; and a name never stands for two contents. */
+/** A1: a batch holds committed records of one branch, as its name says; and no name or LSN in it has two contents. */
 import { createHash } from 'node:crypto';
 import { formatLsn } from '../../../base/lsn.ts';
 import { readFrame } from '../../../log/record.ts';
 import { decodeBatch } from '../../../replication/archive/batch.ts';
 import type { Batch } from '../../../replication/archive/stream.ts';
 import { type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
-import { batchNamed } from './archive-ledger.ts';
+import { batchNamed, branchNamed } from './archive-ledger.ts';
 import type { WrittenRecords } from './written-records.ts';
 
 export class ArchiveIsCommitted {
@@ -13,6 +13,8 @@ export class ArchiveIsCommitted {
   readonly #written: WrittenRecords;
   /** By name. Of the plain content: a chunk that is sent again is sealed with another salt. */
   readonly #hashes = new Map<string, string>();
+  /** The checksums of the records that were sent, by branch and LSN. */
+  readonly #checksums = new Map<string, number>();
 
   constructor(cluster: SimulatedCluster, written: WrittenRecords) {
     this.#cluster = cluster;
@@ -31,13 +33,22 @@ export class ArchiveIsCommitted {
     this.#checkCommitted(machine, batch.lastLsn);
   }
 
-  #checkRecords(machine: string, { afterLsn, lastLsn }: Batch, plain: Buffer): void {
+  /** The checksum that the last record of `batch` was sent with. */
+  checksumOf({ name, lastLsn }: Batch): number | undefined {
+    return this.#checksums.get(`${branchNamed(name)} ${lastLsn}`);
+  }
+
+  #checkRecords(machine: string, { name, afterLsn, lastLsn }: Batch, plain: Buffer): void {
     const what = `${machine} sends the records behind ${formatLsn(afterLsn)} up to ${formatLsn(lastLsn)}`;
     let previousLsn = afterLsn;
     for (const item of decodeBatch(plain)) {
       if (item.type !== 'record') continue;
-      const { lsn } = readFrame(item.frame);
-      const written = this.#written.get(lsn);
+      const { lsn, crc } = readFrame(item.frame);
+      const key = `${branchNamed(name)} ${lsn}`;
+      if ((this.#checksums.get(key) ?? crc) !== crc)
+        throw new Violation('A1', `${what} to a branch that has another ${formatLsn(lsn)}`);
+      this.#checksums.set(key, crc);
+      const written = this.#written.get({ lsn, crc });
       if (written?.record.frame.equals(item.frame) !== true || written.previousLsn !== previousLsn)
         throw new Violation('A1', `${what}, and no log has this ${formatLsn(lsn)} behind ${formatLsn(previousLsn)}`);
       previousLsn = lsn;

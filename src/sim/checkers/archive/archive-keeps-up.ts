@@ -20,6 +20,8 @@ export interface Acknowledgement {
   readonly atMs: number;
   /** A restore to this time must have it. */
   wallMs: number;
+  /** No clock was wrong at that time. */
+  isDated: boolean;
 }
 
 export function slownessOf({ timing }: SimulatedCluster): number {
@@ -66,7 +68,7 @@ export class ArchiveKeepsUp {
   /** It may have expired since. */
   #checkCounted(host: SimulatedHost): void {
     const lsn = host.liveView === undefined ? null : (host.copy.upkeep.archiving.facts()?.archivedLsn ?? null);
-    if (lsn === null || holds(this.#ledger.ever.batches, lsn)) return;
+    if (lsn === null || holds(this.#ledger.ofAllBranches.batches, lsn)) return;
     throw new Violation('A3', `${host.name} counts ${formatLsn(lsn)} as archived, and the store never had it`);
   }
 

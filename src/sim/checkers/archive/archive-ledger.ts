@@ -3,16 +3,19 @@ import { asBuffer } from '../../../base/bytes.ts';
 import { chunksOf, getManifest } from '../../../replication/archive/base-manifest.ts';
 import type { Contents } from '../../../replication/archive/lineage.ts';
 import { unseal } from '../../../replication/archive/sealing.ts';
-import { type Base, type Batch, numbersIn } from '../../../replication/archive/stream.ts';
+import { type Base, type Batch, batchOf, numbersIn } from '../../../replication/archive/stream.ts';
 import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
 
-/** HISTORY/streams/STREAM/ */
-const STREAM_FOLDER = /^(?:[^/]+\/){3}/;
+/** HISTORY/streams/STREAM/, and the folder of a later branch. */
+const STREAM_FOLDER = /^(?:[^/]+\/){3}(?:branch-\d+\/)?/;
 
 /** Names are whole here. */
 export function batchNamed(name: string): Batch | undefined {
-  const [lastLsn = 0, afterLsn = 0, sentMs = 0] = numbersIn(name);
-  return name.includes('/log/') ? { name, lastLsn, afterLsn, sentMs, sizeBytes: 0 } : undefined;
+  return name.includes('/log/') ? batchOf({ name, sizeBytes: 0 }) : undefined;
+}
+
+export function branchNamed(name: string): number {
+  return Number(/\/branch-(\d+)\//.exec(name)?.[1] ?? 0);
 }
 
 function baseNamed(name: string): Base | undefined {
@@ -21,35 +24,53 @@ function baseNamed(name: string): Base | undefined {
 }
 
 export class ArchiveLedger {
+  /** The number of the newest branch. */
+  liveBranch = 0;
   readonly #archive: SimulatedArchive;
   readonly #batches: Batch[] = [];
   readonly #bases: Base[] = [];
   /** By base. */
   readonly #chunks = new Map<string, readonly string[]>();
+  readonly #storedMs = new Map<string, number>();
 
   constructor(archive: SimulatedArchive) {
     this.#archive = archive;
   }
 
+  /** Of the live branch, like `present`. */
   get ever(): Contents {
+    if (this.liveBranch === 0) return this.ofAllBranches;
+    const isLive = ({ name }: { name: string }): boolean => branchNamed(name) === this.liveBranch;
+    return { bases: this.#bases.filter(isLive), batches: this.#batches.filter(isLive) };
+  }
+
+  get ofAllBranches(): Contents {
     return { bases: this.#bases, batches: this.#batches };
   }
 
   get present(): Contents {
     const isThere = ({ name }: { name: string }): boolean => this.#archive.store.objects.has(name);
-    return { bases: this.#bases.filter(isThere), batches: this.#batches.filter(isThere) };
+    const { bases, batches } = this.ever;
+    return { bases: bases.filter(isThere), batches: batches.filter(isThere) };
   }
 
   opened(name: string, sealed: Uint8Array): Buffer {
     return unseal(this.#archive.key, name, asBuffer(sealed), name);
   }
 
-  /** True if it is a base. */
-  async add(name: string, sealed: Uint8Array): Promise<boolean> {
+  /** When it was taken. Once a clock was set, its name does not tell, and this is when it was stored. */
+  timeOf(base: Base): number {
+    return this.#storedMs.get(base.name) ?? base.takenMs;
+  }
+
+  /** True if it is a base. `nowMs`: undefined while no clock was set. */
+  async add(name: string, sealed: Uint8Array, nowMs: number | undefined): Promise<boolean> {
+    if (name.includes('/branches/')) this.liveBranch = Math.max(this.liveBranch, numbersIn(name)[0] ?? 0);
     const [batch, base] = [batchNamed(name), baseNamed(name)];
     if (batch !== undefined) insert(this.#batches, batch);
     if (base === undefined) return false;
     insert(this.#bases, base);
+    if (nowMs !== undefined) this.#storedMs.set(name, nowMs);
     const { files } = await getManifest({ get: () => Promise.resolve(this.opened(name, sealed)) }, base);
     const folder = STREAM_FOLDER.exec(name)?.[0] ?? '';
     const chunks = files.flatMap(chunksOf).map((chunk) => folder + chunk);

@@ -5,7 +5,8 @@
 import { present } from '../../../base/assert.ts';
 import { formatLsn } from '../../../base/lsn.ts';
 import { isProblem, messageOf } from '../../../base/problem.ts';
-import { planUpTo } from '../../../replication/archive/lineage.ts';
+import { branchOf } from '../../../replication/archive/branches.ts';
+import { planTo, planUpTo } from '../../../replication/archive/lineage.ts';
 import type { ObjectStore } from '../../../replication/archive/object-store.ts';
 import { lsnAtTime } from '../../../replication/archive/reading/find-time.ts';
 import { streamOf } from '../../../replication/archive/stream.ts';
@@ -14,6 +15,7 @@ import type { RestorePoint } from '../../../replication/backup/time-search.ts';
 import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
 import { Violation } from '../../simulated-cluster.ts';
 import type { ArchiveLedger } from './archive-ledger.ts';
+import type { ArchiveTimes } from './archive-times.ts';
 import { digestFromZero, type Restored, restoreArchive } from './restore-archive.ts';
 import type { WrittenRecords } from './written-records.ts';
 
@@ -21,8 +23,10 @@ export class ArchiveRestores {
   readonly #archive: SimulatedArchive;
   readonly #ledger: ArchiveLedger;
   readonly #written: WrittenRecords;
+  readonly #times: ArchiveTimes;
 
-  constructor(archive: SimulatedArchive, ledger: ArchiveLedger, written: WrittenRecords) {
+  constructor(archive: SimulatedArchive, ledger: ArchiveLedger, written: WrittenRecords, times: ArchiveTimes) {
+    this.#times = times;
     this.#archive = archive;
     this.#ledger = ledger;
     this.#written = written;
@@ -36,9 +40,9 @@ export class ArchiveRestores {
   }
 
   /** Of everything in the store, listed yet or not. It must reach `leastLsn`. */
-  async restore(until: RestorePoint | undefined, leastLsn: number): Promise<Restored> {
+  async restore(until: RestorePoint | undefined, leastLsn: number, branch?: number): Promise<Restored> {
     const what = `a restore to ${JSON.stringify(until ?? 'the end')}`;
-    const restored = await this.#restoreFrom(this.#wholeStore(), until).catch((error: unknown) => {
+    const restored = await this.#restoreFrom(this.#wholeStore(), until, branch).catch((error: unknown) => {
       throw isProblem(error) ? new Violation('A2', `${what} fails: ${messageOf(error)}`) : error;
     });
     const { lsn, damage, shortfall } = restored;
@@ -67,19 +71,25 @@ export class ArchiveRestores {
 
   /** The same for many times. A restore is made only where the search for its record comes too short. */
   async findTimes(points: readonly { readonly wallMs: number; readonly lsn: number }[]): Promise<void> {
-    const stream = await streamOf(this.#archive.historyIn(this.#wholeStore()), this.#signature.toString('hex'));
+    const root = await streamOf(this.#archive.historyIn(this.#wholeStore()), this.#signature.toString('hex'));
+    const stream = branchOf(root, this.#ledger.liveBranch);
+    const { nowMs } = this.#times;
     const contents = this.#ledger.present;
     for (const { wallMs, lsn } of points) {
       const leastLsn = this.#leastLsnAt(wallMs, lsn);
-      const hasBase = contents.bases.some(({ takenMs }) => takenMs <= wallMs);
-      const foundLsn = hasBase ? await lsnAtTime(stream, contents.bases, wallMs) : 0;
+      const foundLsn = await lsnAtTime(stream, contents.bases, { timeMs: wallMs, nowMs }).catch((error: unknown) => {
+        if (!isProblem(error, 'RestorePointPassed')) throw error;
+        return 0;
+      });
+      // A record in a gap of the archive only says that the restore cannot reach its point.
+      if (planTo(contents, foundLsn) !== undefined) this.#times.checkNotLater(wallMs, foundLsn);
       if ((planUpTo(contents, foundLsn)?.lsn ?? 0) < leastLsn) await this.restore({ timeMs: wallMs }, leastLsn);
     }
   }
 
   #leastLsnAt(timeMs: number, lsn: number): number {
     const { bases, batches } = this.#ledger.ever;
-    return planUpTo({ bases: bases.filter(({ takenMs }) => takenMs <= timeMs), batches }, lsn)?.lsn ?? 0;
+    return planUpTo({ bases: bases.filter((base) => this.#ledger.timeOf(base) <= timeMs), batches }, lsn)?.lsn ?? 0;
   }
 
   #wholeStore(): MemoryStore {
@@ -92,12 +102,21 @@ export class ArchiveRestores {
     return present(this.#written.signature, 'What is archived was seen in a log');
   }
 
-  async #restoreFrom(store: ObjectStore, until: RestorePoint | undefined): Promise<Restored> {
+  async #restoreFrom(store: ObjectStore, until: RestorePoint | undefined, number?: number): Promise<Restored> {
     const signature = this.#signature;
-    const restored = await restoreArchive(this.#archive, { store, signature, until });
+    const restored = await restoreArchive(this.#archive, {
+      store,
+      signature,
+      until,
+      branch: number,
+      nowMs: this.#times.nowMs,
+    });
     const { lsn, records, digest, base } = restored;
     const what = `the restore of ${formatLsn(lsn)} from the base at ${formatLsn(base.lsn)}`;
-    const branch = present(this.#written.branchTo(lsn), `Every record up to ${formatLsn(lsn)} was seen in a log`);
+    const branch = present(
+      this.#written.branchTo({ lsn, crc: records.at(-1)?.crc ?? 0 }),
+      `Every record up to ${formatLsn(lsn)} was seen in a log`,
+    );
     const tail = branch.slice(-records.length);
     const stranger = records.find(({ frame }, index) => tail[index]?.frame.equals(frame) !== true);
     if (stranger !== undefined)

@@ -3,18 +3,20 @@
  * when the three checks are made. It has a timer of its own, since it also looks at stories that nobody samples.
  */
 import { present } from '../../../base/assert.ts';
-import { formatLsn } from '../../../base/lsn.ts';
+import { epochOf, formatLsn } from '../../../base/lsn.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { planTo, planUpTo } from '../../../replication/archive/lineage.ts';
+import type { Batch } from '../../../replication/archive/stream.ts';
 import type { RestorePoint } from '../../../replication/backup/time-search.ts';
 import { archiveOf, type SimulatedArchive, type StoreWatcher } from '../../machine/simulated-archive.ts';
-import { START_WALL_MS } from '../../machine/simulated-clock.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
 import type { SimulatedHost } from '../../simulated-host.ts';
+import { readLog } from '../read-log.ts';
 import { ArchiveIsCommitted } from './archive-is-committed.ts';
 import { type Acknowledgement, ArchiveKeepsUp, slownessOf } from './archive-keeps-up.ts';
-import { ArchiveLedger } from './archive-ledger.ts';
+import { ArchiveLedger, batchNamed } from './archive-ledger.ts';
 import { ArchiveRestores } from './archive-restores.ts';
+import { ArchiveTimes } from './archive-times.ts';
 import type { Restored } from './restore-archive.ts';
 import { WrittenRecords } from './written-records.ts';
 
@@ -35,12 +37,20 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   readonly #archive: SimulatedArchive;
   readonly #random: SeededRandom;
   readonly #written = new WrittenRecords();
-  readonly #acknowledged: Acknowledgement[] = [];
+  readonly #times: ArchiveTimes;
+  #acknowledged: Acknowledgement[] = [];
   readonly #isCommitted: ArchiveIsCommitted;
   readonly #restores: ArchiveRestores;
   readonly #keepsUp: ArchiveKeepsUp;
   #restoresLeft = RESTORES_PER_RUN;
   #restoreDueMs: number;
+  #wasReverted = false;
+
+  /** The store is not reverted with the cluster, so one watch lasts for the whole run. */
+  static of(cluster: SimulatedCluster): ArchiveWatch {
+    const { watcher } = archiveOf(cluster);
+    return watcher instanceof ArchiveWatch ? watcher : new ArchiveWatch(cluster);
+  }
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
@@ -49,7 +59,8 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     this.#random = new SeededRandom(cluster.seed ^ 0xa5c5);
     this.ledger = new ArchiveLedger(this.#archive);
     this.#isCommitted = new ArchiveIsCommitted(cluster, this.#written);
-    this.#restores = new ArchiveRestores(this.#archive, this.ledger, this.#written);
+    this.#times = new ArchiveTimes(cluster);
+    this.#restores = new ArchiveRestores(this.#archive, this.ledger, this.#written, this.#times);
     this.#keepsUp = new ArchiveKeepsUp(cluster, this.ledger);
     this.#restoreDueMs = this.#nextRestoreMs();
     this.#lookLater();
@@ -57,19 +68,31 @@ export class ArchiveWatch implements Checker, StoreWatcher {
 
   answered(_host: SimulatedHost, _epoch: number, lsn: number): void {
     if (lsn <= (this.#acknowledged.at(-1)?.lsn ?? 0)) return;
-    this.#acknowledged.push({ lsn, atMs: this.#cluster.time.nowMs, wallMs: this.#latestWallMs() });
+    const { nowMs: wallMs, areClocksRight: isDated } = this.#times;
+    this.#acknowledged.push({ lsn, atMs: this.#cluster.time.nowMs, wallMs, isDated });
+  }
+
+  /** What was acknowledged so far may be on a branch that will be abandoned. */
+  registerWentBack(): void {
+    this.#acknowledged = [];
+    this.#wasReverted = true;
+    this.#times.forgetBatches();
   }
 
   sent(machine: string, name: string, sealed: Uint8Array): void {
     this.#guarded(() => {
       if (!name.includes('/chunks/')) this.#learn();
       this.#isCommitted.check(machine, name, this.ledger.opened(name, sealed));
+      const batch = batchNamed(name);
+      if (batch !== undefined) this.#noteTimes(machine, batch);
+      if (name.includes('/branches/')) this.#checkFork(machine);
     });
   }
 
   stored(name: string, sealed: Uint8Array): void {
     this.#guarded(async () => {
-      if (await this.ledger.add(name, sealed)) this.#restores.checkBasesAreWhole();
+      const { wasClockSet, nowMs } = this.#times;
+      if (await this.ledger.add(name, sealed, wasClockSet ? nowMs : undefined)) this.#restores.checkBasesAreWhole();
     });
   }
 
@@ -78,26 +101,64 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   }
 
   /** For stories. It is checked like every other one. */
-  restore(until?: RestorePoint): Promise<Restored> {
+  restore(until?: RestorePoint, branch?: number): Promise<Restored> {
     this.#learn();
-    return this.#restores.restore(until, 0);
+    return this.#restores.restore(until, 0, branch);
   }
 
   async ended(): Promise<void> {
     const cluster = this.#cluster;
     const { endLsn } = present(cluster.serving?.view, 'In the end a copy serves');
     const limitMs = END_LIMIT_MS * slownessOf(cluster) + this.#archive.options.limits.upkeepMs;
-    const isRestorable = (): boolean => (planUpTo(this.ledger.present, this.#endLsn)?.lsn ?? 0) >= endLsn;
+    const isRestorable = (): boolean =>
+      (planUpTo(this.ledger.present, this.#endLsn)?.lsn ?? 0) >= endLsn && this.#unnoticedFork() === undefined;
     for (const untilMs = cluster.time.nowMs + limitMs; !isRestorable(); await cluster.sleep(this.#intervalMs)) {
       if (cluster.time.nowMs < untilMs) continue;
+      const foreign = this.#unnoticedFork();
+      if (foreign !== undefined)
+        throw new Violation('A1', `the live branch has a ${formatLsn(foreign.lastLsn)} that the active copy lacks`);
       const facts = JSON.stringify(cluster.serving?.copy.upkeep.archiving.facts());
       throw new Violation('A3', `all is mended, and no base in the archive leads to ${formatLsn(endLsn)}: ${facts}`);
     }
     this.#learn();
     await this.#restores.restore(undefined, endLsn);
     await this.#restoreToSomeTime();
-    const kept = this.#wasClockSet ? [] : this.#withinRetention();
+    const kept = this.#restorePoints();
     await this.#restores.findTimes(kept.filter((_, index) => index % Math.ceil(kept.length / SEARCHED_TIMES) === 0));
+  }
+
+  #noteTimes(machine: string, batch: Batch): void {
+    this.#times.sent(machine, batch);
+    if (!this.#times.isUnmeasurable(machine, batch)) return;
+    for (const each of this.#acknowledged) if (each.lsn > batch.afterLsn) each.isDated = false;
+  }
+
+  /** Losses and copies that were replaced without knowing it are no forks. */
+  #checkFork(machine: string): void {
+    if (!this.#hasDiskGoneBack)
+      throw new Violation('A1', `${machine} begins a new branch, although no disk was reverted or lost`);
+    this.#times.forgetBatches();
+  }
+
+  /**
+   * A batch of the live branch that the served history lacks, although no loss is on record. A log that begins after
+   * it can no longer be compared with it.
+   */
+  #unnoticedFork(): Batch | undefined {
+    const { serving, group } = this.#cluster;
+    if (!this.#wasReverted || serving === undefined) return undefined;
+    const { records } = readLog(serving.home.disk);
+    const checksums = new Map(records.map(({ lsn, crc }) => [lsn, crc]));
+    return this.ledger.present.batches.find(
+      (batch) =>
+        batch.lastLsn >= (records[0]?.lsn ?? 0) &&
+        epochOf(batch.lastLsn) >= (group?.lossy?.epoch ?? 0) &&
+        checksums.get(batch.lastLsn) !== this.#isCommitted.checksumOf(batch),
+    );
+  }
+
+  get #hasDiskGoneBack(): boolean {
+    return this.#cluster.hosts.some(({ losses }) => losses.disks > 0);
   }
 
   get #intervalMs(): number {
@@ -139,36 +200,34 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     );
     const heardLsn = Math.min(...following.map(({ database }) => database?.appliedLsn ?? 0));
     const unheard = this.#acknowledged.slice(this.#acknowledged.findLastIndex(({ lsn }) => lsn <= heardLsn) + 1);
-    for (const each of unheard) if (time.nowMs - each.atMs > NEWS_MS) each.wallMs = this.#latestWallMs();
+    for (const each of unheard) if (time.nowMs - each.atMs > NEWS_MS) this.#dateNow(each);
   }
 
-  /** A time means nothing certain once a clock was set: then it is a record that the archive can give. */
+  #dateNow(acknowledgement: Acknowledgement): void {
+    acknowledgement.wallMs = this.#times.nowMs;
+    acknowledgement.isDated = this.#times.areClocksRight;
+  }
+
+  /** Where no time is promised, it is a record that the archive can give. */
   async #restoreToSomeTime(): Promise<void> {
-    const wasSet = this.#wasClockSet;
-    const choice = wasSet ? this.#acknowledged : this.#withinRetention();
+    const points = this.#restorePoints();
+    const choice = points.length > 0 ? points : this.#acknowledged;
     const point = choice[this.#random.below(Math.max(1, choice.length))];
     if (point === undefined) return;
     const { lsn, wallMs } = point;
-    if (!wasSet) await this.#restores.restoreToTime(wallMs, lsn);
+    if (points.length > 0) await this.#restores.restoreToTime(wallMs, lsn);
     else if (planTo(this.ledger.present, lsn) !== undefined) await this.#restores.restore({ lsn }, lsn);
   }
 
-  get #wasClockSet(): boolean {
-    return this.#cluster.hosts.some(({ clock }) => clock.wasSet);
-  }
-
-  #withinRetention(): readonly Acknowledgement[] {
-    const sinceMs = this.#latestWallMs() - this.#archive.options.keepMs;
-    return this.#acknowledged.filter(({ wallMs }) => wallMs > sinceMs);
+  /** Those within the retention at which no clock was wrong. */
+  #restorePoints(): readonly Acknowledgement[] {
+    const sinceMs = this.#times.nowMs - this.#archive.options.keepMs;
+    const { promisedUpToMs } = this.#times;
+    return this.#acknowledged.filter(({ wallMs, isDated }) => isDated && wallMs > sinceMs && wallMs < promisedUpToMs);
   }
 
   #nextRestoreMs(): number {
     return this.#cluster.time.nowMs + this.#random.below(2 * this.#archive.options.limits.baseIntervalMs);
-  }
-
-  #latestWallMs(): number {
-    const { hosts, hub, time } = this.#cluster;
-    return Math.ceil(Math.max(START_WALL_MS + time.nowMs, ...[...hosts, hub].map(({ clock }) => clock.wallMs())));
   }
 
   #learn(): void {

@@ -18,7 +18,7 @@ import { SimulatedProcess } from '../../machine/simulated-process.ts';
 import { SimulatedTime } from '../../machine/simulated-time.ts';
 import { readLog } from '../read-log.ts';
 
-export interface Restored extends Pick<FetchedCopy, 'lsn' | 'base' | 'shortfall' | 'damage'> {
+export interface Restored extends Pick<FetchedCopy, 'lsn' | 'branch' | 'base' | 'shortfall' | 'damage'> {
   /** Those of its log files. */
   readonly records: readonly LogRecord[];
   readonly digest: Digest;
@@ -28,19 +28,23 @@ export interface RestoreOrder {
   readonly store: ObjectStore;
   readonly signature: Buffer;
   readonly until: RestorePoint | undefined;
+  readonly branch?: number | undefined;
+  /** On the restoring machine. */
+  readonly nowMs: number;
 }
 
 /** As far as it comes, with every body read. Problems of fetchCopy and of the replay, and Problem('BodyDamaged') */
 export async function restoreArchive(archive: SimulatedArchive, order: RestoreOrder): Promise<Restored> {
-  const { store, signature, until } = order;
+  const { store, signature, until, branch, nowMs } = order;
   const target = new MemoryDisk();
   const stream = await streamOf(archive.historyIn(store), signature.toString('hex'));
   const fetched = await fetchCopy(stream, target, {
     storageGroup: 'the simulated storage group',
     until,
+    branch,
     acceptsLess: true,
     withPacks: true,
-    clock: { monotonicMs: () => 0 },
+    clock: { monotonicMs: () => 0, wallMs: () => nowMs },
     onProgress: () => undefined,
   });
   const files = target.files();

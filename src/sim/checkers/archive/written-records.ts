@@ -1,6 +1,7 @@
 /**
  * Every record that a copy was seen to have in its log, with the one before it: a tree, whose branches are what lossy
- * takeovers leave behind. It is read from the disks, so it owes nothing to the archive that is held against it.
+ * takeovers and reverted machines leave behind.
+ * It is read from the disks, so it owes nothing to the archive that is held against it.
  */
 import { decodeHeader, emptyLogFile, LOG_HEADER_BYTES } from '../../../log/log-file.ts';
 import type { LogRecord } from '../../../log/record.ts';
@@ -12,12 +13,17 @@ export interface WrittenRecord {
   readonly record: LogRecord;
   /** 0 before the first one. */
   readonly previousLsn: number;
+  /** Tells records with that LSN apart. It is a header's checksum instead if an empty file lies between. */
+  readonly previousChain: number;
 }
 
 export class WrittenRecords {
   /** Of the log; undefined before its first record. */
   signature: Buffer | undefined;
-  readonly #records = new Map<number, WrittenRecord>();
+  /** By LSN, which is used again after a revert. */
+  readonly #records = new Map<number, WrittenRecord[]>();
+  /** By the checksum of a header, that of the last record before its file. */
+  readonly #chainBeforeEmptyFile = new Map<number, number>();
   /** By disk, the stamps of the files that were read. */
   readonly #read = new Map<SimulatedDisk, Set<number>>();
 
@@ -34,30 +40,33 @@ export class WrittenRecords {
     for (const name of disk.list(LOG_FOLDER)) look(`${LOG_FOLDER}/${name}`);
   }
 
-  get(lsn: number): WrittenRecord | undefined {
-    return this.#records.get(lsn);
+  get({ lsn, crc }: Pick<LogRecord, 'lsn' | 'crc'>): WrittenRecord | undefined {
+    return this.#records.get(lsn)?.find(({ record }) => record.crc === crc);
   }
 
-  /** From the beginning of the log to `lsn`. Undefined if one of them was never seen. */
-  branchTo(lsn: number): LogRecord[] | undefined {
+  /** From the beginning of the log to `last`. Undefined if one of them was never seen. */
+  branchTo(last: Pick<LogRecord, 'lsn' | 'crc'>): LogRecord[] | undefined {
     const branch: LogRecord[] = [];
-    for (let at = lsn; at > 0; ) {
-      const written = this.#records.get(at);
-      if (written === undefined) return undefined;
-      branch.push(written.record);
-      at = written.previousLsn;
+    for (let written = this.get(last); written !== undefined; ) {
+      const { record, previousLsn: lsn, previousChain: crc } = written;
+      branch.push(record);
+      if (lsn === 0) return branch.reverse();
+      written = this.get({ lsn, crc: this.#chainBeforeEmptyFile.get(crc) ?? crc }) ?? this.#records.get(lsn)?.at(-1);
     }
-    return branch.reverse();
+    return undefined;
   }
 
   #learnFile(bytes: Buffer): void {
     const header = decodeHeader(bytes.subarray(0, LOG_HEADER_BYTES));
     if (header === undefined) return;
-    let { previousLsn } = header;
+    let { previousLsn, previousChain } = header;
+    this.#chainBeforeEmptyFile.set(header.crc, this.#chainBeforeEmptyFile.get(previousChain) ?? previousChain);
     scanRecords(bytes, emptyLogFile(header, undefined), (record) => {
       this.signature ??= header.signature;
-      if (!this.#records.has(record.lsn)) this.#records.set(record.lsn, { record, previousLsn });
-      previousLsn = record.lsn;
+      const others = this.#records.get(record.lsn) ?? [];
+      if (this.get(record) === undefined)
+        this.#records.set(record.lsn, [...others, { record, previousLsn, previousChain }]);
+      [previousLsn, previousChain] = [record.lsn, record.crc];
     });
   }
 }

@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { correctedTimes, hasJumpBack, presentReading, type Reading } from './clock-corrections.ts';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const DAY_MS = 24 * HOUR_MS;
+const YEAR_MS = 365 * DAY_MS;
+const START_MS = Date.UTC(2026, 0, 1);
+
+/** One process sends a batch every minute, with a clock that is wrong by `errorMs`, after `downMs` without any. */
+interface Stretch {
+  readonly sender: number;
+  readonly errorMs?: number;
+  readonly downMs?: number;
+  readonly batches?: number;
+}
+
+function archiveOf(stretches: readonly Stretch[]) {
+  const trueTimes: number[] = [];
+  const readings: Reading[] = [];
+  let nowMs = START_MS;
+  for (const { sender, errorMs = 0, downMs = 0, batches = 10 } of stretches) {
+    nowMs += downMs;
+    for (let count = 0; count < batches; count++) {
+      nowMs += MINUTE_MS;
+      const sentMs = nowMs + errorMs;
+      trueTimes.push(nowMs);
+      readings.push({ sentMs, clock: { sender, monotonicMs: nowMs - sender * DAY_MS, notBeforeMs: sentMs - 2_000 } });
+    }
+  }
+  return { trueTimes, readings, nowMs: nowMs + MINUTE_MS };
+}
+
+/** For a time right after each batch: how many batches the restore has too many, or lacks if negative. */
+function errorsOf(stretches: readonly Stretch[], laterMs = 0): number[] {
+  const { trueTimes, readings, nowMs } = archiveOf(stretches);
+  return trueTimes.map((trueMs, index) => {
+    const times = correctedTimes([...readings, presentReading(nowMs + laterMs)], trueMs + 10_000, nowMs + laterMs);
+    return times.slice(0, -1).findLastIndex((ms) => ms <= trueMs + 10_000) - index;
+  });
+}
+
+const exact = (errors: readonly number[]): boolean => errors.every((error) => error === 0);
+
+for (const errorMs of [-10 * YEAR_MS, -3 * DAY_MS, -5 * MINUTE_MS, -30_000, 30_000, 5 * MINUTE_MS, DAY_MS, YEAR_MS]) {
+  test(`clock corrections: a sender's clock is wrong by ${errorMs} ms: every restore point is exact`, () => {
+    const [right, wrong] = [{ sender: 1 }, { sender: 1, errorMs }];
+    for (const laterMs of [0, 40 * DAY_MS]) {
+      assert.ok(exact(errorsOf([right, wrong, right], laterMs)), 'briefly');
+      assert.ok(exact(errorsOf([right, { ...wrong, batches: 300 }, right], laterMs)), 'for long');
+      assert.ok(exact(errorsOf([right, wrong, right, wrong, right], laterMs)), 'twice');
+    }
+    if (Math.abs(errorMs) > HOUR_MS) assert.ok(exact(errorsOf([right, wrong])), 'still');
+    assert.ok(exact(errorsOf([right, wrong]).slice(0, 9)), 'still, for earlier points');
+  });
+}
+
+for (const errorMs of [-3 * DAY_MS, 3 * DAY_MS, YEAR_MS]) {
+  test(`clock corrections: a host starts with a clock that is wrong by ${errorMs} ms: other points stay exact`, () => {
+    const started = { sender: 2, errorMs };
+    assert.ok(exact(errorsOf([{ sender: 1 }, { ...started, downMs: 5 * MINUTE_MS }, { sender: 2 }])), 'corrected');
+    const errors = errorsOf([{ sender: 1 }, started, { sender: 1 }, started, { sender: 1 }]);
+    assert.ok(exact([...errors.slice(0, 10), ...errors.slice(20, 30), ...errors.slice(40)]), 'senders take turns');
+    assert.ok(
+      errors.every((error) => Math.abs(error) <= 1),
+      'its own batches are off by one pause at most',
+    );
+  });
+}
+
+test('clock corrections: the archive begins under a wrong clock: points after its correction are exact', () => {
+  for (const errorMs of [-YEAR_MS, 30 * MINUTE_MS, YEAR_MS]) {
+    const errors = errorsOf([
+      { sender: 1, errorMs },
+      { sender: 1, batches: 100 },
+    ]);
+    // Half an hour ahead, the first batches state times that come again. The first clock to show a time counts.
+    assert.ok(exact([...errors.slice(10, 29), ...errors.slice(40)]), `${errorMs}`);
+  }
+});
+
+test('clock corrections: days of downtime, and later a clock that is days behind: the downtime is no error', () => {
+  for (const errorMs of [-3 * DAY_MS, -5 * DAY_MS]) {
+    const back = { sender: 2, downMs: 5 * DAY_MS };
+    assert.ok(exact(errorsOf([{ sender: 1 }, back, { sender: 2, errorMs }, { sender: 2 }])));
+    assert.ok(exact(errorsOf([{ sender: 1 }, back, { sender: 2, errorMs }])));
+  }
+});
+
+test('clock corrections: two jumps forward and one back: earlier and later points are exact', () => {
+  const errors = errorsOf([0, YEAR_MS, 2 * YEAR_MS, 0].map((errorMs) => ({ sender: 1, errorMs })));
+  assert.ok(exact([...errors.slice(0, 9), ...errors.slice(30)]));
+});
+
+test('clock corrections: senders take turns while the clock of one is wrong: its earlier batches tell the error', () => {
+  for (const errorMs of [-3 * DAY_MS, 3 * DAY_MS])
+    assert.ok(exact(errorsOf([{ sender: 2 }, { sender: 1 }, { sender: 2, errorMs }, { sender: 1 }])));
+});
+
+test('clock corrections: two hosts have different errors at once: earlier points are exact', () => {
+  const errors = errorsOf([
+    { sender: 1 },
+    { sender: 1, errorMs: HOUR_MS },
+    { sender: 2 },
+    { sender: 2, errorMs: -15 * DAY_MS },
+    { sender: 2, errorMs: -15 * DAY_MS - HOUR_MS },
+    { sender: 1, errorMs: HOUR_MS },
+  ]);
+  assert.ok(exact(errors.slice(0, 9)));
+});
+
+test('clock corrections: a batch that is sent again an hour later: is no sign of a wrong clock', () => {
+  const { readings, nowMs } = archiveOf([{ sender: 1 }]);
+  const late = { sentMs: nowMs + HOUR_MS, clock: { sender: 2, monotonicMs: 0, notBeforeMs: 0 } };
+  assert.equal(hasJumpBack(readings.toSpliced(5, 0, late)), false);
+});

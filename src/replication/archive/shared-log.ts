@@ -1,0 +1,75 @@
+/**
+ * How much of the archive a copy's log shares. Equal LSNs prove nothing, since machines that were reverted use them
+ * again. Equal checksums of one record prove that both logs are the same up to it. A batch's name has the checksum of
+ * its last record, so usually nothing is fetched.
+ */
+import { isProblem } from '../../base/problem.ts';
+import { readFrame } from '../../log/record.ts';
+import type { Archive } from './archive.ts';
+import { type Sending, withLog } from './archived-copy.ts';
+import { type BatchItem, decodeBatch } from './batch.ts';
+import { sharedEnd } from './lineage.ts';
+import type { Batch } from './stream.ts';
+
+export interface Comparison {
+  /** The last record that both are proven to have. */
+  readonly sharedLsn: number | undefined;
+  /** Batches with later records that this log lacks, in the order of their ends. */
+  readonly foreign: readonly Batch[];
+  /** One of them, if it has another record than this log under the same LSN. */
+  readonly conflict: Batch | undefined;
+}
+
+/** `batches`: in the order of their ends. `knownLsn` is shared. Problems of the store and of the log. */
+export async function compareWithLog(
+  sending: Sending,
+  batches: readonly Batch[],
+  knownLsn: number | undefined,
+): Promise<Comparison> {
+  const log = await withLog(sending, ({ epochEnds, firstReadableLsn }) => ({ epochEnds, firstReadableLsn }));
+  const isActive = sending.role()?.epoch !== undefined;
+  const candidates = batches
+    .map((batch) => ({ batch, lsn: sharedEnd(log, batch) ?? -1 }))
+    // A passive copy that has only a part of a batch is usually just behind. It waits for the rest.
+    .filter(({ batch, lsn }) => lsn > (knownLsn ?? -1) && (isActive || lsn === batch.lastLsn))
+    .sort((one, other) => other.lsn - one.lsn);
+  let [sharedLsn, conflict] = [knownLsn, undefined as Batch | undefined];
+  for (const { batch, lsn } of candidates) {
+    const isSame = await hasSameRecord(sending, batch, lsn);
+    if (isSame === undefined) continue;
+    if (isSame) sharedLsn = lsn;
+    else conflict = batch;
+    break;
+  }
+  const isLacking = (batch: Batch): boolean =>
+    batch.lastLsn > (sharedLsn ?? log.firstReadableLsn) && sharedEnd(log, batch) !== batch.lastLsn;
+  return { sharedLsn, foreign: batches.filter((batch) => batch === conflict || isLacking(batch)), conflict };
+}
+
+/** Undefined if the batch is damaged. */
+async function hasSameRecord(sending: Sending, batch: Batch, lsn: number): Promise<boolean | undefined> {
+  const own = await withLog(
+    sending,
+    (log) => log.epochEnds.find(({ lastLsn }) => lastLsn === lsn)?.lastChain ?? log.reader.chainAt(lsn),
+  );
+  // The log begins right after it. The archive's next record is compared instead, and a restore checks the chain.
+  if (own === undefined) return true;
+  if (lsn === batch.lastLsn && batch.chain !== undefined) return batch.chain === own;
+  const items = await itemsUnlessDamaged(sending.stream, batch);
+  return items && checksumsOf(items).get(lsn) === own;
+}
+
+export async function itemsUnlessDamaged(stream: Archive, { name }: Batch): Promise<readonly BatchItem[] | undefined> {
+  try {
+    return decodeBatch(await stream.get(name));
+  } catch (error) {
+    if (!isProblem(error, 'ArchiveDamaged') && !isProblem(error, 'ArchiveKeyWrong')) throw error;
+    return undefined;
+  }
+}
+
+/** By LSN, in the order of the log. */
+export function checksumsOf(items: readonly BatchItem[]): Map<number, number> {
+  const records = items.flatMap((item) => (item.type === 'record' ? [readFrame(item.frame)] : []));
+  return new Map(records.map(({ lsn, crc }) => [lsn, crc]));
+}

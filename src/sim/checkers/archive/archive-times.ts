@@ -1,0 +1,101 @@
+/**
+ * A2 for restore points: which times have a promised result although clocks were set, and what that result is. The
+ * checker knows what each clock would show if nobody had set it.
+ */
+import { formatLsn } from '../../../base/lsn.ts';
+import { hostOf } from '../../../cluster/copy-name.ts';
+import { archiveLimits } from '../../../replication/archive/limits.ts';
+import type { Batch } from '../../../replication/archive/stream.ts';
+import { type MachineClock, START_WALL_MS } from '../../machine/simulated-clock.ts';
+import { type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
+
+const { clockToleranceMs } = archiveLimits;
+
+export class ArchiveTimes {
+  readonly #cluster: SimulatedCluster;
+  /** The last record of each was committed after `notBeforeMs`, by its sender's clock if nobody had set it. */
+  #dated: { readonly lastLsn: number; readonly notBeforeMs: number }[] = [];
+  #passedBeforeErrorMs = 0;
+  readonly #measured = new Set<number>();
+
+  constructor(cluster: SimulatedCluster) {
+    this.#cluster = cluster;
+  }
+
+  get wasClockSet(): boolean {
+    return this.#clocks.some(({ wasSet }) => wasSet);
+  }
+
+  /** The latest time that a clock shows, without the errors that a restore corrects. */
+  get nowMs(): number {
+    const shown = this.#clocks.map((clock) => clock.wallMs() - (isWrong(clock) ? clock.errorMs : 0));
+    return Math.ceil(Math.max(START_WALL_MS + this.#cluster.time.nowMs, ...shown));
+  }
+
+  /** A restore to a time at which a clock is wrong is made as well as possible, but nothing is promised of it. */
+  get areClocksRight(): boolean {
+    return !this.#clocks.some(isWrong);
+  }
+
+  /**
+   * One error at a time is corrected. Once two have overlapped, only the points are promised that the archive had
+   * passed before the first error.
+   */
+  get promisedUpToMs(): number {
+    const jumps = this.#clocks
+      .flatMap((clock) => clock.jumps.map((jump) => ({ ...jump, clock })))
+      .filter(({ byMs }) => Math.abs(byMs) > clockToleranceMs)
+      .sort((one, other) => one.atMs - other.atMs);
+    const areApart = jumps.every(
+      ({ clock, byMs }, index) =>
+        index % 2 === 0 || (clock === jumps[index - 1]?.clock && -byMs === jumps[index - 1]?.byMs),
+    );
+    return areApart ? Number.POSITIVE_INFINITY : this.#passedBeforeErrorMs;
+  }
+
+  sent(machine: string, { lastLsn, clock: reading }: Batch): void {
+    const clock = this.#clockOf(machine);
+    if (clock === undefined || reading === undefined || reading.notBeforeMs === 0) return;
+    const notBeforeMs = reading.notBeforeMs - clock.errorMs;
+    // Otherwise the clock was set after the sender read it.
+    if (notBeforeMs <= this.nowMs) this.#dated.push({ lastLsn, notBeforeMs });
+    const hasErred = this.#clocks.some(({ jumps }) => jumps.some(({ byMs }) => Math.abs(byMs) > clockToleranceMs));
+    if (!hasErred) this.#passedBeforeErrorMs = Math.max(this.#passedBeforeErrorMs, notBeforeMs - clockToleranceMs);
+  }
+
+  /** Its error can be measured only against a batch that the same process has sent with the right time. */
+  isUnmeasurable(machine: string, { clock: reading }: Batch): boolean {
+    const clock = this.#clockOf(machine);
+    if (clock === undefined || reading === undefined) return false;
+    if (!isWrong(clock)) this.#measured.add(reading.sender);
+    return !this.#measured.has(reading.sender);
+  }
+
+  /** Their LSNs will be used again. */
+  forgetBatches(): void {
+    this.#dated = [];
+  }
+
+  /** `lsn`: where a restore to `timeMs` ends. */
+  checkNotLater(timeMs: number, lsn: number): void {
+    const unset = this.#clocks.map((clock) => clock.wallMs() - clock.errorMs);
+    const slackMs = 2 * clockToleranceMs + Math.max(...unset) - Math.min(...unset);
+    const later = this.#dated.find(({ lastLsn, notBeforeMs }) => lastLsn <= lsn && notBeforeMs > timeMs + slackMs);
+    if (later === undefined) return;
+    const state = `${formatLsn(later.lastLsn)} was committed ${Math.round(later.notBeforeMs - timeMs)} ms later`;
+    throw new Violation('A2', `a restore to ${timeMs} reaches ${formatLsn(lsn)}, although ${state}`);
+  }
+
+  #clockOf(machine: string): MachineClock | undefined {
+    return this.#cluster.hosts.find(({ name }) => hostOf(name) === machine)?.clock;
+  }
+
+  get #clocks(): MachineClock[] {
+    const { hosts, hub } = this.#cluster;
+    return [...hosts, hub].map(({ clock }) => clock);
+  }
+}
+
+function isWrong({ errorMs }: MachineClock): boolean {
+  return Math.abs(errorMs) > clockToleranceMs;
+}
