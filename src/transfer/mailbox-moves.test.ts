@@ -114,6 +114,20 @@ test('move mailbox: messages come all the while, at every look: it goes all the 
   assert.equal(here.mailboxByAddress(ANNA), undefined);
 });
 
+test('move mailbox: a folder gets a new UIDVALIDITY just before the mailbox leaves: it is copied again', async () => {
+  let isRenewed = false;
+  const renew: Asked = async (store, method) => {
+    if (method !== movingMethods.leaveMailbox.name || isRenewed) return;
+    isRenewed = true;
+    await store.renewUidValidity(inbox.id);
+  };
+  const { here, there, inbox, run } = await story(renew, 130, 1_000, neededLevel.rollbacks);
+  const texts = textsIn(here);
+  await run();
+  assert(isRenewed);
+  assert.deepEqual(textsIn(there), texts);
+});
+
 test('move mailbox: its messages keep their save dates', async () => {
   const { here, there, inbox, run } = await story(undefined, 130, 1_000, neededLevel.saveDates);
   await here.deliver(newDelivery(1, [ANNA], { acceptedMs: 5_000 }));

@@ -100,7 +100,7 @@ export class MailboxMove {
   readonly #port: MovePort;
   readonly #clock: Clock;
   /** What of each folder is there, as the source called it. */
-  readonly #copied = new Map<number, Pick<MovedFolder, 'version' | 'modseq'>>();
+  readonly #copied = new Map<number, Pick<MovedFolder, 'version' | 'modseq' | 'uidValidity'>>();
   #deliveriesAfterMs = 0;
 
   constructor(order: MoveOrder, port: MovePort) {
@@ -182,7 +182,9 @@ export class MailboxMove {
     const begins = new Map(prepared.map(({ id, uidNext }) => [id, uidNext]));
     for (const folder of mailbox.folders) {
       const { id, name, uidValidity, version, modseq } = folder;
-      const before = this.#copied.get(id);
+      // After a fork a folder may get a new UIDVALIDITY, and the target then starts it again.
+      const known = this.#copied.get(id);
+      const before = known?.uidValidity === uidValidity ? known : undefined;
       if (before?.version === version) continue;
       const place = { guid: this.#order.guid, id, name, uidValidity };
       if (uidValidity !== null) {
@@ -190,7 +192,7 @@ export class MailboxMove {
         await this.#bringMessages(wanted, (uid) => progress?.onCopied(id, uid));
       }
       await this.#bringItems(place);
-      this.#copied.set(id, { version, modseq });
+      this.#copied.set(id, { version, modseq, uidValidity });
     }
     await this.#bringDeliveries();
   }

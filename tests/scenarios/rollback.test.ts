@@ -15,6 +15,9 @@ const TAKEOVER_MS = 10_000;
 const MERGE_MS = 30_000;
 /** Longer than the hint and the databases take to catch up. */
 const QUIET_MS = 5_000;
+/** Long enough for a database commit to survive a loss of power. */
+const CHECKPOINT_MS = 60_000;
+const SHORT_LOG = { circularLogging: true, fileSizeBytes: 12_288, logBounds: { ...logBounds, keptLogFiles: 1 } };
 
 const uidsOf = async (stage: Stage) => (await stage.look()).messages.map(({ uid }) => uid);
 const groupOf = ({ cluster }: Stage) => present(cluster.group, 'The register has the storage group');
@@ -54,6 +57,13 @@ async function revertsActive(stage: Stage): Promise<void> {
   assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4, 5, 6]);
   const { unverified, forks, lossy } = groupOf(stage);
   assert.deepEqual([unverified, forks, lossy], [undefined, undefined, undefined]);
+}
+
+/** 150 messages, after which `host` no longer has the beginning of its log. */
+async function outgrowLog(stage: Stage, host: SimulatedHost): Promise<void> {
+  await stage.deliver(150);
+  const isTruncated = (): boolean => !stage.files(host, 'copy/log').includes('E0000000005.log');
+  await stage.becomes('the beginning of the log is deleted', isTruncated, 5 * CHECKPOINT_MS);
 }
 
 async function hasMessages(stage: Stage, count: number): Promise<void> {
@@ -171,25 +181,18 @@ test('case 25: the passive node and the witness are reverted and start first: th
   }));
 
 test('case 25: the log no longer reaches back to the fork: its mail is merged from the database, and the packs are kept', () =>
-  scenario(
-    async (stage) => {
-      const { active, passive } = stage;
-      await revertMajority(stage, [passive], async () => {
-        await stage.deliver(150);
-        const isTruncated = (): boolean => !stage.files(active, 'copy/log').includes('E0000000005.log');
-        await stage.becomes('the beginning of the log is deleted', isTruncated, 10 * MERGE_MS);
-      });
-      passive.start();
-      await stage.deliver();
-      active.start();
-      await hasMessages(stage, 154);
-      assert.deepEqual(forksOf(stage), [[active.name, 'copy']]);
-      const [folder] = stage.files(active, 'copy/quarantine');
-      const kept = stage.files(active, `copy/quarantine/${folder}`);
-      assert(kept.includes('mail-00000001.bin') && kept.includes('packs'), kept.join());
-    },
-    { circularLogging: true, fileSizeBytes: 12_288, logBounds: { ...logBounds, keptLogFiles: 1 } },
-  ));
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    await revertMajority(stage, [passive], () => outgrowLog(stage, active));
+    passive.start();
+    await stage.deliver();
+    active.start();
+    await hasMessages(stage, 154);
+    assert.deepEqual(forksOf(stage), [[active.name, 'copy']]);
+    const [folder] = stage.files(active, 'copy/quarantine');
+    const kept = stage.files(active, `copy/quarantine/${folder}`);
+    assert(kept.includes('mail-00000001.bin') && kept.includes('packs'), kept.join());
+  }, SHORT_LOG));
 
 test('case 25: the snapshot is taken while a large message arrives: its earlier pieces are quarantined too', () =>
   scenario(
@@ -211,21 +214,60 @@ test('case 25: the snapshot is taken while a large message arrives: its earlier 
     { fileSizeBytes: 12_288 },
   ));
 
-test('case 26: both in-sync copies are reverted and reuse UIDs, a third copy proves it: the folder gets a new UIDVALIDITY', () =>
+test('case 25: async, where every failover records a loss: the fork is still recorded and merged', () =>
   scenario(
     async (stage) => {
-      const { cluster } = stage;
-      const [one, two, third] = cluster.hosts as [SimulatedHost, SimulatedHost, SimulatedHost];
-      const before = await revertMajority(stage, [one, two]);
-      cluster.isLossAccepted = true;
-      cluster.registerWentBack(() => []);
-      for (const host of [one, two]) host.start();
+      const { active, passive } = stage;
+      const before = await revertMajority(stage, [passive], async () => {
+        await stage.deliver(2);
+        await stage.sleep(CHECKPOINT_MS);
+      });
+      passive.start();
       await stage.deliver();
-      assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4]);
-      third.start();
+      active.start();
       await hasMessages(stage, 6);
-      assert.deepEqual(forksOf(stage), [[third.name, 'copy']]);
-      assert((await stage.look()).uidValidity > before.uidValidity);
+      assert.deepEqual(forksOf(stage), [[active.name, 'copy']]);
+      assert.equal((await stage.look()).uidValidity, before.uidValidity);
     },
-    { nodes: ['node1', 'node2', 'node3'], traits: { node3: { standby: { replayLagMs: 0, truncationLagMs: 0 } } } },
+    { mode: 'async' },
+  ));
+
+const WITH_STANDBY = {
+  nodes: ['node1', 'node2', 'node3'],
+  traits: { node3: { standby: { replayLagMs: 0, truncationLagMs: 0 } } },
+};
+
+/** The two in-sync copies are reverted and reuse UID 4. Then the standby copy returns. */
+async function revertBothInSync(stage: Stage, later?: () => Promise<void>) {
+  const { cluster } = stage;
+  const [third, ...inSync] = cluster.hosts.toReversed() as [SimulatedHost, ...SimulatedHost[]];
+  const before = await revertMajority(stage, inSync, later);
+  cluster.isLossAccepted = true;
+  cluster.registerWentBack(() => []);
+  for (const host of inSync) host.start();
+  await stage.deliver();
+  assert.deepEqual(await uidsOf(stage), [1, 2, 3, 4]);
+  third.start();
+  return { third, before };
+}
+
+test('case 26: both in-sync copies are reverted and reuse UIDs, a third copy proves it: the folder gets a new UIDVALIDITY', () =>
+  scenario(async (stage) => {
+    const { third, before } = await revertBothInSync(stage);
+    await hasMessages(stage, 6);
+    assert.deepEqual(forksOf(stage), [[third.name, 'copy']]);
+    assert((await stage.look()).uidValidity > before.uidValidity);
+  }, WITH_STANDBY));
+
+test('case 26: the point of the fork is not known: the UIDVALIDITY changes at once, and the mail waits for an order', () =>
+  scenario(
+    async (stage) => {
+      const { third, before } = await revertBothInSync(stage, () => outgrowLog(stage, stage.cluster.host('node3')));
+      await stage.becomes('its mail is set aside', () => third.copy.quarantine.facts.aside === 153, MERGE_MS);
+      const after = await stage.look();
+      assert.deepEqual([after.messages.length, after.uidValidity > before.uidValidity], [4, true]);
+      await third.copy.quarantine.order();
+      await hasMessages(stage, 154);
+    },
+    { ...WITH_STANDBY, ...SHORT_LOG },
   ));

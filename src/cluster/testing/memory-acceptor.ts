@@ -18,6 +18,8 @@ export class MemoryVote {
   readonly name: string;
   #stored: Buffer | undefined;
   isUp = true;
+  /** It responds to peeks, and stores nothing. */
+  isFull = false;
 
   constructor(name: string) {
     this.name = name;
@@ -34,6 +36,7 @@ export class MemoryVote {
 
   ask(request: AcceptorRequest): AcceptorReply {
     if (!this.isUp) throw new Error(`${this.name} is down`);
+    if (this.isFull && request.kind !== 'peek') throw new Error(`the disk of ${this.name} is full`);
     const state = this.#stored && decodeAcceptorState(this.#stored);
     const step = stepAcceptor(state, request);
     if (step.state !== undefined && step.state !== state) this.#stored = encodeAcceptorState(step.state);

@@ -41,6 +41,10 @@ async function openVotes(count = 3) {
       write: (operation: string) =>
         change((document) => ({ ...applying(operation)(document), formatLevel: neededLevel.comparedVotes })),
       read: async () => Object.keys((await change(() => undefined)).nodes),
+      /** Peeks for as long as one change may take. Another call has to drive the clock. */
+      watch: () => {
+        for (let atMs = 0; atMs < TIME.timeoutMs; atMs += 100) clock.after(atMs, () => void register.peek(TIME));
+      },
       peek: () => clock.until(register.peek(TIME).then(() => sleep(clock, SLOW_MS))),
     };
   };
@@ -106,6 +110,18 @@ test('rollback: a majority continues from old votes: the slow third is read befo
   assert.deepEqual([version, Object.keys(nodes)], [23, ['x', 'y']], 'versions continue above the abandoned ones');
   assert.equal(valueAt(vote(1)).absent, undefined);
   assert.equal(warnings.filter((message) => message.startsWith('the register has forked')).length, 1);
+});
+
+test('rollback: a vote responds to peeks and cannot write, and another one is behind: the register still changes', async () => {
+  const { start, vote } = await openVotes();
+  const proposer = start('A');
+  await proposer.write('x');
+  vote(1).isUp = false;
+  for (let round = 0; round < 10; round++) await proposer.write('y');
+  vote(1).isUp = true;
+  vote(2).isFull = true;
+  proposer.watch();
+  assert.deepEqual(Object.keys((await proposer.write('z')).nodes), ['x', 'y', 'z']);
 });
 
 test('rollback: a quorum disk goes back: a running proposer restores what it had decided', async () => {

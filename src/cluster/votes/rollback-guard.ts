@@ -105,8 +105,8 @@ export class RollbackGuard {
       const doubtedAtMs = Math.max(
         ...acceptors.map(({ name, trust }) => (survey.hasHeard(name) ? trust.doubtedAtMs : 0)),
       );
-      const leftMs = ({ trust }: WatchedAcceptor): number =>
-        Math.max(doubtedAtMs, trust.unansweredSinceMs ?? survey.startedMs) + patienceMs - clock.monotonicMs();
+      const leftMs = ({ silentSinceMs }: WatchedAcceptor): number =>
+        Math.max(doubtedAtMs, silentSinceMs ?? survey.startedMs) + patienceMs - clock.monotonicMs();
       const awaited = acceptors.filter((acceptor) => !survey.hasHeard(acceptor.name) && leftMs(acceptor) > 0);
       if (awaited.length === 0) return 'unverified';
       if (!awaited.every(({ name }) => survey.isPending(name))) return 'retry';

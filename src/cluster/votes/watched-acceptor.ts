@@ -7,6 +7,7 @@
  * against what was confirmed before its request was *sent*, because replies may overtake each other.
  */
 import type { Clock } from '../../base/clock.ts';
+import { MAX_VOTE_WAIT_MS } from '../limits.ts';
 import { withinTime } from '../within-time.ts';
 import {
   type Acceptor,
@@ -32,6 +33,8 @@ export class WatchedAcceptor {
   readonly #confirmed: Confirmed = { promised: NO_BALLOT, accepted: NO_BALLOT };
   readonly #onRollback: () => 'heal' | 'exclude';
   #isExcluded = false;
+  /** The first and the last of its prepares that have failed in a row. */
+  #failed: { readonly firstMs: number; readonly lastMs: number } | undefined;
 
   constructor(acceptor: Acceptor, clock: Clock, onRollback: () => 'heal' | 'exclude') {
     this.acceptor = acceptor;
@@ -48,13 +51,32 @@ export class WatchedAcceptor {
     return this.#confirmed.promised;
   }
 
+  /**
+   * Since when it has not responded. A vote on a full or read-only disk responds to peeks and fails every prepare, and
+   * must not be waited for either.
+   */
+  get silentSinceMs(): number | undefined {
+    const since = [this.trust.unansweredSinceMs, this.#failingSinceMs].filter((ms) => ms !== undefined);
+    return since.length === 0 ? undefined : Math.min(...since);
+  }
+
+  get #failingSinceMs(): number | undefined {
+    const isRecent = this.#failed !== undefined && this.#clock.monotonicMs() - this.#failed.lastMs <= MAX_VOTE_WAIT_MS;
+    return isRecent ? this.#failed?.firstMs : undefined;
+  }
+
   get name(): string {
     return this.acceptor.name;
   }
 
   async prepare(ballot: Ballot, deadlineMs: number): Promise<PrepareReply> {
     const before = this.#before();
-    const reply = await this.#bounded(deadlineMs, this.acceptor.prepare(ballot));
+    const sentMs = this.#clock.monotonicMs();
+    const reply = await this.#bounded(deadlineMs, this.acceptor.prepare(ballot)).catch((error: unknown) => {
+      this.#failed = { firstMs: this.#failingSinceMs ?? sentMs, lastMs: this.#clock.monotonicMs() };
+      throw error;
+    });
+    this.#failed = undefined;
     if (reply.kind === 'refused') this.#refused(before, reply.promised);
     else {
       // A ballot that this vote had confirmed before would have been refused: granting it means that it forgot.

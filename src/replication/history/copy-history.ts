@@ -208,8 +208,12 @@ export class CopyHistory {
       signature: files.signature,
       epochs: epochs.map(({ epoch, firstLsn, lastLsn }) => ({ epoch, firstLsn, lastLsn })),
       committedLsn: this.#knownCommittedLsn,
+      databaseLsn: files.committedLsn,
       isComplete: files.isComplete && !files.isRestored && epochs.length > 0,
       ...(serving && { lossyEpoch: lossy?.epoch ?? 0 }),
+      ...(serving &&
+        lossy?.cause === 'dial' &&
+        lossy.lastKept.lsn >= lossy.hint.lsn && { unsuspectedFromLsn: lossy.lastKept.lsn }),
       ...(serving && unverified && { unverified: { epoch: unverified.epoch, fromLsn: unverified.fromLsn } }),
     };
   }

@@ -16,7 +16,7 @@ function facts(
   active: Partial<HistoryDescription> = {},
   commonLsn = makeLsn(3, 20),
 ): ForkFacts {
-  const log = { signature: 'aa', isComplete: true };
+  const log = { signature: 'aa', databaseLsn: makeLsn(3, 10), isComplete: true };
   return {
     own: { ...log, epochs: [range(3, 1, 55)], committedLsn: makeLsn(3, 50), ...own },
     active: {
@@ -41,6 +41,13 @@ test('fork: an uncommitted tail, a recorded loss or another log stream: none', (
   assert(!isFork(facts({ committedLsn: makeLsn(3, 20) })));
   assert(!isFork(facts({}, { lossyEpoch: 4 })));
   assert(!isFork(facts({}, { signature: 'bb' })));
+});
+
+test('fork: an async failover that reached the hint: it is one only if this database is beyond that', () => {
+  const active = { lossyEpoch: 68, unsuspectedFromLsn: makeLsn(3, 20) };
+  assert(!isFork(facts({}, active)));
+  assert(isFork(facts({ databaseLsn: makeLsn(3, 21) }, active)));
+  assert(skipsPast(facts({ databaseLsn: makeLsn(3, 21) }, active)));
 });
 
 test("fork: the active copy's log begins after this one's end: only an unverified start proves one", () => {

@@ -15,24 +15,36 @@ export interface ForkFacts {
 export function isFork({ own, active, commonLsn }: ForkFacts): boolean {
   const { committedLsn } = own;
   if (own.signature !== active.signature || committedLsn <= commonLsn) return false;
-  if ((active.lossyEpoch ?? 0) > epochOf(committedLsn)) return false;
-  if (skippedFrom(own, active) !== undefined) return true;
+  if (jumpOver(own, active) !== undefined) return true;
+  if (hasLossAfter(own, active)) return false;
   // A record from before the beginning of either log cannot be looked up.
   return [own, active].every(({ epochs }) => committedLsn >= (epochs[0]?.firstLsn ?? Number.POSITIVE_INFINITY));
 }
 
 /** The last record of both histories; 0 if it is not known. */
 export function forkPoint({ own, active, commonLsn }: ForkFacts): number {
-  return commonLsn > 0 ? commonLsn : (skippedFrom(own, active) ?? 0);
+  return commonLsn > 0 ? commonLsn : (jumpOver(own, active)?.fromLsn ?? 0);
 }
 
 /** Whether the active history skipped past this copy's epochs and UIDs at the very point where the two part. */
-export function skipsPast({ own, active: { unverified }, commonLsn }: ForkFacts): boolean {
-  return unverified?.fromLsn === commonLsn && (own.epochs.at(-1)?.epoch ?? 0) < unverified.epoch;
+export function skipsPast({ own, active, commonLsn }: ForkFacts): boolean {
+  const jump = jumpOver(own, active);
+  return jump?.fromLsn === commonLsn && (own.epochs.at(-1)?.epoch ?? 0) < jump.epoch;
 }
 
-/** The record from which an unverified start has jumped over this copy's last committed one. */
-function skippedFrom({ committedLsn }: HistoryDescription, { unverified }: HistoryDescription): number | undefined {
-  if (unverified === undefined || epochOf(committedLsn) >= unverified.epoch) return undefined;
-  return committedLsn > unverified.fromLsn ? unverified.fromLsn : undefined;
+function hasLossAfter({ committedLsn }: HistoryDescription, { lossyEpoch = 0 }: HistoryDescription): boolean {
+  return lossyEpoch > epochOf(committedLsn);
+}
+
+/** An epoch of the active history that began with a gap of UIDs, and left out this copy's last committed record. */
+function jumpOver(own: HistoryDescription, active: HistoryDescription): { epoch: number; fromLsn: number } | undefined {
+  const { unverified, lossyEpoch = 0, unsuspectedFromLsn } = active;
+  if (hasLossAfter(own, active)) {
+    // In async every failover records a loss. But a database is held back for the other copy (C9), and the hint follows
+    // it: one that is ahead of the hint shows that the register was rolled back too.
+    const isBeyondLoss = unsuspectedFromLsn !== undefined && own.databaseLsn > unsuspectedFromLsn;
+    return isBeyondLoss ? { epoch: lossyEpoch, fromLsn: unsuspectedFromLsn } : undefined;
+  }
+  if (unverified === undefined || epochOf(own.committedLsn) >= unverified.epoch) return undefined;
+  return own.committedLsn > unverified.fromLsn ? unverified : undefined;
 }

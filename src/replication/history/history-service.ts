@@ -27,10 +27,14 @@ const description = v.object({
   ),
   /** The last record that the copy knows to be committed. */
   committedLsn: count,
+  /** Where its database was last committed. */
+  databaseLsn: count,
   /** False if the copy knows that it lacks records: it is new, damaged, or restored from a backup. */
   isComplete: v.boolean(),
   /** From the active copy: the epoch of the last recorded loss, and the unverified start that is not settled. */
   lossyEpoch: v.exactOptional(count),
+  /** The end of the log at that loss, if it was an automatic takeover by a copy that had reached the hint. */
+  unsuspectedFromLsn: v.exactOptional(count),
   unverified: v.exactOptional(v.object({ epoch: count, fromLsn: count })),
 });
 

@@ -161,7 +161,8 @@ export class Quarantine {
       let facts = NOTHING;
       for (const tail of await listTails(storage.disk)) {
         if (this.#isStopped) return;
-        const counts = tail.settled ?? (tail.returns ? await this.#settle(tail, host) : await this.#countAside(tail));
+        const counts =
+          tail.settled ?? (tail.returns ? await this.#settle(tail, host) : await this.#countAside(tail, host));
         facts = sumOf(facts, counts);
       }
       this.#facts = facts;
@@ -186,10 +187,12 @@ export class Quarantine {
     this.#failure = reason;
   }
 
-  async #countAside(tail: Tail): Promise<Partial<QuarantineFacts>> {
+  async #countAside(tail: Tail, host: string): Promise<Partial<QuarantineFacts>> {
     const known = this.#asideCounts.get(tail.folder);
     if (known !== undefined) return known;
-    const { messageCount: messages, changeCount: changes } = await this.#survey(tail);
+    const found = await this.#survey(tail);
+    if (mayShareUids(tail, found)) await this.#renewFolders(tail, found, host);
+    const { messageCount: messages, changeCount: changes } = found;
     const counts = { messages, changes, aside: messages };
     this.#asideCounts.set(tail.folder, counts);
     return counts;
@@ -205,7 +208,7 @@ export class Quarantine {
     for (let first = 0; ; first += replicationLimits.returnWindowMessages) {
       const found = await this.#survey(tail, first, replicationLimits.returnWindowMessages);
       const part = { tail, found, progress };
-      if (first === 0 && mayShareUids(tail, found)) await this.#renewFolders(part, host);
+      if (first === 0 && mayShareUids(tail, found)) await this.#renewFolders(tail, found, host);
       await this.#bringBack(part, host);
       waiting += found.messages.filter((message) => !progress.seen.has(keyOf(message))).length;
       const { tooOld, placeless, broughtBack } = progress;
@@ -225,7 +228,7 @@ export class Quarantine {
   }
 
   /** Before any mail returns: a client must not confuse a message with one that it cached from the other branch. */
-  async #renewFolders({ tail, found }: Part, host: string): Promise<void> {
+  async #renewFolders(tail: Tail, found: DivergentTail, host: string): Promise<void> {
     const places = await this.#ask((queries) => {
       if (queries.tally.appliedLsn >= tail.behindLsn) return found.changedPlaces(queries);
       throw new Problem('CopyBehind', 'Cannot merge a fork yet: this copy has not replayed the log up to it.');
