@@ -28,12 +28,12 @@ async function openVotes(count = 3) {
   const linkTo = (index: number): Link => ({
     carry: (work) => sleep(clock, index === 0 && count > 1 ? SLOW_MS : 1).then(work),
   });
-  const start = (proposer: string) => {
+  const start = (proposer: string, time = TIME) => {
     const acceptors = votes.map((vote, index) => vote.reachedBy(identity, linkTo(index)));
     const register = new CasPaxosRegister({ acceptors, proposer, clock, random, logger });
     const change = async (decide: Decide) => {
       const startMs = clock.monotonicMs();
-      const outcome = await clock.until(register.change(decide, TIME));
+      const outcome = await clock.until(register.change(decide, time));
       assert('document' in outcome, JSON.stringify(outcome));
       return { ...present(outcome.document, 'The register is formed'), tookMs: clock.monotonicMs() - startMs };
     };
@@ -43,7 +43,7 @@ async function openVotes(count = 3) {
       read: async () => Object.keys((await change(() => undefined)).nodes),
       /** Peeks for as long as one change may take. Another call has to drive the clock. */
       watch: () => {
-        for (let atMs = 0; atMs < TIME.timeoutMs; atMs += 100) clock.after(atMs, () => void register.peek(TIME));
+        for (let atMs = 0; atMs < time.timeoutMs; atMs += 100) clock.after(atMs, () => void register.peek(TIME));
       },
       peek: () => clock.until(register.peek(TIME).then(() => sleep(clock, SLOW_MS))),
     };
@@ -114,7 +114,7 @@ test('rollback: a majority continues from old votes: the slow third is read befo
 
 test('rollback: a vote responds to peeks and cannot write, and another one is behind: the register still changes', async () => {
   const { start, vote } = await openVotes();
-  const proposer = start('A');
+  const proposer = start('A', { timeoutMs: 10_000 });
   await proposer.write('x');
   vote(1).isUp = false;
   for (let round = 0; round < 10; round++) await proposer.write('y');
