@@ -32,7 +32,7 @@ import { reportFindings } from './ownership/report-findings.ts';
 import { answerOf } from './ownership/request-answer.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
 import { type Taken, TakeOverDriver } from './ownership/take-over-driver.ts';
-import { closeFiles, growInSync, shrinkInSync } from './register/changes.ts';
+import { closeFiles, shrinkInSync } from './register/changes.ts';
 import { formatLevelOf } from './register/format-level.ts';
 import type { Register } from './register/register.ts';
 import {
@@ -44,6 +44,7 @@ import {
   type StorageGroupRecord,
   serverOf,
 } from './register/register-document.ts';
+import { growCompared } from './register/rollback-findings.ts';
 import { type Periodical, runPeriodically } from './run-periodically.ts';
 import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
@@ -241,7 +242,7 @@ export class ClusterService implements CopyRequests {
 
   async requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestAnswer> {
     const claim = { storageGroup, host: this.#host, epoch, joiner };
-    const outcome = await this.#session.change((document) => growInSync(document, claim));
+    const outcome = await this.#session.change((document) => growCompared(document, claim));
     return answerOf(outcome, claim, (group) => group.inSync.includes(joiner));
   }
 

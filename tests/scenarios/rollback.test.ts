@@ -135,8 +135,9 @@ test('case 23: a power cut, and one node stays off: the other serves unverified,
     await stage.deliver();
     assert.deepEqual(await uidsOf(stage), [1, 1_000_002, 1_000_003]);
     passive.start();
-    await stage.becomes('it is settled', () => groupOf(stage).unverified === undefined, TAKEOVER_MS);
-    assert.deepEqual([groupOf(stage).forks, groupOf(stage).lossy], [undefined, undefined]);
+    await stage.inSync([active, passive], TAKEOVER_MS);
+    const { unverified, forks, lossy } = groupOf(stage);
+    assert.deepEqual([unverified, forks, lossy], [undefined, undefined, undefined]);
   }));
 
 test('case 23: a power cut, and both nodes return a moment apart: nothing is skipped', () =>

@@ -3,7 +3,7 @@
  * without a comparison of logs, and forks that another copy or the archive has proved. From format level 8 on.
  */
 import { MAX_FORKS } from '../limits.ts';
-import { withGroup } from './changes.ts';
+import { growInSync, type OwnerClaim, withGroup } from './changes.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from './register-document.ts';
 
 /** An activation by a copy that could not compare its log with every peer since its start. */
@@ -64,6 +64,15 @@ export function noteCompared(
     storageGroup,
     absent.length === 0 ? verified : { ...group, unverified: { ...unverified, absent } },
   );
+}
+
+/** `growInSync`, and in the same change the joiner stops being absent: its next absence needs a skip of its own. */
+export function growCompared(
+  document: RegisterDocument,
+  claim: OwnerClaim & { readonly joiner: string },
+): RegisterDocument | undefined {
+  const grown = growInSync(document, claim);
+  return grown && { ...(noteCompared(grown, { ...claim, copy: claim.joiner }) ?? grown), version: grown.version };
 }
 
 export function recordFork(document: RegisterDocument, storageGroup: string, fork: Fork): RegisterDocument | undefined {
