@@ -16,6 +16,8 @@ import { ageFileOf } from '../../host/config/age-file.ts';
 import { AuditFiles, dayOf } from './audit-files.ts';
 
 export const auditLimits = {
+  /** How long a day with a wrong date is still sent to other hosts. */
+  youngMs: 7 * 24 * 60 * 60_000,
   keptMs: 366 * 24 * 60 * 60_000,
   /** Two for each command. A script that runs wild must not fill the disks. */
   recordsOfDay: 100_000,
@@ -144,14 +146,14 @@ export class AuditLog {
   }
 
   /**
-   * Days of `own` to send. Each host counts ages by itself, so two hosts could return an expired day to each other for
+   * Days of `own` to send. Each host counts ages by itself, so the hosts could return an expired day to each other for
    * ever. A day is therefore sent only while it is young here, or while its date lies within the retention.
    */
   #differingDays(own: Digests, theirs: Digests): readonly string[] {
     const { keptMs } = auditLimits;
     const nowMs = this.#options.clock.wallMs();
     const isCurrent = (day: string): boolean =>
-      this.#ages.ageMs(ageKey(day, own)) < keptMs / 2 || (day > dayOf(nowMs - keptMs) && day <= dayOf(nowMs));
+      this.#ages.ageMs(ageKey(day, own)) < auditLimits.youngMs || (day > dayOf(nowMs - keptMs) && day <= dayOf(nowMs));
     return Object.keys(own).filter((day) => own[day] !== theirs[day] && isCurrent(day));
   }
 }
