@@ -179,6 +179,22 @@ test('N18: the transport dumpster: a hub starts with a clock that is years ahead
   assert.deepEqual(shelves.shrink(), ['before', 'after']);
 });
 
+test('N18: the transport dumpster: a message is redelivered, or reaches the second hub late: its age does not restart', () => {
+  const dayMs = 24 * 60 * 60_000;
+  for (const owner of ['hub', 'other hub']) {
+    let day = 0;
+    const shelves = new Dumpster(() => defaultTransportSettings, 'hub', { monotonicMs: () => day * dayMs });
+    const of = (acceptedDay: number) => ({ sizeBytes: 1, acceptedMs: acceptedDay * dayMs, isReplayed: false });
+    const first = owner === 'hub' ? shelves.add('old', owner, of(0)) : undefined;
+    day = 6;
+    shelves.add('old', owner, of(0), first);
+    assert.deepEqual(shelves.shrink(), [], owner);
+    day = 8;
+    shelves.add('new', owner, of(8));
+    assert.deepEqual(shelves.shrink(), ['old'], owner);
+  }
+});
+
 test('N18: the plots of the console: a clock is days behind or years ahead for a moment: no point is lost', () => {
   const { stepMs, points } = periods.month;
   const reading = { messages: 1 } as Reading;

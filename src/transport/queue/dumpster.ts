@@ -23,10 +23,13 @@ interface Message {
   readonly isReplayed: boolean;
 }
 
-interface Retained extends Message {
+/** When a message first entered the dumpster. A redelivery must not restart its age: the copies go on forgetting. */
+export interface Arrival extends Pick<Message, 'isReplayed'> {
   /** On the monotonic clock. */
   readonly addedMs: number;
 }
+
+type Retained = Message & Arrival;
 
 interface Shelf {
   /** Longest retained first. */
@@ -60,9 +63,10 @@ export class Dumpster {
     return this.#bytes;
   }
 
-  add(key: string, owner: string, added: Message): void {
+  /** `first`: what an earlier call returned for the same message. */
+  add(key: string, owner: string, added: Message, first?: Arrival): Arrival {
     this.delete(key);
-    const message = { ...added, addedMs: this.#clock.monotonicMs() };
+    const message = { ...added, addedMs: this.#clock.monotonicMs(), ...first };
     const shelf = this.#shelves.get(owner) ?? {
       retained: new Map(),
       bytes: 0,
@@ -72,10 +76,11 @@ export class Dumpster {
     this.#shelves.set(owner, shelf);
     shelf.retained.set(key, message);
     shelf.bytes += message.sizeBytes;
-    shelf.latest = message;
-    if (message.isReplayed) shelf.latestReplayed = message;
+    if (first === undefined) shelf.latest = message;
+    if (first === undefined && message.isReplayed) shelf.latestReplayed = message;
     this.#messages += 1;
     this.#bytes += message.sizeBytes;
+    return { addedMs: message.addedMs, isReplayed: message.isReplayed };
   }
 
   delete(key: string): void {
@@ -97,7 +102,11 @@ export class Dumpster {
     const gone: string[] = [];
     for (const shelf of this.#shelves.values()) {
       for (const [key, message] of shelf.retained) {
-        const ageMs = Math.max(this.#ageMs(message, shelf), this.#ageMs(message, own ?? shelf));
+        const ageMs = Math.max(
+          this.#ageMs(message, shelf),
+          this.#ageMs(message, own ?? shelf),
+          shelf === own ? 0 : ageByDateMs(message, shelf),
+        );
         if (shelf.bytes <= maxDumpsterBytes && ageMs <= maxDumpsterMs) break;
         this.delete(key);
         gone.push(key);
@@ -114,4 +123,10 @@ export class Dumpster {
     const gapMs = latest.acceptedMs - stoppedMs;
     return stoppedMs - message.acceptedMs + Math.max(countedMs, gapMs > MAX_DOWNTIME_MS ? 0 : gapMs);
   }
+}
+
+/** Another hub may send a message days after it took it. Only its dates tell, and it keeps the message too. */
+function ageByDateMs(message: Retained, { latest }: Shelf): number {
+  const gapMs = latest.acceptedMs - message.acceptedMs;
+  return gapMs > MAX_DOWNTIME_MS ? 0 : gapMs;
 }

@@ -9,7 +9,7 @@ import type { Deferred } from '../../base/deferred.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { deliveryHeadOf } from '../../mail/transit/delivery.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
-import { Dumpster } from './dumpster.ts';
+import { type Arrival, Dumpster } from './dumpster.ts';
 import { OwedMail } from './owed-mail.ts';
 import { type Place, placeOf, type QueueJournal } from './queue-journal.ts';
 import { messageConfirmed, messageStands, queueRecordKinds } from './queue-records.ts';
@@ -32,6 +32,8 @@ export interface Entry {
   hosts: readonly string[];
   /** While a reply waits for a second disk: resolved when a copy has the message, or nobody is to. */
   ended: Deferred<void> | undefined;
+  /** Once it has been in the dumpster. */
+  arrival?: Arrival;
 }
 
 export interface QueueStatus {
@@ -233,7 +235,7 @@ export class QueueContents {
     entry.epoch = epoch;
     this.#queuedBytes -= place.sizeBytes;
     const retained = { sizeBytes: place.sizeBytes, acceptedMs: lastAcceptedMs(entry), isReplayed };
-    this.#dumpster.add(keyOf(deliveryId), this.ownerOf(entry), retained);
+    entry.arrival = this.#dumpster.add(keyOf(deliveryId), this.ownerOf(entry), retained, entry.arrival);
     entry.ended?.resolve();
   }
 
