@@ -38,6 +38,21 @@ async function assertRestoresLiveCopy(stage: Stage, branch: number): Promise<voi
   assert.deepEqual([restored.branch, restored.lsn], [branch, stage.active.copy.view().endLsn]);
 }
 
+test('archive fork: only the abandoned branch has a log position: a restore to it uses that branch', () =>
+  scenario(
+    async (stage) => {
+      await deliverAndArchive(stage, 2);
+      const revert = snapshotAll(stage);
+      await deliverAndArchive(stage, 5);
+      const { lsn } = await watchOf(stage).restore();
+      await revert();
+      await stage.sleep(MERGE_MS);
+      const restored = await watchOf(stage).restore({ lsn });
+      assert.deepEqual([restored.branch, restored.lsn], [0, lsn]);
+    },
+    { archive },
+  ));
+
 test('guarantee: If the archive has committed records that the cluster lacks: epochs are reused: a new branch, and the mail is back', () =>
   scenario(
     async (stage) => {

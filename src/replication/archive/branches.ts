@@ -10,10 +10,11 @@
  *
  * A branch belongs to one storage group. A new history would affect all of them, and need a change of the register.
  */
+import { epochOf } from '../../base/lsn.ts';
 import type { RestorePoint } from '../backup/time-search.ts';
 import type { Archive } from './archive.ts';
 import { archiveLimits } from './limits.ts';
-import { listBases, numbersIn, uniqueName } from './stream.ts';
+import { listBases, listBatches, numbersIn, uniqueName } from './stream.ts';
 
 export interface Fork {
   /** Of the branch that it began; 1 or more. */
@@ -85,7 +86,20 @@ export async function chooseBranch(
   order: { readonly until?: RestorePoint | undefined; readonly nowMs: number },
 ): Promise<number> {
   const live = forks.at(-1)?.number ?? 0;
-  let number = branchAt(forks, order.until, order.nowMs);
+  const { until } = order;
+  let number = branchAt(forks, until, order.nowMs);
+  if (until !== undefined && 'lsn' in until) number = (await newestWith(root, number, until.lsn)) ?? number;
   while (number < live && (await listBases(branchOf(root, number))).length === 0) number++;
   return number;
+}
+
+/** Among the branches up to `highest`. There is no choice to make while there is only one. */
+async function newestWith(root: Archive, highest: number, lsn: number): Promise<number | undefined> {
+  for (let number = highest; number >= 0 && highest > 0; number--) {
+    for await (const { afterLsn, lastLsn } of listBatches(branchOf(root, number), lsn)) {
+      if (epochOf(lastLsn) > epochOf(lsn)) break;
+      if (afterLsn < lsn) return number;
+    }
+  }
+  return undefined;
 }
