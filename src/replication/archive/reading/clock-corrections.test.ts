@@ -115,3 +115,16 @@ test('clock corrections: a batch that is sent again an hour later: is no sign of
   const late = { sentMs: nowMs + HOUR_MS, clock: { sender: 2, monotonicMs: 0, notBeforeMs: 0 } };
   assert.equal(hasJumpBack(readings.toSpliced(5, 0, late)), false);
 });
+
+test('clock corrections: a host starts minutes ahead and is corrected: a later pause of that length spoils no earlier point', () => {
+  const corrected = [{ sender: 1 }, { sender: 2, errorMs: 10 * MINUTE_MS }, { sender: 2, batches: 100 }];
+  const [repeatedUntil, inPause] = [30, 119];
+  const handedOver = errorsOf([...corrected, { sender: 3, downMs: 9 * MINUTE_MS }]);
+  for (const errors of [handedOver, errorsOf(corrected, 9 * MINUTE_MS)]) {
+    assert.ok(exact(errors.toSpliced(inPause, 1).slice(repeatedUntil)));
+    assert.ok(
+      errors.every((error) => error <= 0 && error >= -10),
+      'the other points are too early, by the error at most',
+    );
+  }
+});

@@ -93,10 +93,11 @@ function pairJumps(readings: readonly Reading[], isAfterFuture: (jump: Jump) => 
   const unpaired = new Set(jumps);
   const backs = [...jumps.entries()].filter(([, { ms }]) => ms < 0).reverse();
   for (const [place, back] of backs.sort(([, one], [, other]) => Number(other.isMeasured) - Number(one.isMeasured))) {
-    const later = isAfterFuture(back) ? [] : jumps.slice(place + 1, place + 1 + NEIGHBOURS);
-    const earlier = jumps
-      .slice(Math.max(0, place - NEIGHBOURS), place)
-      .filter(({ isMeasured }) => isMeasured || -back.ms > LONGEST_HANDOVER_MS);
+    // Any pause between two senders looks like a jump forward, and must not be taken to undo a small measured step.
+    const mayBePause = ({ isMeasured }: Jump): boolean => !isMeasured && -back.ms <= LONGEST_HANDOVER_MS;
+    const following = isAfterFuture(back) ? [] : jumps.slice(place + 1, place + 1 + NEIGHBOURS);
+    const later = following.filter((jump) => !(back.isMeasured && mayBePause(jump)));
+    const earlier = jumps.slice(Math.max(0, place - NEIGHBOURS), place).filter((jump) => !mayBePause(jump));
     const fitting = [...later, ...earlier.reverse()].filter((jump) => unpaired.has(jump) && undoes(jump, back));
     const forward = fitting.find((jump) => jump.isMeasured && isOfOneClock(jump, back)) ?? fitting[0];
     if (forward === undefined) continue;
