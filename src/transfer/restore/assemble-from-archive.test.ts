@@ -75,6 +75,10 @@ test('archive: a change that states no time, a minute after the last mail: is le
   }
   copy.bucket.away = false;
   await copy.archive();
+  // As a base does: these batches have no times.
+  await copy.restartArchiving();
+  copy.pass(1_000);
+  await copy.sender.sendAgain(0, copy.files.endLsn);
   moments.push({ timeMs: copy.wallMs + DAY_MS, lsn: copy.files.endLsn });
   assert.equal(new Set(moments.map(({ lsn }) => lsn)).size, 5);
   for (const { timeMs, lsn } of moments) await assertRestores(copy, lsn, { until: { timeMs } });

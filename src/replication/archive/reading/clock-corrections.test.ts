@@ -98,6 +98,16 @@ test('clock corrections: senders take turns while the clock of one is wrong: its
     assert.ok(exact(errorsOf([{ sender: 2 }, { sender: 1 }, { sender: 2, errorMs }, { sender: 1 }])));
 });
 
+test('clock corrections: a machine is paused, and later a slower clock takes over: the time between stays', () => {
+  const { readings, nowMs } = archiveOf([{ sender: 1 }, { sender: 1 }, { sender: 2, errorMs: -6 * MINUTE_MS }]);
+  const paused = readings.map((reading, index) => {
+    const { clock = assert.fail() } = reading;
+    return index < 10 ? { ...reading, clock: { ...clock, monotonicMs: clock.monotonicMs + 5 * MINUTE_MS } } : reading;
+  });
+  const sent = paused.map(({ sentMs }) => sentMs);
+  assert.deepEqual(correctedTimes(paused, START_MS, nowMs).slice(0, 20), sent.slice(0, 20));
+});
+
 test('clock corrections: two hosts have different errors at once: earlier points are exact', () => {
   const errors = errorsOf([
     { sender: 1 },

@@ -13,8 +13,8 @@ import type { Batch } from '../stream.ts';
 const { clockToleranceMs: TOLERANCE_MS, longestIdleMs: IDLE_MS } = archiveLimits;
 /** Jumps on either side of a jump back among which its counterpart is sought. */
 const NEIGHBOURS = 200;
-/** A longer time between two senders' batches, with a jump back of the same size, is taken for a wrong clock. */
-const LONGEST_HANDOVER_MS = 3 * IDLE_MS;
+/** A smaller jump may also be a pause, a quiet time between two senders, or the drift between their clocks. */
+const LARGE_JUMP_MS = 3 * IDLE_MS;
 
 export type Reading = Pick<Batch, 'sentMs' | 'clock'>;
 
@@ -94,10 +94,12 @@ function pairJumps(readings: readonly Reading[], isAfterFuture: (jump: Jump) => 
   const backs = [...jumps.entries()].filter(([, { ms }]) => ms < 0).reverse();
   for (const [place, back] of backs.sort(([, one], [, other]) => Number(other.isMeasured) - Number(one.isMeasured))) {
     // Any pause between two senders looks like a jump forward, and must not be taken to undo a small measured step.
-    const mayBePause = ({ isMeasured }: Jump): boolean => !isMeasured && -back.ms <= LONGEST_HANDOVER_MS;
+    const mayBePause = ({ isMeasured }: Jump): boolean => !isMeasured && -back.ms <= LARGE_JUMP_MS;
     const following = isAfterFuture(back) ? [] : jumps.slice(place + 1, place + 1 + NEIGHBOURS);
     const later = following.filter((jump) => !(back.isMeasured && mayBePause(jump)));
-    const earlier = jumps.slice(Math.max(0, place - NEIGHBOURS), place).filter((jump) => !mayBePause(jump));
+    const earlier = jumps
+      .slice(Math.max(0, place - NEIGHBOURS), place)
+      .filter((jump) => -back.ms > LARGE_JUMP_MS || (jump.isMeasured && back.isMeasured && isOfOneClock(jump, back)));
     const fitting = [...later, ...earlier.reverse()].filter((jump) => unpaired.has(jump) && undoes(jump, back));
     const forward = fitting.find((jump) => jump.isMeasured && isOfOneClock(jump, back)) ?? fitting[0];
     if (forward === undefined) continue;
@@ -131,8 +133,9 @@ function errorOf(forward: Jump, back: Jump, first: Reading | undefined, offsets:
   const measuredMs = (offsets.get(first?.clock?.sender ?? -1) ?? [])
     .map((ms) => (isAhead ? ownMs - ms : ms - ownMs))
     .find((ms) => ms >= -back.ms - TOLERANCE_MS && ms <= forward.ms + TOLERANCE_MS);
-  // Otherwise the batches are placed as late as possible, so that earlier restore points do not reach them.
-  return measuredMs ?? (isAhead ? -back.ms : forward.ms);
+  // Otherwise the batches are placed as late as possible, so that earlier restore points do not reach them. A clock
+  // that has only drifted is moved no further than is proven, or its batches would be later than any clock showed.
+  return measuredMs ?? (isAhead || -back.ms <= LARGE_JUMP_MS ? -back.ms : forward.ms);
 }
 
 /** Whether one sender sent the first and the last of the batches that the two jumps enclose. */

@@ -109,12 +109,26 @@ async function searchBatches(
     if (batch.lastLsn <= lsn || epochOf(batch.lastLsn) === passedEpoch) continue;
     if (batch.afterLsn > lsn && passedEpoch === 0) return batch.afterLsn;
     if (batch.afterLsn > lsn) continue;
+    if (isSentAgain(batch, batches, lsn)) continue;
     const found = await searchBatch(stream, batch, start.timeMs);
     if (found === undefined) return passedEpoch === 0 ? batch.lastLsn : lsn;
     lsn = Math.max(lsn, found);
     passedEpoch = found === batch.lastLsn ? 0 : epochOf(batch.lastLsn);
   }
   return lsn;
+}
+
+/**
+ * Whether earlier batches have all its records after `lsn`. What is sent again, as for a base, no longer has the times
+ * of its commits. `batches`: in the order of their beginnings.
+ */
+function isSentAgain(batch: Batch, batches: readonly Batch[], lsn: number): boolean {
+  let coveredLsn = lsn;
+  for (const { afterLsn, lastLsn, sentMs } of batches) {
+    if (sentMs < batch.sentMs && afterLsn <= coveredLsn && epochOf(lastLsn) === epochOf(batch.lastLsn))
+      coveredLsn = Math.max(coveredLsn, lastLsn);
+  }
+  return coveredLsn >= batch.lastLsn;
 }
 
 /** Its last record that is not later; 0 without one. Undefined if it is damaged, which the restore will then name. */
