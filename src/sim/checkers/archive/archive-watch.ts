@@ -45,6 +45,8 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   #restoresLeft = RESTORES_PER_RUN;
   #restoreDueMs: number;
   #wasReverted = false;
+  /** Where the batch that was sent last begins, if the error of its date cannot be measured. */
+  #undatedAfterLsn = Number.POSITIVE_INFINITY;
 
   /** The store is not reverted with the cluster, so one watch lasts for the whole run. */
   static of(cluster: SimulatedCluster): ArchiveWatch {
@@ -127,10 +129,13 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     await this.#restores.findTimes(kept.filter((_, index) => index % Math.ceil(kept.length / SEARCHED_TIMES) === 0));
   }
 
+  /** A batch whose error cannot be measured may be dated as late as the next one, so no point up to then is exact. */
   #noteTimes(machine: string, batch: Batch): void {
     this.#times.sent(machine, batch);
-    if (!this.#times.isUnmeasurable(machine, batch)) return;
-    for (const each of this.#acknowledged) if (each.lsn > batch.afterLsn) each.isDated = false;
+    const ownLsn = this.#times.isUnmeasurable(machine, batch) ? batch.afterLsn : Number.POSITIVE_INFINITY;
+    const undatedAfterLsn = Math.min(ownLsn, this.#undatedAfterLsn);
+    this.#undatedAfterLsn = ownLsn;
+    for (const each of this.#acknowledged) if (each.lsn > undatedAfterLsn) each.isDated = false;
   }
 
   /** Losses and copies that were replaced without knowing it are no forks. */
