@@ -14,3 +14,8 @@ export const failedSeeds: readonly number[] = [
 export const failedOnEtcd: readonly number[] = [
   9_610_014, 9_610_021, 9_610_036, 9_610_058, 9_610_061, 9_610_068, 9_624_447,
 ];
+
+/** The same of seeds that keep the register and the archive that they draw. */
+export const failedAsDrawn: readonly number[] = [
+  12, 91, 96, 134, 173, 612, 681, 809, 1_054, 1_154, 540_032, 540_107, 540_110, 540_137, 540_199, 9_710_008,
+];
