@@ -178,6 +178,7 @@ test('archive: holdfast restore: gives a copy or a Maildir with the key, and not
   await mustSay(1, /there is no such file/, ...restore, 'copy', '--key', 'lost.key');
   await mustSay(1, /written with another key/, ...restore, 'copy', '--key', 'wrong.key');
   await mustSay(1, /no such mailbox/, ...restore, 'copy', '--key', key, '--mailbox', 'nobody@example.test');
+  await mustSay(1, /no branch 1 of it. Its newest branch is 0/, ...restore, 'copy', '--key', key, '--branch', '1');
   assert.deepEqual(
     readdirSync(folder).filter((name) => name.includes('copy')),
     [],

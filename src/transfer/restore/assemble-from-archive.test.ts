@@ -8,7 +8,9 @@ import { SeededRandom } from '../../base/random.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
+import { putFork } from '../../replication/archive/branches.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
+import { streamOf } from '../../replication/archive/stream.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
 import { makeMailbox, newMessage } from '../../store/testing/store-world.ts';
 import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
@@ -262,4 +264,17 @@ test('archive: which storage group: the only one, the named one, and of two logs
   assert.equal(chooseStream([old, other, renewed], 'a', { timeMs: 15 }), old);
   assert.throws(() => chooseStream([old, other], undefined), /it has a, b. Name one with --storage-group/);
   assert.throws(() => chooseStream([old, other], 'c'), /Cannot restore c from this archive: it has a, b/);
+});
+
+test('archive: restore: a new branch has no base yet: it fails, unless less is accepted or the old branch is named', async (t) => {
+  const copy = await CopyWithArchive.started(t);
+  await copy.work(2);
+  await copy.archive();
+  const { lsn, digest } = await copy.fromArchive();
+  const fork = { number: 1, behindLsn: lsn, logFromLsn: 0, endMs: copy.wallMs, foundMs: copy.wallMs };
+  await putFork(await streamOf(copy.history, copy.files.signature), fork);
+  await assert.rejects(copy.fromArchive(), /has no base of it.*--branch 0/);
+  const [partial, named] = [await copy.fromArchive({ acceptsLess: true }), await copy.fromArchive({ branch: 0 })];
+  assert.match(partial.shortfall ?? '', /The abandoned branch is restored/);
+  for (const each of [partial, named]) assert.deepEqual([each.digest, each.branch, each.liveBranch], [digest, 0, 1]);
 });
