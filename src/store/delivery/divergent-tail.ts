@@ -12,7 +12,7 @@ import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
-import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
+import { canCountAt, mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
 import { isAboutToldMessages } from '../messages/told-messages.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
@@ -34,6 +34,8 @@ export interface TailMessage {
   readonly deliveryId: Buffer;
   /** Of what was added: when its log file was begun. */
   readonly acceptedMs: number;
+  /** Its record shows that the cluster could count time, so no date alone has made it forget an id since. */
+  readonly canCount: boolean;
   readonly sender: string;
   /** Of a delivery. */
   readonly recipients: readonly string[];
@@ -169,6 +171,7 @@ export class DivergentTail {
       // A buffer of the fact holds the whole log file.
       deliveryId: Buffer.from(deliveryId),
       acceptedMs,
+      canCount: canCountAt(fact),
       sender,
       recipients: [...new Set(targets.map(({ recipient }) => recipient))],
       folderId: returned?.folderId,
@@ -181,7 +184,7 @@ export class DivergentTail {
   #added(record: TailRecord, folderId: number, index: number, { uid, bytes }: AppendedMessage | MergedMessage): void {
     if (!this.#isKept()) return;
     const { lsn, fileCreatedMs: acceptedMs } = record;
-    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [] };
+    const known = { deliveryId: idOfAdded(record, index), acceptedMs, canCount: false, sender: '', recipients: [] };
     const message = { lsn, index, sizeBytes: bytes.length, crc32: crc32(bytes), ...known, folderId, isRemoved: false };
     this.messages.push(message);
     this.#put(message, folderId, uid);
@@ -262,7 +265,7 @@ export class DivergentTail {
       message.folderId === undefined ? recipientsAsked(message, queries) : this.#placeAsked(message, queries);
     if (asked === undefined || 'state' in asked) return asked ?? { state: 'there' };
     const isForgotten =
-      !remembersSince(queries.tally, message.lsn) && message.acceptedMs < queries.newestAcceptedMs() - RETURN_WITHIN_MS;
+      !remembersSince(queries.tally, message) && message.acceptedMs < queries.newestAcceptedMs() - RETURN_WITHIN_MS;
     return isForgotten ? { state: 'too-old' } : { state: 'missing', ...asked };
   }
 

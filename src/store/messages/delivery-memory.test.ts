@@ -10,9 +10,14 @@ const DAY_MS = 86_400_000;
 const NOW_MS = 1_700_000_000_000;
 const ADA = 'ada@example.test';
 
-async function worldThatCounts(): Promise<World> {
-  const world = makeWorld();
+async function newWorld(): Promise<World> {
+  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 2 }) });
   await makeMailbox(world.store, ADA);
+  return world;
+}
+
+async function worldThatCounts(): Promise<World> {
+  const world = await newWorld();
   await world.store.deletedItems.timePassed(DAY_MS);
   return world;
 }
@@ -40,27 +45,31 @@ test('delivery memory: a hub whose clock is ahead, or behind: no id is forgotten
 });
 
 test('delivery memory: no time was counted yet: a hub whose clock is ahead has no id forgotten either', async () => {
-  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 2 }) });
-  await makeMailbox(world.store, ADA);
+  const world = await newWorld();
   await world.store.deliver(newDelivery(1, [ADA]));
   await world.store.deliver(newDelivery(2, [ADA], { acceptedMs: NOW_MS + 15 * DAY_MS }));
   const [again] = await world.store.deliver(newDelivery(1, [ADA]));
   assert.equal(again?.outcome, 'duplicate');
 });
 
-test('delivery memory: mail in quarantine, and a hub whose clock was ahead since: it is not taken for too old', async () => {
-  const [lost, won] = [await worldThatCounts(), await worldThatCounts()];
-  const common = lost.journal.records.length;
-  await lost.store.deliver(newDelivery(1, [ADA]));
-  await won.store.deliver(newDelivery(2, [ADA], { acceptedMs: NOW_MS + 15 * DAY_MS }));
-  const tail = new DivergentTail({ first: 0, maxMessages: 9, maxChanges: 9 });
-  for (const { lsn, kind, payload } of lost.journal.records.slice(common))
-    tail.add({ lsn, fact: decodeFact(kind, payload), signature: SIGNATURE, fileCreatedMs: NOW_MS });
-  const states = (): string[] => tail.messages.map((message) => tail.stateOf(message, queriesOf(won)).state);
-  assert.deepEqual(states(), ['missing']);
-  for (let day = 0; day < 10; day++) await won.store.deletedItems.timePassed(DAY_MS);
-  assert.deepEqual(states(), ['too-old'], 'its id may have been forgotten by now');
-});
+for (const [age, make] of [
+  ['a day old', worldThatCounts],
+  ['new', newWorld],
+] as const) {
+  test(`delivery memory: mail in quarantine of a storage group that is ${age}, and a hub whose clock was ahead since: it is not taken for too old`, async () => {
+    const [lost, won] = [await make(), await make()];
+    const common = lost.journal.records.length;
+    await lost.store.deliver(newDelivery(1, [ADA]));
+    await won.store.deliver(newDelivery(2, [ADA], { acceptedMs: NOW_MS + 15 * DAY_MS }));
+    const tail = new DivergentTail({ first: 0, maxMessages: 9, maxChanges: 9 });
+    for (const { lsn, kind, payload } of lost.journal.records.slice(common))
+      tail.add({ lsn, fact: decodeFact(kind, payload), signature: SIGNATURE, fileCreatedMs: NOW_MS });
+    const states = (): string[] => tail.messages.map((message) => tail.stateOf(message, queriesOf(won)).state);
+    assert.deepEqual(states(), ['missing']);
+    for (let day = 0; day < 10; day++) await won.store.deletedItems.timePassed(DAY_MS);
+    assert.deepEqual(states(), ['too-old'], 'its id may have been forgotten by now');
+  });
+}
 
 function queriesOf({ database }: World): Queries {
   return new Queries(database);

@@ -8,6 +8,7 @@
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Tally } from '../database/database.ts';
+import type { FactOf } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { KnownDelivery } from '../queries.ts';
 import type { Present } from './plan-folders.ts';
@@ -33,9 +34,17 @@ export function mayForget(
   return countedFromLsn === 0 ? !canCount : recordedLsn <= agedLsn;
 }
 
-/** Whether a delivery that was recorded behind `lsn` is certainly remembered. */
-export function remembersSince({ countedFromLsn, agedLsn }: Tally, lsn: number): boolean {
-  return countedFromLsn > 0 && lsn >= Math.max(countedFromLsn, agedLsn);
+/** The format level at which deliveries have heads is that at which time is counted. */
+export function canCountAt({ targets }: FactOf<'MessageDelivered'>): boolean {
+  return targets.some(({ head }) => head !== undefined);
+}
+
+/** Whether a delivery that was recorded after `lsn` is certainly remembered. `canCount`: of the cluster at `lsn`. */
+export function remembersSince(
+  { countedFromLsn, agedLsn }: Tally,
+  { lsn, canCount }: { readonly lsn: number; readonly canCount: boolean },
+): boolean {
+  return lsn >= agedLsn && (canCount || (countedFromLsn > 0 && lsn >= countedFromLsn));
 }
 
 export function encodeMailboxes(mailboxIds: Iterable<number>): Buffer {
