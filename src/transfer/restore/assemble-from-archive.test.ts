@@ -77,7 +77,8 @@ test('archive: a change that states no time, a minute after the last mail: is le
   }
   copy.bucket.away = false;
   await copy.archive();
-  // As a base does: these batches have no times.
+  // As a base does: these batches have no times, and reach further than those that have.
+  await copy.work(2);
   await copy.restartArchiving();
   copy.pass(1_000);
   await copy.sender.sendAgain(0, copy.files.endLsn);

@@ -105,30 +105,28 @@ async function searchBatches(
   let passedEpoch = 0;
   // Where batches overlap, the one that ends first may begin last.
   batches.sort((one, other) => epochOf(one.lastLsn) - epochOf(other.lastLsn) || one.afterLsn - other.afterLsn);
-  for (const batch of batches) {
-    if (batch.lastLsn <= lsn || epochOf(batch.lastLsn) === passedEpoch) continue;
-    if (batch.afterLsn > lsn && passedEpoch === 0) return batch.afterLsn;
-    if (batch.afterLsn > lsn) continue;
-    if (isSentAgain(batch, batches, lsn)) continue;
-    const found = await searchBatch(stream, batch, start.timeMs);
-    if (found === undefined) return passedEpoch === 0 ? batch.lastLsn : lsn;
-    lsn = Math.max(lsn, found);
-    passedEpoch = found === batch.lastLsn ? 0 : epochOf(batch.lastLsn);
+  for (const candidate of batches) {
+    while (candidate.lastLsn > lsn && epochOf(candidate.lastLsn) !== passedEpoch) {
+      if (candidate.afterLsn > lsn && passedEpoch === 0) return candidate.afterLsn;
+      if (candidate.afterLsn > lsn) break;
+      const batch = firstSent(candidate, batches, lsn);
+      const found = await searchBatch(stream, batch, start.timeMs);
+      if (found === undefined) return passedEpoch === 0 ? batch.lastLsn : lsn;
+      if (epochOf(found) > passedEpoch) lsn = Math.max(lsn, found);
+      passedEpoch = found === batch.lastLsn ? 0 : epochOf(batch.lastLsn);
+    }
   }
   return lsn;
 }
 
 /**
- * Whether earlier batches have all its records after `lsn`. What is sent again, as for a base, no longer has the times
- * of its commits. `batches`: in the order of their beginnings.
+ * Of the batches that continue after `lsn` and end in the same epoch as `batch`, the one that was sent first. What is
+ * sent again, as for a base, no longer has the times of its commits.
  */
-function isSentAgain(batch: Batch, batches: readonly Batch[], lsn: number): boolean {
-  let coveredLsn = lsn;
-  for (const { afterLsn, lastLsn, sentMs } of batches) {
-    if (sentMs < batch.sentMs && afterLsn <= coveredLsn && epochOf(lastLsn) === epochOf(batch.lastLsn))
-      coveredLsn = Math.max(coveredLsn, lastLsn);
-  }
-  return coveredLsn >= batch.lastLsn;
+function firstSent(batch: DatedBatch, batches: readonly DatedBatch[], lsn: number): DatedBatch {
+  return batches
+    .filter(({ afterLsn, lastLsn }) => afterLsn <= lsn && lsn < lastLsn && epochOf(lastLsn) === epochOf(batch.lastLsn))
+    .reduce((first, each) => (each.sentMs < first.sentMs ? each : first), batch);
 }
 
 /** Its last record that is not later; 0 without one. Undefined if it is damaged, which the restore will then name. */

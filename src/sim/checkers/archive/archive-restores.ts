@@ -82,7 +82,7 @@ export class ArchiveRestores {
         return 0;
       });
       // A record in a gap of the archive only says that the restore cannot reach its point.
-      if (planTo(contents, foundLsn) !== undefined) this.#times.checkNotLater(wallMs, foundLsn);
+      if (planTo(contents, foundLsn) !== undefined) this.#times.checkNotLater(wallMs, foundLsn, contents.batches);
       if ((planUpTo(contents, foundLsn)?.lsn ?? 0) < leastLsn) await this.restore({ timeMs: wallMs }, leastLsn);
     }
   }

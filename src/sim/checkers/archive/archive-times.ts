@@ -14,7 +14,7 @@ const { clockToleranceMs } = archiveLimits;
 export class ArchiveTimes {
   readonly #cluster: SimulatedCluster;
   /** The last record of each was committed after `notBeforeMs`, by its sender's clock if nobody had set it. */
-  #dated: { readonly lastLsn: number; readonly notBeforeMs: number }[] = [];
+  #dated: { readonly name: string; readonly lastLsn: number; readonly notBeforeMs: number }[] = [];
   #passedBeforeErrorMs = 0;
   readonly #measured = new Set<number>();
 
@@ -53,12 +53,12 @@ export class ArchiveTimes {
     return areApart ? Number.POSITIVE_INFINITY : this.#passedBeforeErrorMs;
   }
 
-  sent(machine: string, { lastLsn, clock: reading }: Batch): void {
+  sent(machine: string, { name, lastLsn, clock: reading }: Batch): void {
     const clock = this.#clockOf(machine);
     if (clock === undefined || reading === undefined || reading.notBeforeMs === 0) return;
     const notBeforeMs = reading.notBeforeMs - clock.errorMs;
     // Otherwise the clock was set after the sender read it.
-    if (notBeforeMs <= this.nowMs) this.#dated.push({ lastLsn, notBeforeMs });
+    if (notBeforeMs <= this.nowMs) this.#dated.push({ name, lastLsn, notBeforeMs });
     const hasErred = this.#clocks.some(({ jumps }) => jumps.some(({ byMs }) => Math.abs(byMs) > clockToleranceMs));
     if (!hasErred) this.#passedBeforeErrorMs = Math.max(this.#passedBeforeErrorMs, notBeforeMs - clockToleranceMs);
   }
@@ -76,11 +76,13 @@ export class ArchiveTimes {
     this.#dated = [];
   }
 
-  /** `lsn`: where a restore to `timeMs` ends. */
-  checkNotLater(timeMs: number, lsn: number): void {
+  /** `lsn`: where a restore to `timeMs` ends. Only the dates of the batches that were `stored` can tell it anything. */
+  checkNotLater(timeMs: number, lsn: number, stored: readonly Batch[]): void {
     const unset = this.#clocks.map((clock) => clock.wallMs() - clock.errorMs);
     const slackMs = 2 * clockToleranceMs + Math.max(...unset) - Math.min(...unset);
-    const later = this.#dated.find(({ lastLsn, notBeforeMs }) => lastLsn <= lsn && notBeforeMs > timeMs + slackMs);
+    const later = this.#dated
+      .filter(({ lastLsn, notBeforeMs }) => lastLsn <= lsn && notBeforeMs > timeMs + slackMs)
+      .find(({ name }) => stored.some((batch) => batch.name === name));
     if (later === undefined) return;
     const state = `${formatLsn(later.lastLsn)} was committed ${Math.round(later.notBeforeMs - timeMs)} ms later`;
     throw new Violation('A2', `a restore to ${timeMs} reaches ${formatLsn(lsn)}, although ${state}`);
