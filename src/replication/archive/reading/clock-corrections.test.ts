@@ -138,3 +138,13 @@ test('clock corrections: a host starts minutes ahead and is corrected: a later p
     );
   }
 });
+
+test('clock corrections: one clock is minutes behind, and the other sender pauses as long: its points stay exact', () => {
+  const errors = errorsOf([
+    { sender: 1 },
+    { sender: 2, errorMs: -5 * MINUTE_MS },
+    { sender: 1, downMs: HOUR_MS },
+    { sender: 3, downMs: 5 * MINUTE_MS },
+  ]);
+  assert.ok(exact(errors.slice(20)));
+});

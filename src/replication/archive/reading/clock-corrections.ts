@@ -93,14 +93,9 @@ function pairJumps(readings: readonly Reading[], isAfterFuture: (jump: Jump) => 
   const unpaired = new Set(jumps);
   const backs = [...jumps.entries()].filter(([, { ms }]) => ms < 0).reverse();
   for (const [place, back] of backs.sort(([, one], [, other]) => Number(other.isMeasured) - Number(one.isMeasured))) {
-    // Any pause between two senders looks like a jump forward, and must not be taken to undo a small measured step.
-    const mayBePause = ({ isMeasured }: Jump): boolean => !isMeasured && -back.ms <= LARGE_JUMP_MS;
-    const following = isAfterFuture(back) ? [] : jumps.slice(place + 1, place + 1 + NEIGHBOURS);
-    const later = following.filter((jump) => !(back.isMeasured && mayBePause(jump)));
-    const earlier = jumps
-      .slice(Math.max(0, place - NEIGHBOURS), place)
-      .filter((jump) => -back.ms > LARGE_JUMP_MS || (jump.isMeasured && back.isMeasured && isOfOneClock(jump, back)));
-    const fitting = [...later, ...earlier.reverse()].filter((jump) => unpaired.has(jump) && undoes(jump, back));
+    const later = isAfterFuture(back) ? [] : jumps.slice(place + 1, place + 1 + NEIGHBOURS);
+    const earlier = jumps.slice(Math.max(0, place - NEIGHBOURS), place).reverse();
+    const fitting = [...later, ...earlier].filter((jump) => unpaired.has(jump) && undoes(jump, back));
     const forward = fitting.find((jump) => jump.isMeasured && isOfOneClock(jump, back)) ?? fitting[0];
     if (forward === undefined) continue;
     const errorMs = errorOf(forward, back, readings[Math.min(forward.index, back.index)], offsets);
@@ -145,9 +140,15 @@ function isOfOneClock(forward: Jump, back: Jump): boolean {
 
 /** A jump that is not measured includes the time between its two batches. */
 function undoes(forward: Jump, back: Jump): boolean {
+  if (-back.ms <= LARGE_JUMP_MS && !mayUndoSmallJump(forward, back)) return false;
   const [sizeMs, slackMs] = [-back.ms, -back.ms / 10 + TOLERANCE_MS];
   const idleMs = forward.isMeasured && back.isMeasured ? 0 : Math.min(sizeMs, IDLE_MS);
   return forward.ms > 0 && forward.ms >= sizeMs - slackMs && forward.ms <= sizeMs + slackMs + idleMs;
+}
+
+/** Any pause between two senders looks like a small jump forward, so more than the size must fit. */
+function mayUndoSmallJump(forward: Jump, back: Jump): boolean {
+  return isOfOneClock(forward, back) && (back.isMeasured ? forward.isMeasured : forward.index > back.index);
 }
 
 /** Moves the times before `back` that are in the future, but not to before their predecessor. */
