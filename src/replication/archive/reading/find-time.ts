@@ -41,7 +41,7 @@ export async function lsnAtTime(stream: Archive, bases: readonly Base[], query: 
   const all =
     areBasesInOrder && !hasJumpBack([...near, ...present]) ? [] : await Array.fromAsync(listBatches(stream, 0));
   const readings = [...all, ...present];
-  if (hasJumpBack(readings))
+  if (!areBasesInOrder || hasJumpBack(readings))
     return searchCorrected(stream, bases, dated(all, correctedTimes(readings, timeMs, nowMs)), timeMs);
   const base = bases[index];
   if (base === undefined) throw tooEarly(Math.min(...bases.map(({ takenMs }) => takenMs)));
