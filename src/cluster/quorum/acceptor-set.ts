@@ -19,6 +19,7 @@ import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/prob
 import type { Random } from '../../base/random.ts';
 import { EtcdRegister } from '../etcd/etcd-register.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
+import { askRegister } from '../register/change-register.ts';
 import type {
   ChangeOptions,
   ChangeOutcome,
@@ -55,7 +56,6 @@ import { moveVotes } from './move-votes.ts';
 import { OutdatedVotes } from './outdated-votes.ts';
 
 const ANSWER_TIMEOUT_MS = 3_000;
-const REGISTER_TIMEOUT_MS = 3_000;
 const RUN_ID_BYTES = 8;
 /** Between two tries to complete a set on what this host sees by the way. */
 const COMPLETE_PAUSE_MS = 1_000;
@@ -225,9 +225,7 @@ export class AcceptorSet implements Register {
     await this.#mustHaveMajority(places, newcomers);
     const invitations = await this.#invite(newcomers, renewed?.incarnation ?? present.incarnation);
     const change = { present, places, invitations };
-    const outcome = await this.#present.register.change((document) => document && decideVotes(document, change), {
-      timeoutMs: REGISTER_TIMEOUT_MS,
-    });
+    const outcome = await askRegister(this.#present.register, (document) => document && decideVotes(document, change));
     const decided = outcome.kind === 'changed' ? outcome.document.votes : undefined;
     if (decided === undefined || Object.entries(invitations).some(([name, text]) => decided.awaited[name] !== text)) {
       throw temporaryProblem(
@@ -294,9 +292,10 @@ export class AcceptorSet implements Register {
     });
     this.#learn(set);
     if (arrived.length === 0) return;
-    await this.#present.register.change((document) => document && noteArrivals(document, set.incarnation, arrived), {
-      timeoutMs: REGISTER_TIMEOUT_MS,
-    });
+    await askRegister(
+      this.#present.register,
+      (document) => document && noteArrivals(document, set.incarnation, arrived),
+    );
   }
 
   /**
@@ -406,7 +405,7 @@ export class AcceptorSet implements Register {
 
   /** Afterwards the present set is the one in force, and complete enough to decide. */
   async #readDocument(): Promise<RegisterDocument> {
-    const outcome = await this.change(() => undefined, { timeoutMs: REGISTER_TIMEOUT_MS });
+    const outcome = await askRegister(this, () => undefined);
     await this.#completing;
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     const said = 'reason' in outcome ? ` (${outcome.reason})` : '';
