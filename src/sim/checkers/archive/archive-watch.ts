@@ -45,7 +45,7 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   #restoresLeft = RESTORES_PER_RUN;
   #restoreDueMs: number;
   #wasReverted = false;
-  /** Where the batch that was sent last begins, if the error of its date cannot be measured. */
+  /** Where the batches that were sent last begin, if the error of their dates cannot be measured. */
   #undatedAfterLsn = Number.POSITIVE_INFINITY;
 
   /** The store is not reverted with the cluster, so one watch lasts for the whole run. */
@@ -132,10 +132,10 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   /** A batch whose error cannot be measured may be dated as late as the next one, so no point up to then is exact. */
   #noteTimes(machine: string, batch: Batch): void {
     this.#times.sent(machine, batch);
-    const ownLsn = this.#times.isUnmeasurable(machine, batch) ? batch.afterLsn : Number.POSITIVE_INFINITY;
-    const undatedAfterLsn = Math.min(ownLsn, this.#undatedAfterLsn);
-    this.#undatedAfterLsn = ownLsn;
-    for (const each of this.#acknowledged) if (each.lsn > undatedAfterLsn) each.isDated = false;
+    const isUnmeasurable = this.#times.isUnmeasurable(machine, batch);
+    if (isUnmeasurable) this.#undatedAfterLsn = Math.min(this.#undatedAfterLsn, batch.afterLsn);
+    for (const each of this.#acknowledged) if (each.lsn > this.#undatedAfterLsn) each.isDated = false;
+    if (!isUnmeasurable) this.#undatedAfterLsn = Number.POSITIVE_INFINITY;
   }
 
   /** Losses and copies that were replaced without knowing it are no forks. */
@@ -228,7 +228,9 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   #restorePoints(): readonly Acknowledgement[] {
     const sinceMs = this.#times.nowMs - this.#archive.options.keepMs;
     const { promisedUpToMs } = this.#times;
-    return this.#acknowledged.filter(({ wallMs, isDated }) => isDated && wallMs > sinceMs && wallMs < promisedUpToMs);
+    return this.#acknowledged
+      .filter(({ lsn, isDated }) => isDated && lsn <= this.#undatedAfterLsn)
+      .filter(({ wallMs }) => wallMs > sinceMs && wallMs < promisedUpToMs);
   }
 
   #nextRestoreMs(): number {
