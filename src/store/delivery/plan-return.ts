@@ -7,7 +7,7 @@
 import { present as mustBe } from '../../base/assert.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Folder, ReturnedMessage } from '../mail-store.ts';
-import { rememberedFromMs } from '../messages/delivery-memory.ts';
+import { planFirstCount, rememberedFromMs } from '../messages/delivery-memory.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { planAppend } from '../messages/plan-messages.ts';
 import { planSaved } from '../messages/save-dates.ts';
@@ -33,10 +33,10 @@ export function planReturn(present: Present, folder: Folder, message: ReturnedMe
     structure,
     bytes,
   };
-  const saved = planSaved(present, folder, 1, [internalDateMs]);
-  if (flags === 0 && keywords.length === 0) return [delivered, ...saved];
   const groups = [{ ranges: [{ first: uid, last: uid }], flags, keywords }];
-  return [delivered, { type: 'FlagsChanged', folderId: folder.id, groups }, ...saved];
+  const marks: Fact[] =
+    flags === 0 && keywords.length === 0 ? [] : [{ type: 'FlagsChanged', folderId: folder.id, groups }];
+  return [...planFirstCount(present), delivered, ...marks, ...planSaved(present, folder, 1, [internalDateMs])];
 }
 
 /**

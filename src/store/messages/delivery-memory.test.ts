@@ -4,7 +4,7 @@ import { DivergentTail } from '../delivery/divergent-tail.ts';
 import { decodeFact } from '../facts.ts';
 import { Queries } from '../queries.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
-import { makeMailbox, makeWorld, newDelivery, SIGNATURE, type World } from '../testing/store-world.ts';
+import { makeMailbox, makeWorld, newDelivery, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1_700_000_000_000;
@@ -48,6 +48,8 @@ test('delivery memory: no time was counted yet: a hub whose clock is ahead has n
   const world = await newWorld();
   await world.store.deliver(newDelivery(1, [ADA]));
   await world.store.deliver(newDelivery(2, [ADA], { acceptedMs: NOW_MS + 15 * DAY_MS }));
+  const inbox = world.store.folderByName(1, 'INBOX')?.id ?? 0;
+  assert.ok(await world.store.returnMessage(inbox, { ...newMessage('back'), returnId: Buffer.alloc(16, 9) }));
   const [again] = await world.store.deliver(newDelivery(1, [ADA]));
   assert.equal(again?.outcome, 'duplicate');
 });

@@ -7,8 +7,9 @@
  * an id also has to be old by counted time (passed-time.ts) before it goes.
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Tally } from '../database/database.ts';
-import type { FactOf } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { KnownDelivery } from '../queries.ts';
 import type { Present } from './plan-folders.ts';
@@ -37,6 +38,12 @@ export function mayForget(
 /** The format level at which deliveries have heads is that at which time is counted. */
 export function canCountAt({ targets }: FactOf<'MessageDelivered'>): boolean {
   return targets.some(({ head }) => head !== undefined);
+}
+
+/** Precedes a delivery without heads, which would otherwise forget ids by their dates in a new storage group. */
+export function planFirstCount({ tally, formatLevel }: Present): readonly Fact[] {
+  const isDue = tally.countedFromLsn === 0 && formatLevel >= neededLevel.passedTime;
+  return isDue ? [{ type: 'TimePassed', passedMs: 0, agedLsn: 0 }] : [];
 }
 
 /** Whether a delivery that was recorded after `lsn` is certainly remembered. `canCount`: of the cluster at `lsn`. */
