@@ -14,7 +14,7 @@ import { makeLsn } from '../../base/lsn.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
-import type { LeaseHolder } from '../../cluster/lease.ts';
+import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { Journal } from '../../store/database/journal.ts';
 import type { RecordFormats } from '../../store/record-formats.ts';
@@ -154,9 +154,10 @@ export class ActiveCopy implements Journal {
   }
 
   /** By which the archive tells a fork from a recorded loss, and from a successor's records. */
-  get standing(): { readonly lossEpoch: number | undefined; readonly confirmedMs: number | undefined } {
-    const { lossy, lease, epoch } = this.#options;
-    return { lossEpoch: lossy?.epoch, confirmedMs: lease.epoch === epoch ? lease.sentMs : undefined };
+  get standing(): { lossEpoch: number | undefined; confirmedMs: number | undefined; mayBeReplaced: boolean } {
+    const { lossy, lease, epoch, clock } = this.#options;
+    const confirmedMs = lease.epoch === epoch ? lease.sentMs : undefined;
+    return { lossEpoch: lossy?.epoch, confirmedMs, mayBeReplaced: !lease.isHeld(readClock(clock), epoch) };
   }
 
   get hasEnded(): boolean {

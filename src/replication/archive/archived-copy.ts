@@ -23,6 +23,8 @@ export interface CopyRole {
   readonly lossEpoch?: number | undefined;
   /** Of an active copy: the register named it as the owner at this time or later. Monotonic. */
   readonly confirmedMs?: number | undefined;
+  /** Of a copy that is or was active: it does not hold its lease. */
+  readonly mayBeReplaced?: boolean;
 }
 
 export interface ArchivedCopy {

@@ -105,7 +105,7 @@ export class CopyArchiving {
   servedUpTo(lsn: number): void {
     if (this.#run === undefined) return;
     this.#run.servedLsn = lsn;
-    this.#run.parts?.sender.note({ epoch: undefined, turn: 0, committedLsn: lsn, activeLsn: lsn });
+    this.#run.parts?.sender.note({ epoch: undefined, turn: 0, committedLsn: lsn, activeLsn: lsn, mayBeReplaced: true });
   }
 
   /** While the log is still open. A store that is known to fail is not waited for. */

@@ -71,12 +71,14 @@ export class LogSender {
 
   /**
    * With every tick, also while a step is under way. A passive copy hears of a commit after the client does, so what it
-   * has not heard now only says what was not committed at the tick before.
+   * has not heard now only says what was not committed at the tick before. An active copy without its lease knows
+   * nothing new: a successor may have committed the rest of its log long ago.
    */
-  note({ activeLsn, epoch }: CopyRole): void {
-    const [before, now] = [this.#noted, readClock(this.#sending.clock)];
-    this.#noted = now;
-    const seen = epoch === undefined ? before : now;
+  note({ activeLsn, epoch, mayBeReplaced = false }: CopyRole): void {
+    const before = this.#noted;
+    if ((activeLsn !== undefined && !mayBeReplaced) || before === undefined)
+      this.#noted = readClock(this.#sending.clock);
+    const seen = epoch === undefined ? before : this.#noted;
     if (activeLsn !== undefined && activeLsn > 0 && seen !== undefined) this.#backlog.note(activeLsn, seen);
   }
 
