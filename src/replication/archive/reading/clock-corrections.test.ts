@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { correctedTimes, hasJumpBack, presentReading, type Reading } from './clock-corrections.ts';
+import { correctedTimes, hasJumpBack, type Reading } from './clock-corrections.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -36,8 +36,8 @@ function archiveOf(stretches: readonly Stretch[]) {
 function errorsOf(stretches: readonly Stretch[], laterMs = 0): number[] {
   const { trueTimes, readings, nowMs } = archiveOf(stretches);
   return trueTimes.map((trueMs, index) => {
-    const times = correctedTimes([...readings, presentReading(nowMs + laterMs)], trueMs + 10_000, nowMs + laterMs);
-    return times.slice(0, -1).findLastIndex((ms) => ms <= trueMs + 10_000) - index;
+    const times = correctedTimes(readings, trueMs + 10_000, nowMs + laterMs);
+    return times.findLastIndex((ms) => ms <= trueMs + 10_000) - index;
   });
 }
 
@@ -99,7 +99,11 @@ test('clock corrections: senders take turns while the clock of one is wrong: its
 });
 
 test('clock corrections: a machine is paused, and later a slower clock takes over: the time between stays', () => {
-  const { readings, nowMs } = archiveOf([{ sender: 1 }, { sender: 1 }, { sender: 2, errorMs: -6 * MINUTE_MS }]);
+  const { readings, nowMs } = archiveOf([
+    { sender: 1 },
+    { sender: 1, downMs: 5 * MINUTE_MS },
+    { sender: 2, errorMs: -6 * MINUTE_MS },
+  ]);
   const paused = readings.map((reading, index) => {
     const { clock = assert.fail() } = reading;
     return index < 10 ? { ...reading, clock: { ...clock, monotonicMs: clock.monotonicMs + 5 * MINUTE_MS } } : reading;
@@ -123,7 +127,7 @@ test('clock corrections: two hosts have different errors at once: earlier points
 test('clock corrections: a batch that is sent again an hour later: is no sign of a wrong clock', () => {
   const { readings, nowMs } = archiveOf([{ sender: 1 }]);
   const late = { sentMs: nowMs + HOUR_MS, clock: { sender: 2, monotonicMs: 0, notBeforeMs: 0 } };
-  assert.equal(hasJumpBack(readings.toSpliced(5, 0, late)), false);
+  assert.equal(hasJumpBack(readings.toSpliced(5, 0, late), nowMs + HOUR_MS), false);
 });
 
 test('clock corrections: a host starts minutes ahead and is corrected: a later pause of that length spoils no earlier point', () => {

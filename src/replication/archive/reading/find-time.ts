@@ -12,7 +12,7 @@ import type { Archive } from '../archive.ts';
 import { decodeBatch } from '../batch.ts';
 import { archiveLimits } from '../limits.ts';
 import { type Base, type Batch, listBatches } from '../stream.ts';
-import { correctedTimes, hasJumpBack, presentReading } from './clock-corrections.ts';
+import { correctedTimes, hasJumpBack } from './clock-corrections.ts';
 
 const { clockToleranceMs: TOLERANCE_MS, longestIdleMs } = archiveLimits;
 
@@ -34,15 +34,12 @@ export async function lsnAtTime(stream: Archive, bases: readonly Base[], query: 
   const { timeMs } = query;
   // Either the end is wanted, or the restoring machine's clock is behind. Then it must not correct any other.
   const nowMs = timeMs <= query.nowMs ? query.nowMs : Number.POSITIVE_INFINITY;
-  const present = Number.isFinite(nowMs) ? [presentReading(nowMs)] : [];
   const index = bases.findLastIndex(({ takenMs }) => takenMs <= timeMs);
   const near = await batchesAround(stream, bases, index);
   const areBasesInOrder = bases.every(({ takenMs }, each) => takenMs <= (bases[each + 1]?.takenMs ?? nowMs));
-  const all =
-    areBasesInOrder && !hasJumpBack([...near, ...present]) ? [] : await Array.fromAsync(listBatches(stream, 0));
-  const readings = [...all, ...present];
-  if (!areBasesInOrder || hasJumpBack(readings))
-    return searchCorrected(stream, bases, dated(all, correctedTimes(readings, timeMs, nowMs)), timeMs);
+  const all = areBasesInOrder && !hasJumpBack(near, nowMs) ? [] : await Array.fromAsync(listBatches(stream, 0));
+  if (!areBasesInOrder || hasJumpBack(all, nowMs))
+    return searchCorrected(stream, bases, dated(all, correctedTimes(all, timeMs, nowMs)), timeMs);
   const base = bases[index];
   if (base === undefined) throw tooEarly(Math.min(...bases.map(({ takenMs }) => takenMs)));
   const batches = near.filter(({ lastLsn }) => lastLsn > base.lsn);

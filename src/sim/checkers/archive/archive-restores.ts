@@ -3,7 +3,7 @@
  * held against a replay from nothing of the records that were seen on the copies' disks.
  */
 import { present } from '../../../base/assert.ts';
-import { formatLsn } from '../../../base/lsn.ts';
+import { epochOf, formatLsn } from '../../../base/lsn.ts';
 import { isProblem, messageOf } from '../../../base/problem.ts';
 import { branchOf } from '../../../replication/archive/branches.ts';
 import { planTo, planUpTo } from '../../../replication/archive/lineage.ts';
@@ -89,7 +89,10 @@ export class ArchiveRestores {
 
   #leastLsnAt(timeMs: number, lsn: number): number {
     const { bases, batches } = this.#ledger.ever;
-    return planUpTo({ bases: bases.filter((base) => this.#ledger.timeOf(base) <= timeMs), batches }, lsn)?.lsn ?? 0;
+    const earlier = bases.filter((base) => this.#ledger.timeOf(base) <= timeMs);
+    const reachedLsn = planUpTo({ bases: earlier, batches }, lsn)?.lsn ?? 0;
+    // A replaced active copy may have continued an earlier epoch after that time. That epoch has its own points.
+    return epochOf(reachedLsn) === epochOf(lsn) ? reachedLsn : 0;
   }
 
   #wholeStore(): MemoryStore {

@@ -11,12 +11,22 @@ import { type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
 
 const { clockToleranceMs } = archiveLimits;
 
+/** As it truly was. */
+interface SentBatch extends Pick<Batch, 'afterLsn' | 'lastLsn'> {
+  readonly sender: number;
+  readonly atMs: number;
+  /** Of the sender's wall clock, if nobody had set it, from its monotonic one. */
+  readonly offsetMs: number;
+  readonly wasWrong: boolean;
+  readonly isDated: boolean;
+}
+
 export class ArchiveTimes {
   readonly #cluster: SimulatedCluster;
   /** The last record of each was committed after `notBeforeMs`, by its sender's clock if nobody had set it. */
   #dated: { readonly name: string; readonly lastLsn: number; readonly notBeforeMs: number }[] = [];
   #passedBeforeErrorMs = 0;
-  readonly #measured = new Set<number>();
+  readonly #sent = new Map<string, SentBatch>();
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
@@ -53,9 +63,13 @@ export class ArchiveTimes {
     return areApart ? Number.POSITIVE_INFINITY : this.#passedBeforeErrorMs;
   }
 
-  sent(machine: string, { name, lastLsn, clock: reading }: Batch): void {
+  sent(machine: string, { name, afterLsn, lastLsn, clock: reading }: Batch): void {
     const clock = this.#clockOf(machine);
-    if (clock === undefined || reading === undefined || reading.notBeforeMs === 0) return;
+    if (clock === undefined || reading === undefined) return;
+    const offsetMs = clock.wallMs() - clock.errorMs - clock.monotonicMs();
+    const truth = { atMs: this.nowMs, offsetMs, wasWrong: isWrong(clock), isDated: reading.notBeforeMs > 0 };
+    if (!this.#sent.has(name)) this.#sent.set(name, { afterLsn, lastLsn, sender: reading.sender, ...truth });
+    if (!truth.isDated) return;
     const notBeforeMs = reading.notBeforeMs - clock.errorMs;
     // Otherwise the clock was set after the sender read it.
     if (notBeforeMs <= this.nowMs) this.#dated.push({ name, lastLsn, notBeforeMs });
@@ -63,12 +77,28 @@ export class ArchiveTimes {
     if (!hasErred) this.#passedBeforeErrorMs = Math.max(this.#passedBeforeErrorMs, notBeforeMs - clockToleranceMs);
   }
 
-  /** Its error can be measured only against a batch that the same process has sent with the right time. */
-  isUnmeasurable(machine: string, { clock: reading }: Batch): boolean {
-    const clock = this.#clockOf(machine);
-    if (clock === undefined || reading === undefined) return false;
-    if (!isWrong(clock)) this.#measured.add(reading.sender);
-    return !this.#measured.has(reading.sender);
+  /**
+   * Whether a point has a promised result. An error is measured against a batch that the same process has sent with the
+   * right time, and a pause of the machine falsifies that. Otherwise a batch may be dated as late as the next right one.
+   */
+  exactPoints(stored: readonly Batch[]): (point: { readonly lsn: number; readonly wallMs: number }) => boolean {
+    const known = stored.flatMap(({ name }) => this.#sent.get(name) ?? []);
+    const bySender = Map.groupBy(known, ({ sender }) => sender);
+    const doubts = known
+      .filter(({ wasWrong }) => wasWrong)
+      .flatMap((batch) => {
+        const own = bySender.get(batch.sender) ?? [];
+        const pauseMs = Math.max(...own.map(({ offsetMs }) => Math.abs(offsetMs - batch.offsetMs)));
+        if (pauseMs < clockToleranceMs / 2 && own.some(({ wasWrong }) => !wasWrong)) return [];
+        const later = known.filter(({ lastLsn, wasWrong, isDated }) => lastLsn > batch.lastLsn && isDated && !wasWrong);
+        return {
+          afterLsn: batch.afterLsn,
+          fromMs: batch.atMs - pauseMs,
+          toMs: Math.min(...later.map(({ atMs }) => atMs)),
+        };
+      });
+    return ({ lsn, wallMs }) =>
+      !doubts.some(({ afterLsn, fromMs, toMs }) => wallMs <= toMs && (lsn > afterLsn || wallMs >= fromMs));
   }
 
   /** Their LSNs will be used again. */

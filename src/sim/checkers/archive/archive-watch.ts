@@ -45,8 +45,6 @@ export class ArchiveWatch implements Checker, StoreWatcher {
   #restoresLeft = RESTORES_PER_RUN;
   #restoreDueMs: number;
   #wasReverted = false;
-  /** Where the batches that were sent last begin, if the error of their dates cannot be measured. */
-  #undatedAfterLsn = Number.POSITIVE_INFINITY;
 
   /** The store is not reverted with the cluster, so one watch lasts for the whole run. */
   static of(cluster: SimulatedCluster): ArchiveWatch {
@@ -86,7 +84,7 @@ export class ArchiveWatch implements Checker, StoreWatcher {
       if (!name.includes('/chunks/')) this.#learn();
       this.#isCommitted.check(machine, name, this.ledger.opened(name, sealed));
       const batch = batchNamed(name);
-      if (batch !== undefined) this.#noteTimes(machine, batch);
+      if (batch !== undefined) this.#times.sent(machine, batch);
       if (name.includes('/branches/')) this.#checkFork(machine);
     });
   }
@@ -127,15 +125,6 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     await this.#restoreToSomeTime();
     const kept = this.#restorePoints();
     await this.#restores.findTimes(kept.filter((_, index) => index % Math.ceil(kept.length / SEARCHED_TIMES) === 0));
-  }
-
-  /** A batch whose error cannot be measured may be dated as late as the next one, so no point up to then is exact. */
-  #noteTimes(machine: string, batch: Batch): void {
-    this.#times.sent(machine, batch);
-    const isUnmeasurable = this.#times.isUnmeasurable(machine, batch);
-    if (isUnmeasurable) this.#undatedAfterLsn = Math.min(this.#undatedAfterLsn, batch.afterLsn);
-    for (const each of this.#acknowledged) if (each.lsn > this.#undatedAfterLsn) each.isDated = false;
-    if (!isUnmeasurable) this.#undatedAfterLsn = Number.POSITIVE_INFINITY;
   }
 
   /** Losses and copies that were replaced without knowing it are no forks. */
@@ -229,8 +218,8 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     const sinceMs = this.#times.nowMs - this.#archive.options.keepMs;
     const { promisedUpToMs } = this.#times;
     return this.#acknowledged
-      .filter(({ lsn, isDated }) => isDated && lsn <= this.#undatedAfterLsn)
-      .filter(({ wallMs }) => wallMs > sinceMs && wallMs < promisedUpToMs);
+      .filter(({ wallMs, isDated }) => isDated && wallMs > sinceMs && wallMs < promisedUpToMs)
+      .filter(this.#times.exactPoints(this.ledger.present.batches));
   }
 
   #nextRestoreMs(): number {

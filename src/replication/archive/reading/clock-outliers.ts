@@ -1,0 +1,101 @@
+/**
+ * Which batches were sent by a clock that was hours or more wrong. Along the log, dates fall into segments between
+ * large jumps. A jump forward may be downtime, but a jump back proves that one side is wrong. The simplest explanation
+ * wins: the one with the fewest wrong segments and downtimes.
+ */
+import { archiveLimits } from '../limits.ts';
+
+/** Right clocks differ by less. */
+export const SKEW_MS = archiveLimits.longestIdleMs;
+/** A smaller jump may also be a pause, a quiet time between two senders, or the drift between their clocks. */
+export const LARGE_JUMP_MS = 3 * archiveLimits.longestIdleMs;
+/** The most wrong segments in a row. */
+const LOOK_BACK = 200;
+const DOWNTIME_COST = 100;
+/** More than a downtime, so that nothing is taken for wrong without a contradiction. */
+const ERROR_COST = DOWNTIME_COST + 1;
+
+/** Its last record was committed between these times. */
+export interface Dating {
+  readonly notBeforeMs: number;
+  readonly sentMs: number;
+}
+
+interface Segment<T> {
+  readonly members: T[];
+  notBeforeMs: number;
+  firstMs: number;
+  lastMs: number;
+  /** How long all earlier segments lasted. */
+  readonly elapsedMs: number;
+}
+
+/** The cheapest explanation in which `segment` is the last right one. */
+interface Explanation<T> {
+  readonly segment: Segment<T> | undefined;
+  readonly place: number;
+  readonly cost: number;
+  readonly before: Explanation<T> | undefined;
+}
+
+/** `batches`: in the order of the log. `nowMs`: on the restoring machine, or infinite if that clock is not used. */
+export function findOutliers<T extends Dating>(batches: readonly T[], nowMs: number): Set<T> {
+  const segments = segmentsOf(batches);
+  if (Number.isFinite(nowMs)) segments.push(segmentAfter(segments.at(-1), { notBeforeMs: nowMs, sentMs: nowMs }));
+  const start: Explanation<T> = { segment: undefined, place: -1, cost: 0, before: undefined };
+  const explanations: Explanation<T>[] = [];
+  for (const [place, segment] of segments.entries()) {
+    if (segment.firstMs > nowMs + SKEW_MS) continue;
+    const continued = [start, ...explanations.slice(-LOOK_BACK)].map((before) => {
+      const cost = costUpTo(before, place) + costBetween(before.segment, segment);
+      return { segment, place, cost, before };
+    });
+    explanations.push(cheapest(continued, ({ cost }) => cost));
+  }
+  const outliers = new Set(batches);
+  let last: Explanation<T> | undefined = cheapest([start, ...explanations], (each) => costUpTo(each, segments.length));
+  for (; last !== undefined; last = last.before)
+    for (const batch of last.segment?.members ?? []) outliers.delete(batch);
+  return outliers;
+}
+
+function segmentsOf<T extends Dating>(batches: readonly T[]): Segment<T>[] {
+  const segments: Segment<T>[] = [];
+  for (const batch of batches) {
+    const { sentMs, notBeforeMs } = batch;
+    let last = segments.at(-1);
+    if (last === undefined || Math.abs(sentMs - last.lastMs) > LARGE_JUMP_MS) {
+      last = segmentAfter(last, batch);
+      segments.push(last);
+    }
+    last.members.push(batch);
+    last.notBeforeMs = Math.max(last.notBeforeMs, notBeforeMs);
+    last.lastMs = sentMs;
+  }
+  return segments;
+}
+
+function segmentAfter<T>(before: Segment<T> | undefined, { notBeforeMs, sentMs }: Dating): Segment<T> {
+  return { members: [], notBeforeMs, firstMs: sentMs, lastMs: sentMs, elapsedMs: before ? elapsedAfter(before) : 0 };
+}
+
+function elapsedAfter<T>({ elapsedMs, firstMs, lastMs }: Segment<T>): number {
+  return elapsedMs + lastMs - firstMs;
+}
+
+/** If all further segments before `place` are wrong. */
+function costUpTo<T>(explanation: Explanation<T>, place: number): number {
+  return explanation.cost + (place - explanation.place - 1) * ERROR_COST;
+}
+
+function costBetween<T>(earlier: Segment<T> | undefined, later: Segment<T>): number {
+  if (earlier === undefined) return 0;
+  if (earlier.notBeforeMs > later.firstMs + SKEW_MS) return Number.POSITIVE_INFINITY;
+  const wrongMs = later.elapsedMs - elapsedAfter(earlier);
+  return later.firstMs - earlier.lastMs - wrongMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0;
+}
+
+/** Of equal ones the first, which keeps the earlier segment: a later error must not move earlier restore points. */
+function cheapest<T>(choices: readonly T[], costOf: (choice: T) => number): T {
+  return choices.reduce((best, choice) => (costOf(choice) < costOf(best) ? choice : best));
+}

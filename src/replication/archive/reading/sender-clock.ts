@@ -1,0 +1,102 @@
+/**
+ * Corrects the batches of one process. Its monotonic clock tells exactly how far apart they were sent, so one batch
+ * with the right time dates the others. Only a pause of the machine stops that clock.
+ */
+import { archiveLimits } from '../limits.ts';
+import { type Dating, LARGE_JUMP_MS, SKEW_MS } from './clock-outliers.ts';
+
+const { clockToleranceMs: TOLERANCE_MS } = archiveLimits;
+
+/** `notBeforeMs` is 0 if the sender did not see the commit, as for a batch that it sent again. */
+export interface SentBatch extends Dating {
+  readonly monotonicMs: number;
+  /** Undefined without `notBeforeMs`: such a batch may be sent at any later time. */
+  isOutlier: boolean | undefined;
+  /** By the batches that are no outliers, it was not sent before this. */
+  floorMs: number;
+  /** By the same, its records existed by then. */
+  ceilingMs: number;
+  /** The result, to be added to its times. */
+  shiftMs: number;
+  /** The result is only the latest time that it can have. */
+  isGuessed: boolean;
+}
+
+/** Consecutive batches between which the wall clock was not set. */
+interface Stretch {
+  readonly batches: SentBatch[];
+  /** Of the wall clock from the monotonic one. */
+  offsetMs: number;
+  isOutlier: boolean | undefined;
+}
+
+/** Sets `shiftMs`. */
+export function correctSender(batches: readonly SentBatch[], nowMs: number): void {
+  const stretches = stretchesOf(batches.toSorted((one, other) => one.monotonicMs - other.monotonicMs));
+  const isImpossible = ({ sentMs, floorMs }: SentBatch): boolean =>
+    sentMs < floorMs - LARGE_JUMP_MS || sentMs > nowMs + SKEW_MS;
+  for (const stretch of stretches) stretch.isOutlier ??= stretch.batches.some(isImpossible);
+  const right = stretches.filter(({ isOutlier }) => !isOutlier);
+  undoExcursions(right);
+  let passed = 0;
+  for (const stretch of stretches) {
+    if (!stretch.isOutlier) passed++;
+    else placeOutlier(stretch, right.slice(Math.max(0, passed - 1), passed + 1), nowMs);
+  }
+}
+
+function stretchesOf(batches: readonly SentBatch[]): Stretch[] {
+  const stretches: Stretch[] = [];
+  for (const batch of batches) {
+    const { isOutlier } = batch;
+    const [last, offsetMs] = [stretches.at(-1), batch.sentMs - batch.monotonicMs];
+    const isAlike = isOutlier === undefined || (last?.isOutlier ?? isOutlier) === isOutlier;
+    if (last !== undefined && isAlike && Math.abs(offsetMs - offsetAtEnd(last)) <= TOLERANCE_MS) {
+      last.batches.push(batch);
+      last.isOutlier ??= isOutlier;
+    } else stretches.push({ batches: [batch], offsetMs, isOutlier });
+  }
+  return stretches;
+}
+
+/** A time server moves the offset slowly, so only neighbouring batches are compared. */
+function offsetAtEnd({ batches, offsetMs }: Stretch): number {
+  const last = batches.at(-1);
+  return last === undefined ? offsetMs : last.sentMs + last.shiftMs - last.monotonicMs;
+}
+
+/** A step of the clock, and the next step back to about where it was. */
+function undoExcursions(stretches: readonly Stretch[]): void {
+  for (const [index, stretch] of stretches.entries()) {
+    const [before, after] = [stretches[index - 1], stretches[index + 1]];
+    if (before === undefined || after === undefined) continue;
+    const [awayMs, returnMs] = [stretch.offsetMs - offsetAtEnd(before), after.offsetMs - offsetAtEnd(stretch)];
+    const isUndone = Math.abs(awayMs + returnMs) <= Math.abs(awayMs) / 10 + TOLERANCE_MS;
+    if (Math.abs(awayMs) > TOLERANCE_MS && isUndone) shift(stretch, -awayMs);
+  }
+}
+
+/** Without a right neighbour it is placed as late as possible, so that earlier restore points do not reach it. */
+function placeOutlier(stretch: Stretch, neighbours: readonly Stretch[], nowMs: number): void {
+  let [leastMs, mostMs] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+  for (const { sentMs, notBeforeMs, floorMs, ceilingMs } of stretch.batches) {
+    leastMs = Math.max(leastMs, floorMs - sentMs);
+    mostMs = Math.min(mostMs, nowMs - sentMs, notBeforeMs > 0 ? ceilingMs - notBeforeMs : mostMs);
+  }
+  const startMs = stretch.batches[0]?.monotonicMs ?? 0;
+  const measuredMs = neighbours
+    .map((each) => ((each.batches[0]?.monotonicMs ?? 0) < startMs ? offsetAtEnd(each) : each.offsetMs))
+    .map((offsetMs) => offsetMs - stretch.offsetMs)
+    .find((ms) => ms >= leastMs - SKEW_MS && ms <= mostMs + SKEW_MS);
+  shift(stretch, measuredMs ?? (Number.isFinite(mostMs) ? mostMs : leastMs));
+  if (measuredMs !== undefined) return;
+  for (const batch of stretch.batches) {
+    batch.isGuessed = true;
+    batch.shiftMs = Math.min(batch.shiftMs, batch.ceilingMs - batch.sentMs);
+  }
+}
+
+function shift(stretch: Stretch, byMs: number): void {
+  stretch.offsetMs += byMs;
+  for (const batch of stretch.batches) batch.shiftMs += byMs;
+}
