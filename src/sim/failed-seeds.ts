@@ -18,5 +18,6 @@ export const failedOnEtcd: readonly number[] = [
 /** The same of seeds that keep the register and the archive that they draw. */
 export const failedAsDrawn: readonly number[] = [
   12, 91, 96, 134, 173, 612, 681, 809, 1_054, 1_154, 540_032, 540_107, 540_110, 540_137, 540_199, 9_710_008, 10_540_119,
-  10_540_656, 10_540_686, 10_540_880, 10_541_027, 10_542_108,
+  10_540_656, 10_540_686, 10_540_880, 10_541_027, 10_542_108, 11_000_383, 11_000_697, 11_000_860, 11_001_341,
+  11_002_175,
 ];

@@ -60,6 +60,13 @@ export class TrueRegister {
     return this.#last?.document;
   }
 
+  /** Whether every vote that is not on `disk` has accepted the chosen value, or a later one. */
+  isHeldWithout(disk: SimulatedDisk): boolean {
+    const chosen = this.chosen() && this.#last?.accepted;
+    const others = this.disks.filter((each) => each !== disk).map((each) => this.#acceptedOn(each));
+    return chosen === undefined || others.every((each) => each && compareBallots(each.ballot, chosen.ballot) >= 0);
+  }
+
   /** A majority of the votes was rolled back: what they had chosen since is no longer the register. */
   forget(): void {
     this.#stamps = [];

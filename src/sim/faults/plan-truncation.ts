@@ -76,12 +76,13 @@ export function limitDisks({ hosts }: SimulatedCluster): void {
 
 /** L2: a copy is reseeded only for a reason. */
 export function checkSeeds(
-  { story, group }: SimulatedCluster,
+  { story, group, revertedCopies }: SimulatedCluster,
   plan: NemesisPlan,
   truncation: TruncationPlan | undefined,
 ): void {
   if (truncation?.isTight === true || plan.faults.some(({ kind }) => COSTS_A_SEED.has(kind))) return;
-  if (group?.forks !== undefined) return;
+  // No log is kept for what a reverted copy had acknowledged before.
+  if (group?.forks !== undefined || revertedCopies.size > 0) return;
   const line = story.lines.find(
     (each) => each.includes('reseeded by itself') || each.includes('of this copy is reseeded'),
   );

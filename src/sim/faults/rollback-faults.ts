@@ -42,7 +42,10 @@ export function snapshotMajority(cluster: SimulatedCluster, hosts: readonly Simu
 const ABSENCE_GRACES = 5;
 
 export const rollbackFaults = {
-  /** In one of three cases the other copies lose power at the same moment, and cannot be asked. */
+  /**
+   * In one of three cases the other copies lose power at the same moment, and cannot be asked. They do not if a vote
+   * is behind: decisions that only a reverted vote and a silent one had are lost, as in 'majority rolled back'.
+   */
   'machine rolled back': (cluster, random) => {
     const document = cluster.register.chosen();
     if (document === undefined || formatLevelOf(document) < neededLevel.rollbacks) return nothing;
@@ -52,7 +55,8 @@ export const rollbackFaults = {
       if (!isSparable(cluster, host)) return;
       revert();
       host.start();
-      if (random.below(3) === 0) keepOff(cluster, othersThan(cluster, host), random);
+      if (random.below(3) === 0 && cluster.register.isHeldWithout(host.disk))
+        keepOff(cluster, othersThan(cluster, host), random);
     };
   },
   'majority rolled back': (cluster, random) => {

@@ -191,7 +191,11 @@ export const ownershipBugs: readonly PlantedBug[] = [
     ports: {
       wrapRegister: withoutHint,
       wrapRequests: withHintsTakenForHeard,
-      wrapControl: (control) => altered(control, { view: () => ({ ...control.view(), restored: false }) }),
+      wrapControl: (control) =>
+        altered(control, {
+          view: () => ({ ...control.view(), restored: false }),
+          compareLogs: () => Promise.resolve({ silent: [] }),
+        }),
     },
   },
   {
