@@ -38,7 +38,8 @@ export const testGroups: readonly TestGroup[] = [
   { ...inFolder('scenarios'), ...unit },
   { ...inFolder('readme'), ...cluster, needsPeers: false },
   { ...inFolder('checks'), ...cpuOnly },
-  { ...inFolder('simulation'), ...cpuOnly },
+  // It runs at low priority beside the cluster tests, so it may last as long as all of them.
+  { ...inFolder('simulation'), ...cpuOnly, testTimeoutMinutes: 85 },
   crash,
   { ...inFolder('system'), ...cluster },
   { ...inFolder('peers'), ...cluster },

@@ -33,15 +33,18 @@ export class HeldDatabases implements Checker {
     }
   }
 
-  /** It was left behind by force, beyond any dial; or the other copy had been that far behind, and came close again. */
+  /**
+   * It was left behind by force, beyond any dial; or the other copy had been that far behind, and came close again; or
+   * that copy was reverted after it had acknowledged the records. Each is a recorded loss.
+   */
   copyToReseed(): SimulatedHost | undefined {
-    const { hosts, group, serving } = this.#cluster;
+    const { hosts, group, serving, revertedCopies } = this.#cluster;
     const lastKept = group?.lossy?.lastKept;
     if (serving === undefined || lastKept === undefined) return undefined;
     return hosts.find(({ name, view }) => {
       if (view?.failedMessage?.includes('the database holds records behind') !== true) return false;
       const isBeyondDial = view.generation - lastKept.generation > DIAL_LOG_FILES.BestAvailability;
-      return isBeyondDial || this.#exhausted.get(name) === epochOf(view.endLsn);
+      return isBeyondDial || revertedCopies.has(serving.name) || this.#exhausted.get(name) === epochOf(view.endLsn);
     });
   }
 }
