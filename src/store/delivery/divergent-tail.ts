@@ -34,7 +34,7 @@ export interface TailMessage {
   readonly deliveryId: Buffer;
   /** Of what was added: when its log file was begun. */
   readonly acceptedMs: number;
-  /** Its record shows that the cluster could count time, so no date alone has made it forget an id since. */
+  /** False for a delivery at format level 1, where dates alone make a copy forget ids. */
   readonly canCount: boolean;
   readonly sender: string;
   /** Of a delivery. */
@@ -171,7 +171,7 @@ export class DivergentTail {
       // A buffer of the fact holds the whole log file.
       deliveryId: Buffer.from(deliveryId),
       acceptedMs,
-      canCount: canCountAt(fact),
+      canCount: returned !== undefined || canCountAt(fact),
       sender,
       recipients: [...new Set(targets.map(({ recipient }) => recipient))],
       folderId: returned?.folderId,
@@ -184,7 +184,7 @@ export class DivergentTail {
   #added(record: TailRecord, folderId: number, index: number, { uid, bytes }: AppendedMessage | MergedMessage): void {
     if (!this.#isKept()) return;
     const { lsn, fileCreatedMs: acceptedMs } = record;
-    const known = { deliveryId: idOfAdded(record, index), acceptedMs, canCount: false, sender: '', recipients: [] };
+    const known = { deliveryId: idOfAdded(record, index), acceptedMs, canCount: true, sender: '', recipients: [] };
     const message = { lsn, index, sizeBytes: bytes.length, crc32: crc32(bytes), ...known, folderId, isRemoved: false };
     this.messages.push(message);
     this.#put(message, folderId, uid);

@@ -62,14 +62,15 @@ for (const [age, make] of [
     const [lost, won] = [await make(), await make()];
     const common = lost.journal.records.length;
     await lost.store.deliver(newDelivery(1, [ADA]));
+    await lost.store.append(lost.store.folderByName(1, 'INBOX')?.id ?? 0, [newMessage('draft')]);
     await won.store.deliver(newDelivery(2, [ADA], { acceptedMs: NOW_MS + 15 * DAY_MS }));
     const tail = new DivergentTail({ first: 0, maxMessages: 9, maxChanges: 9 });
     for (const { lsn, kind, payload } of lost.journal.records.slice(common))
       tail.add({ lsn, fact: decodeFact(kind, payload), signature: SIGNATURE, fileCreatedMs: NOW_MS });
     const states = (): string[] => tail.messages.map((message) => tail.stateOf(message, queriesOf(won)).state);
-    assert.deepEqual(states(), ['missing']);
+    assert.deepEqual(states(), ['missing', 'missing']);
     for (let day = 0; day < 10; day++) await won.store.deletedItems.timePassed(DAY_MS);
-    assert.deepEqual(states(), ['too-old'], 'its id may have been forgotten by now');
+    assert.equal(states()[0], 'too-old', 'its id may have been forgotten by now');
   });
 }
 
