@@ -11,9 +11,11 @@ export const SKEW_MS = archiveLimits.longestIdleMs;
 export const LARGE_JUMP_MS = 3 * archiveLimits.longestIdleMs;
 /** The most wrong segments in a row. */
 const LOOK_BACK = 200;
-const DOWNTIME_COST = 100;
+/** Each minute of a wrong segment costs 1, which only decides between explanations that are equal otherwise. */
+const DOWNTIME_COST = 1e9;
 /** More than a downtime, so that nothing is taken for wrong without a contradiction. */
-const ERROR_COST = DOWNTIME_COST + 1;
+const ERROR_COST = 1.01e9;
+const MINUTE_MS = 60_000;
 
 /** Its last record was committed between these times. */
 export interface Dating {
@@ -89,10 +91,11 @@ function costUpTo<T>(explanation: Explanation<T>, place: number): number {
 }
 
 function costBetween<T>(earlier: Segment<T> | undefined, later: Segment<T>): number {
-  if (earlier === undefined) return 0;
+  const wrongMs = later.elapsedMs - (earlier ? elapsedAfter(earlier) : 0);
+  const lengthCost = Math.round(wrongMs / MINUTE_MS);
+  if (earlier === undefined) return lengthCost;
   if (earlier.notBeforeMs > later.firstMs + SKEW_MS) return Number.POSITIVE_INFINITY;
-  const wrongMs = later.elapsedMs - elapsedAfter(earlier);
-  return later.firstMs - earlier.lastMs - wrongMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0;
+  return lengthCost + (later.firstMs - earlier.lastMs - wrongMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
 }
 
 /** Of equal ones the first, which keeps the earlier segment: a later error must not move earlier restore points. */

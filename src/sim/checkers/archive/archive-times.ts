@@ -14,7 +14,10 @@ const { clockToleranceMs } = archiveLimits;
 /** As it truly was. */
 interface SentBatch extends Pick<Batch, 'afterLsn' | 'lastLsn'> {
   readonly sender: number;
+  /** By the latest clock. */
   readonly atMs: number;
+  /** By the sender's clock, if nobody had set it. */
+  readonly ownMs: number;
   /** Of the sender's wall clock, if nobody had set it, from its monotonic one. */
   readonly offsetMs: number;
   readonly wasWrong: boolean;
@@ -66,8 +69,9 @@ export class ArchiveTimes {
   sent(machine: string, { name, afterLsn, lastLsn, clock: reading }: Batch): void {
     const clock = this.#clockOf(machine);
     if (clock === undefined || reading === undefined) return;
-    const offsetMs = clock.wallMs() - clock.errorMs - clock.monotonicMs();
-    const truth = { atMs: this.nowMs, offsetMs, wasWrong: isWrong(clock), isDated: reading.notBeforeMs > 0 };
+    const ownMs = clock.wallMs() - clock.errorMs;
+    const offsetMs = ownMs - clock.monotonicMs();
+    const truth = { atMs: this.nowMs, ownMs, offsetMs, wasWrong: isWrong(clock), isDated: reading.notBeforeMs > 0 };
     if (!this.#sent.has(name)) this.#sent.set(name, { afterLsn, lastLsn, sender: reading.sender, ...truth });
     if (!truth.isDated) return;
     const notBeforeMs = reading.notBeforeMs - clock.errorMs;
@@ -93,7 +97,7 @@ export class ArchiveTimes {
         const later = known.filter(({ lastLsn, wasWrong, isDated }) => lastLsn > batch.lastLsn && isDated && !wasWrong);
         return {
           afterLsn: batch.afterLsn,
-          fromMs: batch.atMs - pauseMs,
+          fromMs: batch.ownMs - pauseMs,
           toMs: Math.min(...later.map(({ atMs }) => atMs)),
         };
       });
