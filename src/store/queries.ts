@@ -12,6 +12,7 @@ import { BodyBlock } from './bodies/body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
+import { SCHEMA_VERSION } from './database/schema.ts';
 import { SettingRows } from './keeping/setting-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
@@ -106,6 +107,11 @@ export class Queries {
     this.#presentRows = presentRows(database);
     this.identities = new IdentityRows(database);
     this.#sql = database.prepareAll(SQL);
+  }
+
+  /** Beyond the schema of the first release. */
+  get isMigrated(): boolean {
+    return this.#database.schemaVersion > SCHEMA_VERSION;
   }
 
   get tally(): Readonly<Tally> {

@@ -12,7 +12,7 @@ import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
-import { canCountAt, mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
+import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
 import { isAboutToldMessages } from '../messages/told-messages.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
@@ -34,8 +34,6 @@ export interface TailMessage {
   readonly deliveryId: Buffer;
   /** Of what was added: when its log file was begun. */
   readonly acceptedMs: number;
-  /** False for a delivery at format level 1, where dates alone make a copy forget ids. */
-  readonly canCount: boolean;
   readonly sender: string;
   /** Of a delivery. */
   readonly recipients: readonly string[];
@@ -171,7 +169,6 @@ export class DivergentTail {
       // A buffer of the fact holds the whole log file.
       deliveryId: Buffer.from(deliveryId),
       acceptedMs,
-      canCount: returned !== undefined || canCountAt(fact),
       sender,
       recipients: [...new Set(targets.map(({ recipient }) => recipient))],
       folderId: returned?.folderId,
@@ -184,7 +181,7 @@ export class DivergentTail {
   #added(record: TailRecord, folderId: number, index: number, { uid, bytes }: AppendedMessage | MergedMessage): void {
     if (!this.#isKept()) return;
     const { lsn, fileCreatedMs: acceptedMs } = record;
-    const known = { deliveryId: idOfAdded(record, index), acceptedMs, canCount: true, sender: '', recipients: [] };
+    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [] };
     const message = { lsn, index, sizeBytes: bytes.length, crc32: crc32(bytes), ...known, folderId, isRemoved: false };
     this.messages.push(message);
     this.#put(message, folderId, uid);
@@ -265,7 +262,7 @@ export class DivergentTail {
       message.folderId === undefined ? recipientsAsked(message, queries) : this.#placeAsked(message, queries);
     if (asked === undefined || 'state' in asked) return asked ?? { state: 'there' };
     const isForgotten =
-      !remembersSince(queries.tally, message) && message.acceptedMs < queries.newestAcceptedMs() - RETURN_WITHIN_MS;
+      !remembersSince(queries, message.lsn) && message.acceptedMs < queries.newestAcceptedMs() - RETURN_WITHIN_MS;
     return isForgotten ? { state: 'too-old' } : { state: 'missing', ...asked };
   }
 

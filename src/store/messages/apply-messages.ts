@@ -26,7 +26,7 @@ import { DELIVERIES_PURGED_AT_ONCE, DELIVERY_MEMORY_MS, TOMBSTONE_RUNS } from '.
 import type { FolderEvent, MessageSource } from '../mail-store.ts';
 import { keywordColumn, type Queries } from '../queries.ts';
 import { returnIdOfCommand } from './append-facts.ts';
-import { canCountAt, encodeMailboxes, mailboxesServed, mayForget } from './delivery-memory.ts';
+import { encodeMailboxes, mailboxesServed, mayForget } from './delivery-memory.ts';
 import type { FlagsGroup } from './message-facts.ts';
 
 const RUN = 'message WHERE folder = ? AND uid BETWEEN ? AND ?';
@@ -313,7 +313,8 @@ export class MessageWriter {
       this.#sql.rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served.union(before)));
     }
     const { tally } = this.#database;
-    const canCount = canCountAt(fact);
+    // The format level at which deliveries have heads is that at which time is counted.
+    const canCount = targets.some(({ head }) => head !== undefined);
     const distant = [
       ...this.#sql.oldestDeliveries.all(acceptedMs - DELIVERY_MEMORY_MS, DELIVERIES_PURGED_AT_ONCE),
       // Accepted by a hub whose clock was ahead.

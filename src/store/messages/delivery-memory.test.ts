@@ -12,6 +12,7 @@ const ADA = 'ada@example.test';
 
 async function newWorld(): Promise<World> {
   const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 2 }) });
+  await world.store.migrate();
   await makeMailbox(world.store, ADA);
   return world;
 }

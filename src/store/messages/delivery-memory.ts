@@ -9,9 +9,9 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Tally } from '../database/database.ts';
-import type { Fact, FactOf } from '../facts.ts';
+import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
-import type { KnownDelivery } from '../queries.ts';
+import type { KnownDelivery, Queries } from '../queries.ts';
 import type { Present } from './plan-folders.ts';
 
 /** The mailboxes that already have the message of an attempt accepted at `acceptedMs`. */
@@ -35,23 +35,16 @@ export function mayForget(
   return countedFromLsn === 0 ? !canCount : recordedLsn <= agedLsn;
 }
 
-/** The format level at which deliveries have heads is that at which time is counted. */
-export function canCountAt({ targets }: FactOf<'MessageDelivered'>): boolean {
-  return targets.some(({ head }) => head !== undefined);
-}
-
 /** Precedes a delivery without heads, which would otherwise forget ids by their dates in a new storage group. */
 export function planFirstCount({ tally, formatLevel }: Present): readonly Fact[] {
   const isDue = tally.countedFromLsn === 0 && formatLevel >= neededLevel.passedTime;
   return isDue ? [{ type: 'TimePassed', passedMs: 0, agedLsn: 0 }] : [];
 }
 
-/** Whether a delivery that was recorded after `lsn` is certainly remembered. `canCount`: of the cluster at `lsn`. */
-export function remembersSince(
-  { countedFromLsn, agedLsn }: Tally,
-  { lsn, canCount }: { readonly lsn: number; readonly canCount: boolean },
-): boolean {
-  return lsn >= agedLsn && (canCount || (countedFromLsn > 0 && lsn >= countedFromLsn));
+/** Whether a delivery that was recorded after `lsn` is certainly remembered. */
+export function remembersSince({ tally, isMigrated }: Pick<Queries, 'tally' | 'isMigrated'>, lsn: number): boolean {
+  // A new storage group may not have counted yet. Its schema shows that it is past the level at which dates decide.
+  return lsn >= tally.agedLsn && (isMigrated || (tally.countedFromLsn > 0 && lsn >= tally.countedFromLsn));
 }
 
 export function encodeMailboxes(mailboxIds: Iterable<number>): Buffer {
