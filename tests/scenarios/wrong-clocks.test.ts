@@ -187,6 +187,7 @@ test('N18: the transport dumpster: a message is redelivered, or reaches the seco
     const of = (acceptedDay: number) => ({ sizeBytes: 1, acceptedMs: acceptedDay * dayMs, isReplayed: false });
     const first = owner === 'hub' ? shelves.add('old', owner, of(0)) : undefined;
     day = 6;
+    if (first !== undefined) shelves.add('young', owner, of(6));
     shelves.add('old', owner, of(0), first);
     assert.deepEqual(shelves.shrink(), [], owner);
     day = 8;

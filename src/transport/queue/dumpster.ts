@@ -34,6 +34,8 @@ type Retained = Message & Arrival;
 interface Shelf {
   /** Longest retained first. */
   readonly retained: Map<string, Retained>;
+  /** Those that were redelivered, in the same order. Behind younger ones they would outlive the limit. */
+  readonly returned: Map<string, Retained>;
   bytes: number;
   latest: Retained;
   latestReplayed: Retained | undefined;
@@ -69,12 +71,13 @@ export class Dumpster {
     const message = { ...added, addedMs: this.#clock.monotonicMs(), ...first };
     const shelf = this.#shelves.get(owner) ?? {
       retained: new Map(),
+      returned: new Map(),
       bytes: 0,
       latest: message,
       latestReplayed: undefined,
     };
     this.#shelves.set(owner, shelf);
-    shelf.retained.set(key, message);
+    (first === undefined ? shelf.retained : shelf.returned).set(key, message);
     shelf.bytes += message.sizeBytes;
     if (first === undefined) shelf.latest = message;
     if (first === undefined && message.isReplayed) shelf.latestReplayed = message;
@@ -85,9 +88,10 @@ export class Dumpster {
 
   delete(key: string): void {
     for (const shelf of this.#shelves.values()) {
-      const message = shelf.retained.get(key);
+      const message = shelf.retained.get(key) ?? shelf.returned.get(key);
       if (message === undefined) continue;
       shelf.retained.delete(key);
+      shelf.returned.delete(key);
       shelf.bytes -= message.sizeBytes;
       this.#messages -= 1;
       this.#bytes -= message.sizeBytes;
@@ -101,7 +105,7 @@ export class Dumpster {
     const own = this.#shelves.get(this.#host);
     const gone: string[] = [];
     for (const shelf of this.#shelves.values()) {
-      for (const [key, message] of shelf.retained) {
+      for (const [key, message] of oldestFirst(shelf)) {
         const ageMs = Math.max(
           this.#ageMs(message, shelf),
           this.#ageMs(message, own ?? shelf),
@@ -123,6 +127,16 @@ export class Dumpster {
     const gapMs = latest.acceptedMs - stoppedMs;
     return stoppedMs - message.acceptedMs + Math.max(countedMs, gapMs > MAX_DOWNTIME_MS ? 0 : gapMs);
   }
+}
+
+function* oldestFirst({ retained, returned }: Shelf): Generator<[string, Retained]> {
+  const others = returned.entries();
+  let other = others.next().value;
+  for (const entry of retained) {
+    for (; other !== undefined && other[1].addedMs < entry[1].addedMs; other = others.next().value) yield other;
+    yield entry;
+  }
+  for (; other !== undefined; other = others.next().value) yield other;
 }
 
 /** Another hub may send a message days after it took it. Only its dates tell, and it keeps the message too. */
