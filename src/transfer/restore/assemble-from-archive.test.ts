@@ -12,7 +12,7 @@ import { putFork } from '../../replication/archive/branches.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { streamOf } from '../../replication/archive/stream.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
-import { makeMailbox, newMessage } from '../../store/testing/store-world.ts';
+import { makeMailbox, newDelivery, newMessage } from '../../store/testing/store-world.ts';
 import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
 import { chooseStream } from './assemble-from-archive.ts';
 import { exportMailbox } from './export-mailbox.ts';
@@ -86,6 +86,20 @@ test('archive: a change that states no time, a minute after the last mail: is le
   assert.equal(new Set(moments.map(({ lsn }) => lsn)).size, 5);
   for (const { timeMs, lsn } of moments) await assertRestores(copy, lsn, { until: { timeMs } });
   await assert.rejects(copy.fromArchive({ until: { timeMs: 0 } }), /the archive begins at 2026-11-22T12:00:02/);
+});
+
+test('archive: a batch is damaged, and was sent again: a restore to a time before it does not include its mail', async (t) => {
+  const copy = await CopyWithArchive.started(t);
+  const [, lsn = 0] = await rounds(copy, [1, 2]);
+  const [timeMs, before] = [copy.wallMs, copy.names('log')];
+  copy.pass(60_000);
+  await copy.store.deliver(newDelivery(99, ['jo@example.test'], { acceptedMs: copy.wallMs }));
+  await copy.archive();
+  copy.bucket.damage(copy.names('log').find((name) => !before.includes(name)) ?? assert.fail());
+  await copy.restartArchiving();
+  copy.pass(1_000);
+  await copy.sender.sendAgain(0, copy.files.endLsn);
+  await assertRestores(copy, lsn, { until: { timeMs } });
 });
 
 for (const fault of ['damage', 'lose'] as const) {

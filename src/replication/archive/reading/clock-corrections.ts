@@ -96,7 +96,7 @@ function jumpsOf(entries: readonly Entry[]): Jump[] {
     const before = entries[index - 1] ?? entry;
     const [sentMs, beforeMs] = [entry.sentMs + entry.shiftMs, before.sentMs + before.shiftMs];
     let ms = sentMs < floorMs ? sentMs - floorMs : Math.max(0, sentMs - beforeMs);
-    if (entry.sender !== undefined && entry.sender === before.sender)
+    if (entry.sender !== undefined && entry.sender === before.sender && entry.monotonicMs >= before.monotonicMs)
       ms = sentMs - beforeMs - (entry.monotonicMs - before.monotonicMs);
     if (Math.abs(ms) > TOLERANCE_MS) jumps.push({ index, ms });
     floorMs = entry.notBeforeMs > 0 ? entry.notBeforeMs + entry.shiftMs : floorMs + Math.min(0, ms);

@@ -98,7 +98,7 @@ function costBetween<T>(earlier: Segment<T> | undefined, later: Segment<T>): num
   return lengthCost + (later.firstMs - earlier.lastMs - wrongMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
 }
 
-/** Of equal ones the first, which keeps the earlier segment: a later error must not move earlier restore points. */
+/** Of equal ones the first, which keeps the earlier segment. */
 function cheapest<T>(choices: readonly T[], costOf: (choice: T) => number): T {
   return choices.reduce((best, choice) => (costOf(choice) < costOf(best) ? choice : best));
 }

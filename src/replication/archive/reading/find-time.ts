@@ -100,15 +100,21 @@ async function searchBatches(
   let { lsn } = start;
   /** It has a record that is later. A next epoch that branches off before that one may still have earlier ones. */
   let passedEpoch = 0;
+  let intact: readonly DatedBatch[] = batches;
   // Where batches overlap, the one that ends first may begin last.
   batches.sort((one, other) => epochOf(one.lastLsn) - epochOf(other.lastLsn) || one.afterLsn - other.afterLsn);
   for (const candidate of batches) {
     while (candidate.lastLsn > lsn && epochOf(candidate.lastLsn) !== passedEpoch) {
       if (candidate.afterLsn > lsn && passedEpoch === 0) return candidate.afterLsn;
       if (candidate.afterLsn > lsn) break;
-      const batch = firstSent(candidate, batches, lsn);
+      const batch = firstSent(intact, epochOf(candidate.lastLsn), lsn);
+      // All that have the next record are damaged. The restore names them.
+      if (batch === undefined) return passedEpoch === 0 ? candidate.lastLsn : lsn;
       const found = await searchBatch(stream, batch, start.timeMs);
-      if (found === undefined) return passedEpoch === 0 ? batch.lastLsn : lsn;
+      if (found === undefined) {
+        intact = intact.filter((each) => each !== batch);
+        continue;
+      }
       if (epochOf(found) > passedEpoch) lsn = Math.max(lsn, found);
       passedEpoch = found === batch.lastLsn ? 0 : epochOf(batch.lastLsn);
     }
@@ -117,16 +123,16 @@ async function searchBatches(
 }
 
 /**
- * Of the batches that continue after `lsn` and end in the same epoch as `batch`, the one that was sent first. What is
+ * Of the batches that continue after `lsn` and end in `epoch`, the one that was sent first. What is
  * sent again, as for a base, no longer has the times of its commits.
  */
-function firstSent(batch: DatedBatch, batches: readonly DatedBatch[], lsn: number): DatedBatch {
+function firstSent(batches: readonly DatedBatch[], epoch: number, lsn: number): DatedBatch | undefined {
   return batches
-    .filter(({ afterLsn, lastLsn }) => afterLsn <= lsn && lsn < lastLsn && epochOf(lastLsn) === epochOf(batch.lastLsn))
-    .reduce((first, each) => (each.sentMs < first.sentMs ? each : first), batch);
+    .filter(({ afterLsn, lastLsn }) => afterLsn <= lsn && lsn < lastLsn && epochOf(lastLsn) === epoch)
+    .sort((one, other) => one.sentMs - other.sentMs)[0];
 }
 
-/** Its last record that is not later; 0 without one. Undefined if it is damaged, which the restore will then name. */
+/** Its last record that is not later; 0 without one. Undefined if it is damaged. */
 async function searchBatch(stream: Archive, batch: DatedBatch, timeMs: number): Promise<number | undefined> {
   const search = new TimeSearch(timeMs, batch.sentMs + TOLERANCE_MS);
   try {
