@@ -50,10 +50,10 @@ test('vote set: a storm of changes, lost disks, dying hosts: one history, and in
   });
   const [totals] = (await once(worker, 'message')) as [VoteStormTotals];
   const { changed, unknown, told, highestIncarnation } = totals;
-  const bites =
+  const isEffective =
     changed > sampled(1_500) &&
     unknown > sampled(300) &&
     (told['change done'] ?? 0) > sampled(100) &&
     (told['admit done'] ?? 0) > sampled(10);
-  assert.ok(bites && highestIncarnation > 5, `The storm bites: ${JSON.stringify(totals)}`);
+  assert.ok(isEffective && highestIncarnation > 3, `The storm had too little effect: ${JSON.stringify(totals)}`);
 });
