@@ -153,7 +153,7 @@ test('clock corrections: one clock is minutes behind, and the other sender pause
   assert.ok(exact(errors.slice(20)));
 });
 
-test('clock corrections: a clock is briefly ahead, and a later downtime is as long: the shorter segment is the wrong one', () => {
+test('clock corrections: a clock is briefly ahead, and a later downtime is as long: the shorter period is the wrong one', () => {
   const [brief, long] = [
     { sender: 2, errorMs: 3 * HOUR_MS, batches: 2 },
     { sender: 1, batches: 30 },

@@ -1,7 +1,7 @@
 /**
- * Which batches were sent by a clock that was hours or more wrong. Along the log, dates fall into segments between
+ * Which batches were sent by a clock that was hours or more wrong. Along the log, dates fall into periods between
  * large jumps. A jump forward may be downtime, but a jump back proves that one side is wrong. The simplest explanation
- * wins: the one with the fewest wrong segments and downtimes.
+ * wins: the one with the fewest wrong periods and downtimes.
  */
 import { archiveLimits } from '../limits.ts';
 
@@ -9,9 +9,9 @@ import { archiveLimits } from '../limits.ts';
 export const SKEW_MS = archiveLimits.longestIdleMs;
 /** A smaller jump may also be a pause, a quiet time between two senders, or the drift between their clocks. */
 export const LARGE_JUMP_MS = 3 * archiveLimits.longestIdleMs;
-/** The most wrong segments in a row. */
+/** The most wrong periods in a row. */
 const LOOK_BACK = 200;
-/** Each minute of a wrong segment costs 1, which only decides between explanations that are equal otherwise. */
+/** Each minute of a wrong period costs 1, which only decides between explanations that are equal otherwise. */
 const DOWNTIME_COST = 1e9;
 /** More than a downtime, so that nothing is taken for wrong without a contradiction. */
 const ERROR_COST = 1.01e9;
@@ -23,18 +23,18 @@ export interface Dating {
   readonly sentMs: number;
 }
 
-interface Segment<T> {
+interface Period<T> {
   readonly members: T[];
   notBeforeMs: number;
   firstMs: number;
   lastMs: number;
-  /** How long all earlier segments lasted. */
+  /** How long all earlier periods lasted. */
   readonly elapsedMs: number;
 }
 
-/** The cheapest explanation in which `segment` is the last right one. */
+/** The cheapest explanation in which `period` is the last right one. */
 interface Explanation<T> {
-  readonly segment: Segment<T> | undefined;
+  readonly period: Period<T> | undefined;
   readonly place: number;
   readonly cost: number;
   readonly before: Explanation<T> | undefined;
@@ -42,55 +42,54 @@ interface Explanation<T> {
 
 /** `batches`: in the order of the log. `nowMs`: on the restoring machine, or infinite if that clock is not used. */
 export function findOutliers<T extends Dating>(batches: readonly T[], nowMs: number): Set<T> {
-  const segments = segmentsOf(batches);
-  if (Number.isFinite(nowMs)) segments.push(segmentAfter(segments.at(-1), { notBeforeMs: nowMs, sentMs: nowMs }));
-  const start: Explanation<T> = { segment: undefined, place: -1, cost: 0, before: undefined };
+  const periods = periodsOf(batches);
+  if (Number.isFinite(nowMs)) periods.push(periodAfter(periods.at(-1), { notBeforeMs: nowMs, sentMs: nowMs }));
+  const start: Explanation<T> = { period: undefined, place: -1, cost: 0, before: undefined };
   const explanations: Explanation<T>[] = [];
-  for (const [place, segment] of segments.entries()) {
-    if (segment.firstMs > nowMs + SKEW_MS) continue;
+  for (const [place, period] of periods.entries()) {
+    if (period.firstMs > nowMs + SKEW_MS) continue;
     const continued = [start, ...explanations.slice(-LOOK_BACK)].map((before) => {
-      const cost = costUpTo(before, place) + costBetween(before.segment, segment);
-      return { segment, place, cost, before };
+      const cost = costUpTo(before, place) + costBetween(before.period, period);
+      return { period, place, cost, before };
     });
     explanations.push(cheapest(continued, ({ cost }) => cost));
   }
   const outliers = new Set(batches);
-  let last: Explanation<T> | undefined = cheapest([start, ...explanations], (each) => costUpTo(each, segments.length));
-  for (; last !== undefined; last = last.before)
-    for (const batch of last.segment?.members ?? []) outliers.delete(batch);
+  let last: Explanation<T> | undefined = cheapest([start, ...explanations], (each) => costUpTo(each, periods.length));
+  for (; last !== undefined; last = last.before) for (const batch of last.period?.members ?? []) outliers.delete(batch);
   return outliers;
 }
 
-function segmentsOf<T extends Dating>(batches: readonly T[]): Segment<T>[] {
-  const segments: Segment<T>[] = [];
+function periodsOf<T extends Dating>(batches: readonly T[]): Period<T>[] {
+  const periods: Period<T>[] = [];
   for (const batch of batches) {
     const { sentMs, notBeforeMs } = batch;
-    let last = segments.at(-1);
+    let last = periods.at(-1);
     if (last === undefined || Math.abs(sentMs - last.lastMs) > LARGE_JUMP_MS) {
-      last = segmentAfter(last, batch);
-      segments.push(last);
+      last = periodAfter(last, batch);
+      periods.push(last);
     }
     last.members.push(batch);
     last.notBeforeMs = Math.max(last.notBeforeMs, notBeforeMs);
     last.lastMs = sentMs;
   }
-  return segments;
+  return periods;
 }
 
-function segmentAfter<T>(before: Segment<T> | undefined, { notBeforeMs, sentMs }: Dating): Segment<T> {
+function periodAfter<T>(before: Period<T> | undefined, { notBeforeMs, sentMs }: Dating): Period<T> {
   return { members: [], notBeforeMs, firstMs: sentMs, lastMs: sentMs, elapsedMs: before ? elapsedAfter(before) : 0 };
 }
 
-function elapsedAfter<T>({ elapsedMs, firstMs, lastMs }: Segment<T>): number {
+function elapsedAfter<T>({ elapsedMs, firstMs, lastMs }: Period<T>): number {
   return elapsedMs + lastMs - firstMs;
 }
 
-/** If all further segments before `place` are wrong. */
+/** If all further periods before `place` are wrong. */
 function costUpTo<T>(explanation: Explanation<T>, place: number): number {
   return explanation.cost + (place - explanation.place - 1) * ERROR_COST;
 }
 
-function costBetween<T>(earlier: Segment<T> | undefined, later: Segment<T>): number {
+function costBetween<T>(earlier: Period<T> | undefined, later: Period<T>): number {
   const wrongMs = later.elapsedMs - (earlier ? elapsedAfter(earlier) : 0);
   const lengthCost = Math.round(wrongMs / MINUTE_MS);
   if (earlier === undefined) return lengthCost;
@@ -98,7 +97,7 @@ function costBetween<T>(earlier: Segment<T> | undefined, later: Segment<T>): num
   return lengthCost + (later.firstMs - earlier.lastMs - wrongMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
 }
 
-/** Of equal ones the first, which keeps the earlier segment. */
+/** Of equal ones the first, which keeps the earlier period. */
 function cheapest<T>(choices: readonly T[], costOf: (choice: T) => number): T {
   return choices.reduce((best, choice) => (costOf(choice) < costOf(best) ? choice : best));
 }

@@ -83,7 +83,8 @@ export class ArchiveTimes {
 
   /**
    * Whether a point has a promised result. An error is measured against a batch that the same process has sent with the
-   * right time, and a pause of the machine falsifies that. Otherwise a batch may be dated as late as the next right one.
+   * right time, and a pause of the machine falsifies that. Otherwise a batch may be dated as late as the next correct
+   * batch.
    */
   exactPoints(stored: readonly Batch[]): (point: { readonly lsn: number; readonly wallMs: number }) => boolean {
     const known = stored.flatMap(({ name }) => this.#sent.get(name) ?? []);
