@@ -19,6 +19,8 @@ export interface CopyRole {
   readonly committedLsn: number;
   /** How far the active copy has committed by now; undefined while this copy does not hear it. */
   readonly activeLsn: number | undefined;
+  /** Of the active copy that states `activeLsn`. */
+  readonly activeEpoch?: number;
   /** Of an active copy: the epoch of the last takeover that the register records as a loss. */
   readonly lossEpoch?: number | undefined;
   /** Of an active copy: the register named it as the owner at this time or later. Monotonic. */

@@ -44,3 +44,13 @@ test('backlog: a copy that was replaced without knowing it: its looks do not dat
     [0, 1_200],
   );
 });
+
+test('backlog: a new active copy has not committed yet: it does not date the records of its predecessor', async () => {
+  const clock = new ManualClock({ wallMs: 1_000 });
+  const backlog = new Backlog(clock, 10);
+  backlog.note(5);
+  await clock.advance(100);
+  for (const lsn of [5, 7]) backlog.noteAtLeast(lsn);
+  await clock.advance(100);
+  assert.deepEqual([backlog.notBeforeMs(6), backlog.notBeforeMs(8), backlog.ageMs(5)], [1_000, 0, 100]);
+});

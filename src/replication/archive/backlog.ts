@@ -12,8 +12,8 @@ interface Mark {
   lsn: number;
   /** Monotonic. */
   readonly firstSeenMs: number;
-  /** Monotonic. */
-  lastSeenMs: number;
+  /** Monotonic. Undefined if the log may have been committed further. */
+  lastSeenMs: number | undefined;
   /** Of the wall clock from the monotonic one, at that time. */
   offsetMs: number;
 }
@@ -33,7 +33,15 @@ export class Backlog {
   /** The log is committed up to `lsn` now, and was no further at `seen`. */
   note(lsn: number, seen = readClock(this.#clock)): void {
     this.#offsetMs = Math.max(this.#offsetMs, wallOffsetMs(seen));
-    const times = { lastSeenMs: seen.monotonicMs, offsetMs: this.#offsetMs };
+    this.#mark(lsn, { lastSeenMs: seen.monotonicMs, offsetMs: this.#offsetMs });
+  }
+
+  /** The log is committed up to `lsn` now, and may have been committed further long ago. */
+  noteAtLeast(lsn: number): void {
+    if (lsn !== this.#marks.at(-1)?.lsn) this.#mark(lsn, { lastSeenMs: undefined, offsetMs: 0 });
+  }
+
+  #mark(lsn: number, times: Pick<Mark, 'lastSeenMs' | 'offsetMs'>): void {
     const last = this.#marks.at(-1);
     if (last !== undefined && lsn < last.lsn) return;
     if (last !== undefined && (lsn === last.lsn || this.#marks.length >= this.#maxMarks))
@@ -60,7 +68,7 @@ export class Backlog {
    */
   notBeforeMs(lsn: number, now = readClock(this.#clock)): number {
     const mark = this.#marks[this.#countBelow(lsn) - 1];
-    if (mark === undefined || epochOf(mark.lsn) !== epochOf(lsn)) return 0;
+    if (mark?.lastSeenMs === undefined || epochOf(mark.lsn) !== epochOf(lsn)) return 0;
     return mark.lastSeenMs + Math.min(mark.offsetMs, wallOffsetMs(now));
   }
 

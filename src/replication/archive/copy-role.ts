@@ -10,7 +10,7 @@ export interface CopyLife {
   readonly files: CopyFiles;
   readonly copies: CopyHosts;
   readonly active: Pick<ActiveCopy, 'epoch' | 'hasEnded' | 'committedLsn' | 'logNeeds' | 'standing'> | undefined;
-  readonly follower: Pick<Follower, 'state' | 'committedLsn'> | undefined;
+  readonly follower: Pick<Follower, 'state' | 'committedLsn' | 'sourceEpoch'> | undefined;
 }
 
 /** Of a copy that is open and complete. */
@@ -20,11 +20,13 @@ export function roleOf({ files, copies, active, follower }: CopyLife): CopyRole 
     // Right after a takeover the commit point is not known yet, but the database never holds more than it.
     const committedLsn = Math.max(active.committedLsn, files.committedLsn);
     const turn = isFollowed ? LAST_TURN : 1;
-    return { epoch: active.epoch, turn, committedLsn, activeLsn: committedLsn, ...active.standing };
+    const { epoch, standing } = active;
+    return { epoch, turn, committedLsn, activeLsn: committedLsn, activeEpoch: epoch, ...standing };
   }
   if (follower === undefined || copies.isStandby(copies.self)) return undefined;
   const { source, following } = follower.state;
   const first = copies.all.find((copy) => copy !== source && !copies.isStandby(copy));
   const activeLsn = following ? follower.committedLsn : undefined;
-  return { epoch: undefined, turn: first === copies.self ? 1 : 2, committedLsn: files.appliedLsn, activeLsn };
+  const turn = first === copies.self ? 1 : 2;
+  return { epoch: undefined, turn, committedLsn: files.appliedLsn, activeLsn, activeEpoch: follower.sourceEpoch };
 }

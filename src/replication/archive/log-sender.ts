@@ -72,14 +72,17 @@ export class LogSender {
   /**
    * With every tick, also while a step is under way. A passive copy hears of a commit after the client does, so what it
    * has not heard now only says what was not committed at the tick before. An active copy without its lease knows
-   * nothing new: a successor may have committed the rest of its log long ago.
+   * nothing new: a successor may have committed the rest of its log long ago. So may the predecessor of an active copy
+   * that has not yet committed in its own epoch.
    */
-  note({ activeLsn, epoch, mayBeReplaced = false }: CopyRole): void {
+  note({ activeLsn, activeEpoch = 0, epoch, mayBeReplaced = false }: CopyRole): void {
     const before = this.#noted;
     if ((activeLsn !== undefined && !mayBeReplaced) || before === undefined)
       this.#noted = readClock(this.#sending.clock);
     const seen = epoch === undefined ? before : this.#noted;
-    if (activeLsn !== undefined && activeLsn > 0 && seen !== undefined) this.#backlog.note(activeLsn, seen);
+    if (activeLsn === undefined || activeLsn === 0 || seen === undefined) return;
+    if (epochOf(activeLsn) < activeEpoch) this.#backlog.noteAtLeast(activeLsn);
+    else this.#backlog.note(activeLsn, seen);
   }
 
   /** One at a time. False if it was not time to ask the store. Problems of the store and of the log. */

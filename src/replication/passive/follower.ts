@@ -114,6 +114,7 @@ export class Follower {
   /** The last connection that it followed on ended with a timeout, and not by the peer's close. */
   #isSourceSilent = false;
   #committedLsn = 0;
+  #sourceEpoch = 0;
   #failures = 0;
   #applyFailure: string | null = null;
   #seedNeed: FollowerSeedNeed | undefined;
@@ -156,6 +157,11 @@ export class Follower {
   /** The highest LSN that the active copy has said to be committed. */
   get committedLsn(): number {
     return this.#committedLsn;
+  }
+
+  /** Of the active copy that last reported its progress. */
+  get sourceEpoch(): number {
+    return this.#sourceEpoch;
   }
 
   start(): void {
@@ -265,6 +271,7 @@ export class Follower {
       case 'progress':
         this.#failures = 0;
         this.#seedNeed = undefined;
+        this.#sourceEpoch = frame.epoch;
         this.#state = {
           source: host,
           following: true,
