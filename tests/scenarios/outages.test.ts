@@ -100,3 +100,21 @@ for (const what of ['a stray log file is in', 'a log file is gone from']) {
     );
   });
 }
+
+test('outages: a copy dies while it compares logs for a forced activation: refused, and the next attempt works', () =>
+  scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    await stage.deliver();
+    await stage.suspend(passive);
+    active.losePower();
+    passive.killCopy('so that it has to compare');
+    await stage.sleep(10_000);
+    const interrupted = cluster.administrator.activate(passive);
+    await stage.sleep(20);
+    passive.killCopy('during the comparison');
+    assert.deepEqual(await interrupted, { kind: 'not-moved', reason: 'Cannot ask: the other process is gone' });
+    await stage.sleep(10_000);
+    assert.equal((await cluster.administrator.activate(passive)).kind, 'moved');
+    await stage.servesOn(passive, 10_000);
+    active.start();
+  }));

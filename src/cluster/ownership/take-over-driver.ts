@@ -136,7 +136,12 @@ export class TakeOverDriver {
     const decision = decide(facts, this.#timing);
     const request = decideComparison(facts, decision, this.#timing);
     if (request === undefined) return [];
-    const { silent, lack } = await resource.control.compareLogs(request);
+    const comparison = await resource.control.compareLogs(request).catch((error: unknown) => {
+      resource.waitReason = messageOf(error);
+      this.#logger.warn({ storageGroup: resource.storageGroup, reason: resource.waitReason }, 'log comparison failed');
+    });
+    if (comparison === undefined) return undefined;
+    const { silent, lack } = comparison;
     if (silent.length > 0) this.#logger.warn({ storageGroup: resource.storageGroup, silent }, 'logs were not compared');
     if (lack === undefined || (decision.kind === 'take' && decision.how === 'administrator')) return silent;
     resource.lack = { reason: lack, untilMs: this.#clock.monotonicMs() + this.#timing.abstainMs };
