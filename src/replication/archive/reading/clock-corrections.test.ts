@@ -161,3 +161,24 @@ test('clock corrections: a clock is briefly ahead, and a later downtime is as lo
   const errors = errorsOf([{ sender: 1 }, brief, long, { sender: 3, downMs: 3 * HOUR_MS }]);
   assert.ok(exact(errors.slice(13)));
 });
+
+test('clock corrections: a clock is years behind for long, before a downtime: a downtime of years is not assumed', () => {
+  const behind = { sender: 2, errorMs: -10 * YEAR_MS, batches: 30 };
+  const errors = errorsOf([{ sender: 1 }, behind, { sender: 3, downMs: 2 * HOUR_MS }]);
+  assert.ok(exact([...errors.slice(0, 10), ...errors.slice(40)]));
+});
+
+test('clock corrections: a quiet time hides most of the jump back from the future: later points are exact', () => {
+  const ahead = { sender: 1, errorMs: 2 * HOUR_MS };
+  assert.ok(exact(errorsOf([{ sender: 1 }, ahead, { sender: 2, downMs: 70 * MINUTE_MS, batches: 20 }])));
+});
+
+test('clock corrections: the first dated batch has a wrong time: it is corrected with the others of its sender', () => {
+  const behind = { sender: 1, errorMs: -3 * DAY_MS, batches: 3 };
+  const stretches = [{ sender: 1, batches: 1 }, { ...behind, batches: 1 }, { sender: 2 }, behind, { sender: 2 }];
+  const { trueTimes, readings, nowMs } = archiveOf(stretches);
+  const undated = readings.map((each, index) =>
+    index > 0 ? each : { ...each, clock: { ...each.clock, notBeforeMs: 0 } },
+  );
+  assert.deepEqual(correctedTimes(undated, nowMs, nowMs), trueTimes);
+});

@@ -10,7 +10,7 @@
 import { archiveLimits } from '../limits.ts';
 import type { Batch } from '../stream.ts';
 import { findOutliers } from './clock-outliers.ts';
-import { correctSender, type SentBatch } from './sender-clock.ts';
+import { alignOutliers, correctSender, type SentBatch } from './sender-clock.ts';
 
 const { clockToleranceMs: TOLERANCE_MS } = archiveLimits;
 
@@ -41,9 +41,11 @@ export function correctedTimes(readings: readonly Reading[], timeMs: number, now
   const dated = entries.filter(({ notBeforeMs }) => notBeforeMs > 0);
   const outliers = findOutliers(dated, nowMs);
   for (const entry of dated) entry.isOutlier = outliers.has(entry);
+  const bySender = Map.groupBy(entries, ({ sender }) => sender);
+  bySender.delete(undefined);
+  for (const batches of bySender.values()) alignOutliers(batches);
   setBounds(entries, nowMs);
-  for (const [sender, batches] of Map.groupBy(entries, ({ sender }) => sender))
-    if (sender !== undefined) correctSender(batches, nowMs);
+  for (const batches of bySender.values()) correctSender(batches, nowMs);
   evenOut(
     dated.filter(({ isGuessed }) => !isGuessed),
     timeMs,

@@ -16,6 +16,8 @@ const DOWNTIME_COST = 1e9;
 /** More than a downtime, so that nothing is taken for wrong without a contradiction. */
 const ERROR_COST = 1.01e9;
 const MINUTE_MS = 60_000;
+/** A clock that is wrong by years is common, and such a downtime is not. It outweighs the length of a wrong period. */
+const UNLIKELY_DOWNTIME = { ms: 180 * 24 * 60 * MINUTE_MS, cost: 1.005e9 };
 
 /** Its last record was committed between these times. */
 export interface Dating {
@@ -42,7 +44,7 @@ interface Explanation<T> {
 
 /** `batches`: in the order of the log. `nowMs`: on the restoring machine, or infinite if that clock is not used. */
 export function findOutliers<T extends Dating>(batches: readonly T[], nowMs: number): Set<T> {
-  const periods = periodsOf(batches);
+  const periods = periodsOf(batches, nowMs);
   if (Number.isFinite(nowMs)) periods.push(periodAfter(periods.at(-1), { notBeforeMs: nowMs, sentMs: nowMs }));
   const start: Explanation<T> = { period: undefined, place: -1, cost: 0, before: undefined };
   const explanations: Explanation<T>[] = [];
@@ -60,12 +62,14 @@ export function findOutliers<T extends Dating>(batches: readonly T[], nowMs: num
   return outliers;
 }
 
-function periodsOf<T extends Dating>(batches: readonly T[]): Period<T>[] {
+function periodsOf<T extends Dating>(batches: readonly T[], nowMs: number): Period<T>[] {
   const periods: Period<T>[] = [];
   for (const batch of batches) {
     const { sentMs, notBeforeMs } = batch;
     let last = periods.at(-1);
-    if (last === undefined || Math.abs(sentMs - last.lastMs) > LARGE_JUMP_MS) {
+    // A quiet time may hide most of the jump back from a period in the future.
+    const isBack = last !== undefined && last.firstMs > nowMs && sentMs <= nowMs;
+    if (last === undefined || isBack || Math.abs(sentMs - last.lastMs) > LARGE_JUMP_MS) {
       last = periodAfter(last, batch);
       periods.push(last);
     }
@@ -94,7 +98,9 @@ function costBetween<T>(earlier: Period<T> | undefined, later: Period<T>): numbe
   const lengthCost = Math.round(wrongMs / MINUTE_MS);
   if (earlier === undefined) return lengthCost;
   if (earlier.notBeforeMs > later.firstMs + SKEW_MS) return Number.POSITIVE_INFINITY;
-  return lengthCost + (later.firstMs - earlier.lastMs - wrongMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
+  const downMs = later.firstMs - earlier.lastMs - wrongMs;
+  if (downMs > UNLIKELY_DOWNTIME.ms) return lengthCost + UNLIKELY_DOWNTIME.cost;
+  return lengthCost + (downMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
 }
 
 /** Of equal ones the first, which keeps the earlier period. */

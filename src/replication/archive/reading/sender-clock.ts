@@ -27,36 +27,43 @@ interface Stretch {
   readonly batches: SentBatch[];
   /** Of the wall clock from the monotonic one. */
   offsetMs: number;
-  isOutlier: boolean | undefined;
+}
+
+/** The batches of a stretch have the same error, so the majority decides whether they are outliers. */
+export function alignOutliers(batches: readonly SentBatch[]): void {
+  for (const stretch of stretchesOf(batches)) {
+    const dated = stretch.batches.filter(({ isOutlier }) => isOutlier !== undefined);
+    const isOutlier = 2 * dated.filter((batch) => batch.isOutlier).length >= dated.length;
+    for (const batch of dated) batch.isOutlier = isOutlier;
+  }
 }
 
 /** Sets `shiftMs`. */
 export function correctSender(batches: readonly SentBatch[], nowMs: number): void {
-  const stretches = stretchesOf(batches.toSorted((one, other) => one.monotonicMs - other.monotonicMs));
-  const isImpossible = ({ sentMs, floorMs }: SentBatch): boolean =>
-    sentMs < floorMs - LARGE_JUMP_MS || sentMs > nowMs + SKEW_MS;
-  for (const stretch of stretches) stretch.isOutlier ??= stretch.batches.some(isImpossible);
-  const right = stretches.filter(({ isOutlier }) => !isOutlier);
+  const stretches = stretchesOf(batches);
+  const right = stretches.filter((stretch) => !isWrong(stretch, nowMs));
   undoExcursions(right);
   let passed = 0;
   for (const stretch of stretches) {
-    if (!stretch.isOutlier) passed++;
+    if (stretch === right[passed]) passed++;
     else placeOutlier(stretch, right.slice(Math.max(0, passed - 1), passed + 1), nowMs);
   }
 }
 
 function stretchesOf(batches: readonly SentBatch[]): Stretch[] {
   const stretches: Stretch[] = [];
-  for (const batch of batches) {
-    const { isOutlier } = batch;
+  for (const batch of batches.toSorted((one, other) => one.monotonicMs - other.monotonicMs)) {
     const [last, offsetMs] = [stretches.at(-1), batch.sentMs - batch.monotonicMs];
-    const isAlike = isOutlier === undefined || (last?.isOutlier ?? isOutlier) === isOutlier;
-    if (last !== undefined && isAlike && Math.abs(offsetMs - offsetAtEnd(last)) <= TOLERANCE_MS) {
-      last.batches.push(batch);
-      last.isOutlier ??= isOutlier;
-    } else stretches.push({ batches: [batch], offsetMs, isOutlier });
+    if (last !== undefined && Math.abs(offsetMs - offsetAtEnd(last)) <= TOLERANCE_MS) last.batches.push(batch);
+    else stretches.push({ batches: [batch], offsetMs });
   }
   return stretches;
+}
+
+function isWrong({ batches }: Stretch, nowMs: number): boolean {
+  const isImpossible = ({ sentMs, floorMs }: SentBatch): boolean =>
+    sentMs < floorMs - LARGE_JUMP_MS || sentMs > nowMs + SKEW_MS;
+  return batches.find(({ isOutlier }) => isOutlier !== undefined)?.isOutlier ?? batches.some(isImpossible);
 }
 
 /** A time server moves the offset slowly, so only neighbouring batches are compared. */
