@@ -182,3 +182,13 @@ test('clock corrections: the first dated batch has a wrong time: it is corrected
   );
   assert.deepEqual(correctedTimes(undated, nowMs, nowMs), trueTimes);
 });
+
+test('clock corrections: a clock is set back to before the archive began: the time of the first base reaches nothing later', () => {
+  const { readings, nowMs } = archiveOf([{ sender: 1 }, { sender: 1, errorMs: -30 * MINUTE_MS, batches: 40 }]);
+  const base = { sentMs: START_MS, clock: { sender: 2, monotonicMs: 0, notBeforeMs: 0 } };
+  const times = correctedTimes([base, ...readings], START_MS + 1_000, nowMs);
+  assert.equal(
+    times.findLastIndex((ms) => ms <= START_MS + 1_000),
+    0,
+  );
+});

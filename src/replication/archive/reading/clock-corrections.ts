@@ -9,7 +9,7 @@
  */
 import { archiveLimits } from '../limits.ts';
 import type { Batch } from '../stream.ts';
-import { findOutliers } from './clock-outliers.ts';
+import { findOutliers, SKEW_MS } from './clock-outliers.ts';
 import { alignOutliers, correctSender, type SentBatch } from './sender-clock.ts';
 
 const { clockToleranceMs: TOLERANCE_MS } = archiveLimits;
@@ -46,11 +46,13 @@ export function correctedTimes(readings: readonly Reading[], timeMs: number, now
   for (const batches of bySender.values()) alignOutliers(batches);
   setBounds(entries, nowMs);
   for (const batches of bySender.values()) correctSender(batches, nowMs);
-  evenOut(
-    dated.filter(({ isGuessed }) => !isGuessed),
-    timeMs,
-    nowMs,
+  // The batches of the first base have no `notBeforeMs`, but restore points begin with them.
+  const [first, firstDated] = [entries[0], dated[0]];
+  const isStart = first !== firstDated && Math.abs((first?.sentMs ?? 0) - (firstDated?.sentMs ?? 0)) <= SKEW_MS;
+  const ordered = entries.filter(
+    (entry) => !entry.isGuessed && (entry.notBeforeMs > 0 || (isStart && entry === first)),
   );
+  evenOut(ordered, timeMs, nowMs);
   let floorMs = 0;
   return entries.map(({ sentMs, notBeforeMs, shiftMs, isGuessed }) => {
     if (notBeforeMs === 0 || isGuessed) return Math.max(floorMs, sentMs + shiftMs);

@@ -9,7 +9,7 @@ import { branchOf } from '../../../replication/archive/branches.ts';
 import { planTo, planUpTo } from '../../../replication/archive/lineage.ts';
 import type { ObjectStore } from '../../../replication/archive/object-store.ts';
 import { lsnAtTime } from '../../../replication/archive/reading/find-time.ts';
-import { streamOf } from '../../../replication/archive/stream.ts';
+import { type Base, streamOf } from '../../../replication/archive/stream.ts';
 import { MemoryStore } from '../../../replication/archive/testing/memory-store.ts';
 import type { RestorePoint } from '../../../replication/backup/time-search.ts';
 import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
@@ -81,16 +81,21 @@ export class ArchiveRestores {
         if (!isProblem(error, 'RestorePointPassed')) throw error;
         return 0;
       });
+      // No restore point precedes the first base, and a clock that is set back may show such a time later.
+      const isPoint = !this.#times.wasClockSet || this.#basesAt(wallMs).length > 0;
       // A record in a gap of the archive only says that the restore cannot reach its point.
-      if (planTo(contents, foundLsn) !== undefined) this.#times.checkNotLater(wallMs, foundLsn, contents.batches);
+      if (isPoint && planTo(contents, foundLsn) !== undefined)
+        this.#times.checkNotLater(wallMs, foundLsn, contents.batches);
       if ((planUpTo(contents, foundLsn)?.lsn ?? 0) < leastLsn) await this.restore({ timeMs: wallMs }, leastLsn);
     }
   }
 
+  #basesAt(timeMs: number): Base[] {
+    return this.#ledger.ever.bases.filter((base) => this.#ledger.timeOf(base) <= timeMs);
+  }
+
   #leastLsnAt(timeMs: number, lsn: number): number {
-    const { bases, batches } = this.#ledger.ever;
-    const earlier = bases.filter((base) => this.#ledger.timeOf(base) <= timeMs);
-    const reachedLsn = planUpTo({ bases: earlier, batches }, lsn)?.lsn ?? 0;
+    const reachedLsn = planUpTo({ bases: this.#basesAt(timeMs), batches: this.#ledger.ever.batches }, lsn)?.lsn ?? 0;
     // A replaced active copy may have continued an earlier epoch after that time. That epoch has its own points.
     return epochOf(reachedLsn) === epochOf(lsn) ? reachedLsn : 0;
   }
