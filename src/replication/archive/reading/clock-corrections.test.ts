@@ -178,7 +178,7 @@ test('clock corrections: the first dated batch has a wrong time: it is corrected
   const stretches = [{ sender: 1, batches: 1 }, { ...behind, batches: 1 }, { sender: 2 }, behind, { sender: 2 }];
   const { trueTimes, readings, nowMs } = archiveOf(stretches);
   const undated = readings.map((each, index) =>
-    index > 0 ? each : { ...each, clock: { ...each.clock, notBeforeMs: 0 } },
+    index > 0 ? each : { ...each, clock: { sender: 1, monotonicMs: each.sentMs - DAY_MS, notBeforeMs: 0 } },
   );
   assert.deepEqual(correctedTimes(undated, nowMs, nowMs), trueTimes);
 });
