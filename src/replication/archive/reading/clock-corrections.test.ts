@@ -192,3 +192,21 @@ test('clock corrections: a clock is set back to before the archive began: the ti
     0,
   );
 });
+
+test('clock corrections: a process is one hour behind for all its life: earlier points do not reach its changes', () => {
+  const { trueTimes, readings, nowMs } = archiveOf([
+    { sender: 1 },
+    { sender: 2, errorMs: -HOUR_MS, downMs: 5 * MINUTE_MS },
+  ]);
+  const timeMs = (trueTimes[9] ?? assert.fail()) + 3 * MINUTE_MS;
+  assert.equal(
+    correctedTimes(readings, timeMs, nowMs).findLastIndex((ms) => ms <= timeMs),
+    9,
+  );
+});
+
+test('clock corrections: the right periods would not fit between the wrong ones: they are not corrected', () => {
+  const ahead = { sender: 1, errorMs: 2 * HOUR_MS, batches: 2 };
+  const last = { sender: 3, downMs: 60 * MINUTE_MS, batches: 120 };
+  assert.ok(exact(errorsOf([ahead, { sender: 2, batches: 2 }, ahead, last]).slice(6)));
+});

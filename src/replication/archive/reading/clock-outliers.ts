@@ -1,5 +1,5 @@
 /**
- * Which batches were sent by a clock that was hours or more wrong. Along the log, dates fall into periods between
+ * Which batches were sent by a clock that was far wrong. Along the log, dates fall into periods between
  * large jumps. A jump forward may be downtime, but a jump back proves that one side is wrong. The simplest explanation
  * wins: the one with the fewest wrong periods and downtimes.
  */
@@ -7,8 +7,11 @@ import { archiveLimits } from '../limits.ts';
 
 /** Right clocks differ by less. */
 export const SKEW_MS = archiveLimits.longestIdleMs;
-/** A smaller jump may also be a pause, a quiet time between two senders, or the drift between their clocks. */
-export const LARGE_JUMP_MS = 3 * archiveLimits.longestIdleMs;
+/**
+ * A smaller jump may also be a quiet time between two senders plus the drift between their clocks. An error of one
+ * hour, as from a wrong time zone, is larger even after a quiet time.
+ */
+export const LARGE_JUMP_MS = archiveLimits.longestIdleMs + SKEW_MS;
 /** The most wrong periods in a row. */
 const LOOK_BACK = 200;
 /** Each minute of a wrong period costs 1, which only decides between explanations that are equal otherwise. */
@@ -98,6 +101,8 @@ function costBetween<T>(earlier: Period<T> | undefined, later: Period<T>): numbe
   const lengthCost = Math.round(wrongMs / MINUTE_MS);
   if (earlier === undefined) return lengthCost;
   if (earlier.notBeforeMs > later.firstMs + SKEW_MS) return Number.POSITIVE_INFINITY;
+  // If the wrong periods do not fit in between, it takes a further error to explain them.
+  if (later.firstMs - earlier.notBeforeMs < wrongMs - LARGE_JUMP_MS) return lengthCost + ERROR_COST;
   const downMs = later.firstMs - earlier.lastMs - wrongMs;
   if (downMs > UNLIKELY_DOWNTIME.ms) return lengthCost + UNLIKELY_DOWNTIME.cost;
   return lengthCost + (downMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
