@@ -210,3 +210,26 @@ test('clock corrections: the right periods would not fit between the wrong ones:
   const last = { sender: 3, downMs: 60 * MINUTE_MS, batches: 120 };
   assert.ok(exact(errorsOf([ahead, { sender: 2, batches: 2 }, ahead, last]).slice(6)));
 });
+
+test('clock corrections: both nodes are far behind, differently and to the end: earlier points are exact', () => {
+  const both = [
+    { sender: 1, errorMs: -30 * DAY_MS },
+    { sender: 2, errorMs: -YEAR_MS },
+  ];
+  const errors = errorsOf([{ sender: 1 }, ...both, ...both, ...both, ...both]);
+  assert.ok(exact(errors.slice(0, 9)));
+});
+
+test('clock corrections: a pause falsifies the measured error: the batches of other senders are not moved', () => {
+  const { trueTimes, readings, nowMs } = archiveOf([
+    { sender: 2 },
+    { sender: 1, errorMs: -2 * HOUR_MS },
+    { sender: 2 },
+    { sender: 1 },
+  ]);
+  const paused = readings.map(({ sentMs, clock = assert.fail() }, index) => ({
+    sentMs,
+    clock: { ...clock, monotonicMs: clock.monotonicMs - (index >= 30 ? 5 * MINUTE_MS : 0) },
+  }));
+  assert.deepEqual(correctedTimes(paused, nowMs, nowMs).slice(20), trueTimes.slice(20));
+});

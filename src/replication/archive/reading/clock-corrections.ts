@@ -39,7 +39,7 @@ export function hasJumpBack(readings: readonly Reading[], nowMs: number): boolea
 export function correctedTimes(readings: readonly Reading[], timeMs: number, nowMs: number): number[] {
   const entries = readings.map(entryOf);
   const dated = entries.filter(({ notBeforeMs }) => notBeforeMs > 0);
-  const outliers = findOutliers(dated, nowMs);
+  const outliers = findOutliers(dated, timeMs, nowMs);
   for (const entry of dated) entry.isOutlier = outliers.has(entry);
   const bySender = Map.groupBy(entries, ({ sender }) => sender);
   bySender.delete(undefined);

@@ -45,24 +45,38 @@ interface Explanation<T> {
   readonly before: Explanation<T> | undefined;
 }
 
-/** `batches`: in the order of the log. `nowMs`: on the restoring machine, or infinite if that clock is not used. */
-export function findOutliers<T extends Dating>(batches: readonly T[], nowMs: number): Set<T> {
+/**
+ * For a restore to `timeMs`. `batches`: in the order of the log. `nowMs`: on the restoring machine, or infinite if that
+ * clock is not used.
+ */
+export function findOutliers<T extends Dating>(batches: readonly T[], timeMs: number, nowMs: number): Set<T> {
   const periods = periodsOf(batches, nowMs);
   if (Number.isFinite(nowMs)) periods.push(periodAfter(periods.at(-1), { notBeforeMs: nowMs, sentMs: nowMs }));
-  const start: Explanation<T> = { period: undefined, place: -1, cost: 0, before: undefined };
+  const [first] = periods;
+  let right = rightPeriods(periods, { period: undefined, place: -1, cost: 0, before: undefined }, nowMs);
+  // Errors that overlap can outnumber the beginning. It still counts for a time that would otherwise lie in a downtime.
+  const covers = ({ firstMs, lastMs }: Period<T>): boolean => firstMs - SKEW_MS <= timeMs && timeMs <= lastMs + SKEW_MS;
+  const isInDowntime = right.some(({ lastMs }) => lastMs < timeMs) && !right.some(covers);
+  if (first !== undefined && covers(first) && isInDowntime)
+    right = rightPeriods(periods, { period: first, place: 0, cost: 0, before: undefined }, nowMs);
+  return new Set(batches).difference(new Set(right.flatMap(({ members }) => members)));
+}
+
+/** By the cheapest explanation that continues `start`. */
+function rightPeriods<T>(periods: readonly Period<T>[], start: Explanation<T>, nowMs: number): Period<T>[] {
   const explanations: Explanation<T>[] = [];
   for (const [place, period] of periods.entries()) {
-    if (period.firstMs > nowMs + SKEW_MS) continue;
+    if (place <= start.place || period.firstMs > nowMs + SKEW_MS) continue;
     const continued = [start, ...explanations.slice(-LOOK_BACK)].map((before) => {
       const cost = costUpTo(before, place) + costBetween(before.period, period);
       return { period, place, cost, before };
     });
     explanations.push(cheapest(continued, ({ cost }) => cost));
   }
-  const outliers = new Set(batches);
+  const right: Period<T>[] = [];
   let last: Explanation<T> | undefined = cheapest([start, ...explanations], (each) => costUpTo(each, periods.length));
-  for (; last !== undefined; last = last.before) for (const batch of last.period?.members ?? []) outliers.delete(batch);
-  return outliers;
+  for (; last?.period !== undefined; last = last.before) right.push(last.period);
+  return right;
 }
 
 function periodsOf<T extends Dating>(batches: readonly T[], nowMs: number): Period<T>[] {

@@ -95,8 +95,9 @@ function placeOutlier(stretch: Stretch, neighbours: readonly Stretch[], nowMs: n
     .map((each) => ((each.batches[0]?.monotonicMs ?? 0) < startMs ? offsetAtEnd(each) : each.offsetMs))
     .map((offsetMs) => offsetMs - stretch.offsetMs)
     .find((ms) => ms >= leastMs - SKEW_MS && ms <= mostMs + SKEW_MS);
-  shift(stretch, measuredMs ?? (Number.isFinite(mostMs) ? mostMs : leastMs));
-  if (measuredMs !== undefined) return;
+  // A pause falsifies the measurement. Beyond the bounds it would look like a jump, and move right batches.
+  if (measuredMs !== undefined) return shift(stretch, Math.min(mostMs, Math.max(leastMs, measuredMs)));
+  shift(stretch, Number.isFinite(mostMs) ? mostMs : leastMs);
   for (const batch of stretch.batches) {
     batch.isGuessed = true;
     batch.shiftMs = Math.min(batch.shiftMs, batch.ceilingMs - batch.sentMs);
