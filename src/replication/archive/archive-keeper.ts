@@ -9,7 +9,7 @@ import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { Turnstile } from '../../base/turnstile.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
-import { checkActive, type Sending } from './archived-copy.ts';
+import { checkActive, checkMayRemove, type Sending } from './archived-copy.ts';
 import type { LogSender } from './log-sender.ts';
 import { BaseAges, countExpired, removeAbandoned, removeExpired } from './retention.ts';
 import type { Base } from './stream.ts';
@@ -138,13 +138,14 @@ export class ArchiveKeeper {
   async #removeExpired({ bases, plan }: Survey, agesMs: readonly number[]): Promise<void> {
     if (plan === undefined) return;
     const { keepMs } = this.#setup;
-    if ((agesMs[0] ?? 0) >= keepMs) await removeAbandoned(this.#sending, () => this.#checkActive());
+    const checkWanted = (): void => checkMayRemove(this.#sending, this.epoch);
+    if ((agesMs[0] ?? 0) >= keepMs) await removeAbandoned(this.#sending, checkWanted);
     const retention = { keepMs, agesMs, baseIntervalMs: baseIntervalMs(this.#schedule), current: plan.base };
     const count = countExpired(bases, retention);
     if (count === 0 && !this.#needsTidying) return;
     const [expired, kept] = [bases.slice(0, count), bases.slice(count)];
     this.#needsTidying = true;
-    await removeExpired(this.#sending, { expired, kept }, () => this.#checkActive());
+    await removeExpired(this.#sending, { expired, kept }, checkWanted);
     this.#needsTidying = false;
     this.#facts = { ...this.#facts, earliestMs: kept[0]?.takenMs ?? null };
     if (count > 0) this.#sending.logger.info({ bases: count }, 'what has expired was removed from the archive');

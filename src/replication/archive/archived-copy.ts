@@ -66,6 +66,14 @@ export function checkActive({ role, storageGroup }: Sending, epoch: number): voi
   throw temporaryProblem('NotActive', `Cannot work on the archive of ${storageGroup}: this copy is no longer active.`);
 }
 
+/** A successor may already count on an object that this copy takes for unneeded. Problem('NotActive') */
+export function checkMayRemove(sending: Sending, epoch: number): void {
+  checkActive(sending, epoch);
+  if (sending.role()?.mayBeReplaced !== true) return;
+  const action = `Cannot remove what has expired from the archive of ${sending.storageGroup}`;
+  throw temporaryProblem('NotActive', `${action}: this copy does not hold its lease. It tries again later.`);
+}
+
 /** The log is not cut, closed or replaced meanwhile. Problem('CopyNotOpen') */
 export function withLog<T>(sending: Sending, work: (log: TransactionLog) => T | Promise<T>): Promise<T> {
   const { files, signature, role, storageGroup } = sending;

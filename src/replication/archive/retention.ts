@@ -55,7 +55,7 @@ export function countExpired(bases: readonly Base[], { keepMs, baseIntervalMs, a
   return Math.max(0, Math.min(beforeRetention, surplus, beforeCurrent));
 }
 
-/** `checkWanted` throws when this copy is no longer active. Problems of the store, and as of getManifest. */
+/** `checkWanted` throws when this copy may have been replaced. Problems of the store, and as of getManifest. */
 export async function removeExpired(
   sending: Sending,
   { expired, kept }: { readonly expired: readonly Base[]; readonly kept: readonly Base[] },

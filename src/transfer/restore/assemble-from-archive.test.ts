@@ -203,6 +203,18 @@ test('archive: weeks go by: a base sends only what is new, what has expired goes
   await assert.rejects(copy.fromArchive({ until: { timeMs: weeks[0]?.timeMs ?? 0 } }), { code: 'RestorePointPassed' });
 });
 
+test('archive: the active copy has lost its lease: it removes nothing, since a successor may need it for a base', async (t) => {
+  const copy = await CopyWithArchive.started(t);
+  for (const week of [0, 1, 2, 3, 4]) await rounds(copy, [week], 7 * DAY_MS);
+  const before = [...copy.bucket.objects.keys()];
+  copy.mayBeReplaced = true;
+  await assert.rejects(copy.archive(upkeepMs), { code: 'NotActive' });
+  assert.ok(before.every((name) => copy.bucket.objects.has(name)));
+  copy.mayBeReplaced = false;
+  await copy.archive(upkeepMs);
+  assert.ok(before.some((name) => !copy.bucket.objects.has(name)));
+});
+
 test('archive: the drill: comes by itself, names damage that appears later, and the next base mends it', async (t) => {
   const copy = await CopyWithArchive.started(t);
   await rounds(copy, [1, 2]);

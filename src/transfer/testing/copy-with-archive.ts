@@ -26,6 +26,7 @@ export const HISTORY = { id: '00000000000001-00000001', cluster: 'firm', family:
 const CHUNK_BYTES = 8 * 1024;
 
 export class CopyWithArchive extends LoneCopy {
+  mayBeReplaced = false;
   monotonicMs = 0;
   readonly #clock = { ...this.clock, monotonicMs: () => this.monotonicMs };
   readonly bucket = new MemoryStore(this.#clock);
@@ -80,7 +81,7 @@ export class CopyWithArchive extends LoneCopy {
 
   get #role(): CopyRole {
     const { durableLsn, epoch } = this.files.log;
-    return { epoch, turn: 1, committedLsn: durableLsn, activeLsn: durableLsn };
+    return { epoch, turn: 1, committedLsn: durableLsn, activeLsn: durableLsn, mayBeReplaced: this.mayBeReplaced };
   }
 
   /** The sender sees the log before and after. */
