@@ -43,8 +43,9 @@ const ABSENCE_GRACES = 5;
 
 export const rollbackFaults = {
   /**
-   * In one of three cases the other copies lose power at the same moment, and cannot be asked. They do not if a vote
-   * is behind: decisions that only a reverted vote and a silent one had are lost, as in 'majority rolled back'.
+   * In one of three cases the other copies lose power at the same moment, and cannot be asked. No machine is off
+   * while a vote is behind: decisions that only a reverted vote and a silent one had are lost, as in 'majority rolled
+   * back'.
    */
   'machine rolled back': (cluster, random) => {
     const document = cluster.register.chosen();
@@ -52,11 +53,12 @@ export const rollbackFaults = {
     const host = anyHost(cluster, random);
     const revert = snapshotMachine(cluster, host);
     return () => {
-      if (!isSparable(cluster, host)) return;
+      const others = othersThan(cluster, host);
+      const isHeld = cluster.register.isHeldWithout(host.disk);
+      if (!isSparable(cluster, host) || (!isHeld && others.some(({ isUp }) => !isUp))) return;
       revert();
       host.start();
-      if (random.below(3) === 0 && cluster.register.isHeldWithout(host.disk))
-        keepOff(cluster, othersThan(cluster, host), random);
+      if (random.below(3) === 0 && isHeld) keepOff(cluster, others, random);
     };
   },
   'majority rolled back': (cluster, random) => {
