@@ -233,3 +233,18 @@ test('clock corrections: a pause falsifies the measured error: the batches of ot
   }));
   assert.deepEqual(correctedTimes(paused, nowMs, nowMs).slice(20), trueTimes.slice(20));
 });
+
+test('clock corrections: a downtime hides most of an error: no later batch is dated before the records that precede it', () => {
+  const [right, behind] = [
+    { sender: 1, batches: 2 },
+    { sender: 2, errorMs: -HOUR_MS, batches: 1 },
+  ];
+  const stretches = [{ sender: 3 }, { ...right, downMs: 45 * MINUTE_MS }, behind, right, { ...behind, batches: 60 }];
+  const { readings, nowMs } = archiveOf(stretches);
+  const committedMs = readings[9]?.clock?.notBeforeMs ?? assert.fail();
+  assert.ok(
+    correctedTimes(readings, committedMs - 1, nowMs)
+      .slice(10)
+      .every((ms) => ms >= committedMs),
+  );
+});

@@ -56,7 +56,7 @@ export function correctedTimes(readings: readonly Reading[], timeMs: number, now
   let floorMs = 0;
   return entries.map(({ sentMs, notBeforeMs, shiftMs, isGuessed }) => {
     if (notBeforeMs === 0 || isGuessed) return Math.max(floorMs, sentMs + shiftMs);
-    floorMs = notBeforeMs + shiftMs;
+    floorMs = Math.max(floorMs, notBeforeMs + shiftMs);
     return sentMs + shiftMs;
   });
 }
