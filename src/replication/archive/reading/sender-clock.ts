@@ -29,11 +29,11 @@ interface Stretch {
   offsetMs: number;
 }
 
-/** The batches of a stretch have the same error, so the majority decides whether they are outliers. */
+/** The batches of a stretch have the same error, also those that contradict no others. */
 export function alignOutliers(batches: readonly SentBatch[]): void {
   for (const stretch of stretchesOf(batches)) {
     const dated = stretch.batches.filter(({ isOutlier }) => isOutlier !== undefined);
-    const isOutlier = 2 * dated.filter((batch) => batch.isOutlier).length >= dated.length;
+    const isOutlier = dated.some((batch) => batch.isOutlier);
     for (const batch of dated) batch.isOutlier = isOutlier;
   }
 }
