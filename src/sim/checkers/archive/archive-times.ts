@@ -5,6 +5,7 @@
 import { formatLsn } from '../../../base/lsn.ts';
 import { hostOf } from '../../../cluster/copy-name.ts';
 import { archiveLimits } from '../../../replication/archive/limits.ts';
+import { LARGE_JUMP_MS } from '../../../replication/archive/reading/clock-outliers.ts';
 import type { Batch } from '../../../replication/archive/stream.ts';
 import { type MachineClock, START_WALL_MS } from '../../machine/simulated-clock.ts';
 import { type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
@@ -20,6 +21,7 @@ interface SentBatch extends Pick<Batch, 'afterLsn' | 'lastLsn'> {
   readonly ownMs: number;
   /** Of the sender's wall clock, if nobody had set it, from its monotonic one. */
   readonly offsetMs: number;
+  readonly errorMs: number;
   readonly wasWrong: boolean;
   readonly isDated: boolean;
 }
@@ -71,7 +73,8 @@ export class ArchiveTimes {
     if (clock === undefined || reading === undefined) return;
     const ownMs = clock.wallMs() - clock.errorMs;
     const offsetMs = ownMs - clock.monotonicMs();
-    const truth = { atMs: this.nowMs, ownMs, offsetMs, wasWrong: isWrong(clock), isDated: reading.notBeforeMs > 0 };
+    const error = { errorMs: clock.errorMs, wasWrong: isWrong(clock) };
+    const truth = { atMs: this.nowMs, ownMs, offsetMs, ...error, isDated: reading.notBeforeMs > 0 };
     if (!this.#sent.has(name)) this.#sent.set(name, { afterLsn, lastLsn, sender: reading.sender, ...truth });
     if (!truth.isDated) return;
     const notBeforeMs = reading.notBeforeMs - clock.errorMs;
@@ -102,8 +105,22 @@ export class ArchiveTimes {
           toMs: Math.min(...later.map(({ atMs }) => atMs)),
         };
       });
+    const isNearHiddenJump = this.#nearHiddenJumps(stored);
     return ({ lsn, wallMs }) =>
+      !isNearHiddenJump(wallMs) &&
       !doubts.some(({ afterLsn, fromMs, toMs }) => wallMs <= toMs && (lsn > afterLsn || wallMs >= fromMs));
+  }
+
+  /** A large jump back that a downtime hides is not corrected, or on the wrong side (docs/archive.md). */
+  #nearHiddenJumps(stored: readonly Batch[]): (timeMs: number) => boolean {
+    const dated = stored.flatMap(({ name }) => this.#sent.get(name) ?? []).filter(({ isDated }) => isDated);
+    const ranges = [...dated, { atMs: this.nowMs, errorMs: 0 }].flatMap(({ atMs, errorMs }, index) => {
+      const before = dated[index - 1] ?? { atMs, errorMs };
+      const backMs = before.errorMs - errorMs;
+      const isHidden = backMs > LARGE_JUMP_MS && backMs - (atMs - before.atMs) <= LARGE_JUMP_MS;
+      return isHidden ? { fromMs: before.atMs - backMs, toMs: atMs + backMs } : [];
+    });
+    return (timeMs) => ranges.some(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs);
   }
 
   /** Their LSNs will be used again. */
@@ -118,7 +135,7 @@ export class ArchiveTimes {
     const later = this.#dated
       .filter(({ lastLsn, notBeforeMs }) => lastLsn <= lsn && notBeforeMs > timeMs + slackMs)
       .find(({ name }) => stored.some((batch) => batch.name === name));
-    if (later === undefined) return;
+    if (later === undefined || this.#nearHiddenJumps(stored)(timeMs)) return;
     const state = `${formatLsn(later.lastLsn)} was committed ${Math.round(later.notBeforeMs - timeMs)} ms later`;
     throw new Violation('A2', `a restore to ${timeMs} reaches ${formatLsn(lsn)}, although ${state}`);
   }
