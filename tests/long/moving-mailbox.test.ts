@@ -11,7 +11,7 @@ import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
 const BODY_BYTES = 10_000;
-const SECOND = 'Second Storage Group';
+const SECOND = 'Target Group';
 
 test('moving a mailbox: while mail comes: programs reconnect, UIDs stay, nothing is lost or doubled, and its group goes', async (t) => {
   const demo = await sharedDemo(t);

@@ -3,7 +3,8 @@
  *
  * Each test gets a healthy cluster that is active on the first node, with new, empty mailboxes. Killed hosts are
  * restarted; other mailboxes, storage groups, send connectors and DKIM keys are removed. A test must undo any other
- * change itself. Logs keep their earlier entries. After a failure, the next test gets a new cluster.
+ * change itself. Logs keep their earlier entries. So do the folders of removed storage groups, so each test uses its
+ * own names for those. After a failure, the next test gets a new cluster.
  */
 import { after, type TestContext } from 'node:test';
 import { makeUsers } from '../../src/tools/demo/users.ts';

@@ -64,8 +64,8 @@ test('shared mailbox: in another storage group, then in hers: she opens it until
     t.after(() => client.close());
     return client;
   };
-  await demo.cmdlet('New-StorageGroup', { Identity: 'Second' });
-  await demo.cmdlet('New-Mailbox', { Identity: INFO, Shared: true, StorageGroup: 'Second' });
+  await demo.cmdlet('New-StorageGroup', { Identity: 'Team' });
+  await demo.cmdlet('New-Mailbox', { Identity: INFO, Shared: true, StorageGroup: 'Team' });
   await demo.cmdlet('Add-MailboxPermission', { Identity: INFO, User: ANNA });
   assert.equal(await sendsAsInfo(demo, `\0${BOTH}\0demo`), false);
   await demo.cmdlet('Add-MailboxPermission', { Identity: INFO, User: ANNA, SendAs: true });

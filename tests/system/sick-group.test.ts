@@ -7,7 +7,7 @@ import { sharedDemo } from '../support/shared-demo.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const SECOND = 'Second';
+const SECOND = 'Survivor';
 const TEAM = 'team@example.test';
 const ANNA = { address: 'anna@example.test', password: 'secret1' };
 
