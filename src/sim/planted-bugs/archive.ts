@@ -76,8 +76,8 @@ const believesFullStore = inStreams((stream) => ({
 }));
 
 const statesWallClockOnly = inBatches(async ({ batch, bytes }) => {
-  const clock = { sender: batch.lastLsn, monotonicMs: 0, notBeforeMs: 0 };
-  return [{ ...batch, clock }, bytes];
+  const clock = batch.clock && { ...batch.clock, monotonicMs: batch.sentMs };
+  return [{ ...batch, ...(clock && { clock }) }, bytes];
 });
 
 /** Longer than the retention of any simulated archive. */
@@ -131,7 +131,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'batch dated by the wall clock alone',
-    what: 'the name of a batch has nothing by which a restore could tell that the clock had jumped',
+    what: 'a batch states the wall clock as its monotonic one, so a restore cannot measure a jump',
     breaks: 'A2',
     faults: ['clock wrong for a while'],
     ports: statesWallClockOnly,

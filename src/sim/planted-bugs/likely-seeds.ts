@@ -56,7 +56,7 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'uncommitted records archived': 2,
   'archive goes on from a lost record': 5,
   'expired base takes its chunks along': 16,
-  'batch dated by the wall clock alone': 11,
+  'batch dated by the wall clock alone': 3,
   'bases expire by their dates': 4,
   'archive compared by LSN alone': 4,
 };
