@@ -5,10 +5,10 @@
 import { formatLsn } from '../../../base/lsn.ts';
 import { hostOf } from '../../../cluster/copy-name.ts';
 import { archiveLimits } from '../../../replication/archive/limits.ts';
-import { LARGE_JUMP_MS } from '../../../replication/archive/reading/clock-outliers.ts';
 import type { Batch } from '../../../replication/archive/stream.ts';
 import { type MachineClock, START_WALL_MS } from '../../machine/simulated-clock.ts';
 import { type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
+import { ambiguousRanges } from './ambiguous-jumps.ts';
 
 const { clockToleranceMs } = archiveLimits;
 
@@ -111,15 +111,9 @@ export class ArchiveTimes {
       !doubts.some(({ afterLsn, fromMs, toMs }) => wallMs <= toMs && (lsn > afterLsn || wallMs >= fromMs));
   }
 
-  /** A large jump back that a downtime hides is not corrected, or on the wrong side (docs/archive.md). */
   #nearHiddenJumps(stored: readonly Batch[]): (timeMs: number) => boolean {
     const dated = stored.flatMap(({ name }) => this.#sent.get(name) ?? []).filter(({ isDated }) => isDated);
-    const ranges = [...dated, { atMs: this.nowMs, errorMs: 0 }].flatMap(({ atMs, errorMs }, index) => {
-      const before = dated[index - 1] ?? { atMs, errorMs };
-      const backMs = before.errorMs - errorMs;
-      const isHidden = backMs > LARGE_JUMP_MS && backMs - (atMs - before.atMs) <= LARGE_JUMP_MS;
-      return isHidden ? { fromMs: before.atMs - backMs, toMs: atMs + backMs } : [];
-    });
+    const ranges = ambiguousRanges([...dated, { atMs: this.nowMs, errorMs: 0 }]);
     return (timeMs) => ranges.some(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs);
   }
 

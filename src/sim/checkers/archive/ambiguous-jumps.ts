@@ -1,0 +1,45 @@
+/**
+ * The times for which a downtime makes a clock error ambiguous, so that no exact restore is promised (docs/archive.md).
+ */
+import { LARGE_JUMP_MS } from '../../../replication/archive/reading/clock-outliers.ts';
+
+interface Sending {
+  /** The true time. */
+  readonly atMs: number;
+  readonly errorMs: number;
+}
+
+/** The sendings on one side of a jump, up to the next jump or to a downtime that could hide the error. */
+interface Side {
+  readonly lengthMs: number;
+  readonly endsAtDowntime: boolean;
+  readonly isWrong: boolean;
+}
+
+/** `sendings`: in the order of the log. */
+export function ambiguousRanges(sendings: readonly Sending[]): { fromMs: number; toMs: number }[] {
+  return sendings.flatMap((after, index) => {
+    const before = sendings[index - 1] ?? after;
+    const backMs = before.errorMs - after.errorMs;
+    if (backMs <= LARGE_JUMP_MS) return [];
+    const hidingMs = backMs - LARGE_JUMP_MS;
+    const earlier = sideOf(before, sendings.slice(0, index).reverse(), hidingMs);
+    const later = sideOf(after, sendings.slice(index), hidingMs);
+    const [wrong, right] = earlier.isWrong ? [earlier, later] : [later, earlier];
+    const isHidden = after.atMs - before.atMs >= hidingMs;
+    if (!isHidden && !(right.endsAtDowntime && right.lengthMs <= wrong.lengthMs)) return [];
+    return { fromMs: before.atMs - earlier.lengthMs - backMs, toMs: after.atMs + later.lengthMs + backMs };
+  });
+}
+
+/** `sendings`: from `first` on, away from the jump. */
+function sideOf(first: Sending, sendings: readonly Sending[], hidingMs: number): Side {
+  let [last, endsAtDowntime] = [first, false];
+  for (const next of sendings) {
+    endsAtDowntime = Math.abs(next.atMs - last.atMs) >= hidingMs;
+    if (endsAtDowntime || Math.abs(next.errorMs - first.errorMs) > LARGE_JUMP_MS) break;
+    last = next;
+  }
+  const isWrong = Math.abs(first.errorMs) > LARGE_JUMP_MS;
+  return { lengthMs: Math.abs(last.atMs - first.atMs), endsAtDowntime, isWrong };
+}
