@@ -35,14 +35,18 @@ export class HeldDatabases implements Checker {
 
   /**
    * It was left behind by force, beyond any dial; or the other copy had been that far behind, and came close again; or
-   * that copy was reverted after it had acknowledged the records. Each is a recorded loss.
+   * that copy was reverted after it had acknowledged the records. Each is a recorded loss. So is one that a copy was
+   * reverted to before: if the log since then is gone, it may hold what was lost, and is not reseeded automatically.
    */
   copyToReseed(): SimulatedHost | undefined {
     const { hosts, group, serving, revertedCopies } = this.#cluster;
     const lastKept = group?.lossy?.lastKept;
     if (serving === undefined || lastKept === undefined) return undefined;
     return hosts.find(({ name, view }) => {
-      if (view?.failedMessage?.includes('the database holds records behind') !== true) return false;
+      if (typeof view?.failedMessage !== 'string') return false;
+      const isBeforeLoss = revertedCopies.has(name) && epochOf(view.endLsn) < (group?.lossy?.epoch ?? 0);
+      if (isBeforeLoss && /no epoch in common|no longer has the log files/.test(view.failedMessage)) return true;
+      if (!view.failedMessage.includes('the database holds records behind')) return false;
       const isBeyondDial = view.generation - lastKept.generation > DIAL_LOG_FILES.BestAvailability;
       return isBeyondDial || revertedCopies.has(serving.name) || this.#exhausted.get(name) === epochOf(view.endLsn);
     });
