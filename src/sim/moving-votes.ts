@@ -46,6 +46,8 @@ export class MovingVotes {
   readonly #accepted = new Map<string, { readonly ballot: Ballot; readonly names: Set<string> }>();
   readonly #onChosen: OnChosen;
   /** Under which etcd had the register last. What votes accept under an earlier one has come there with it. */
+  /** Until the second write after a loss that etcd does not show. */
+  #beforeLoss: RegisterDocument | undefined;
   #etcdIncarnation = 0;
   /** Of the last forced set. What the absent hosts decide afterwards is not the register. */
   #lowestIncarnation = 0;
@@ -111,10 +113,15 @@ export class MovingVotes {
       this.#choose(ballot, accepted.value);
   }
 
-  /** Leases are not kept through a loss of etcd. All else must be. */
-  noteWrittenInEtcd(document: RegisterDocument, incarnation: number, isAfterLoss: boolean): void {
+  /**
+   * Leases are not kept through a loss of etcd. All else must be, except for a write to the restored files that no host
+   * has seen when the register is rewritten. `seenVersion`: the newest that any host knows.
+   */
+  noteWrittenInEtcd(document: RegisterDocument, incarnation: number, isAfterLoss: boolean, seenVersion: number): void {
     const isRewritten = isAfterLoss || incarnation > this.#etcdIncarnation;
-    const before = this.#last?.document;
+    const isUnseen = isRewritten && this.#beforeLoss?.version === seenVersion;
+    const before = isUnseen ? this.#beforeLoss : this.#last?.document;
+    this.#beforeLoss = isAfterLoss && incarnation === this.#etcdIncarnation ? before : undefined;
     this.#etcdIncarnation = incarnation;
     this.#note(NO_BALLOT, before && isRewritten ? newestKept([before]) : before, document);
   }

@@ -328,7 +328,8 @@ export class SimulatedCluster {
     const before = this.register.chosen();
     const isNext = before !== undefined && !isAfterLoss && before.votes?.incarnation === document.votes?.incarnation;
     if (isNext) this.#check((checker) => checker.writtenInEtcd?.(before, document));
-    this.#movingVotes?.noteWrittenInEtcd(document, incarnation, isAfterLoss);
+    const seen = [...(this.etcd?.memories.values() ?? [])].map((memory) => memory.document?.version ?? 0);
+    this.#movingVotes?.noteWrittenInEtcd(document, incarnation, isAfterLoss, Math.max(0, ...seen));
     this.register.noteStored(this.time.nowMs);
   }
 
