@@ -19,13 +19,13 @@ export interface CopyRole {
   readonly committedLsn: number;
   /** How far the active copy has committed by now; undefined while this copy does not hear it. */
   readonly activeLsn: number | undefined;
-  /** Of the active copy that states `activeLsn`. */
+  /** The epoch of the active copy that reported `activeLsn`. */
   readonly activeEpoch?: number;
   /** Of an active copy: the epoch of the last takeover that the register records as a loss. */
   readonly lossEpoch?: number | undefined;
   /** Of an active copy: the register named it as the owner at this time or later. Monotonic. */
   readonly confirmedMs?: number | undefined;
-  /** Of a copy that is or was active: it does not hold its lease. */
+  /** This copy is or was active but does not hold its lease, so another copy may have taken over. */
   readonly mayBeReplaced?: boolean;
 }
 

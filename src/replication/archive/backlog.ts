@@ -14,7 +14,7 @@ interface Mark {
   readonly firstSeenMs: number;
   /** Monotonic. Undefined if the log may have been committed further. */
   lastSeenMs: number | undefined;
-  /** Of the wall clock from the monotonic one, at that time. */
+  /** The wall clock minus the monotonic clock, at `lastSeenMs`. */
   offsetMs: number;
 }
 

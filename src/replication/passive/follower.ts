@@ -159,7 +159,7 @@ export class Follower {
     return this.#committedLsn;
   }
 
-  /** Of the active copy that last reported its progress. */
+  /** The epoch of the active copy that last reported its progress. */
   get sourceEpoch(): number {
     return this.#sourceEpoch;
   }

@@ -122,7 +122,7 @@ function costBetween<T>(earlier: Period<T> | undefined, later: Period<T>): numbe
   return lengthCost + (downMs > LARGE_JUMP_MS ? DOWNTIME_COST : 0);
 }
 
-/** Of equal ones the first, which keeps the earlier period. */
+/** If costs are equal, the first choice wins, which keeps the earlier period. */
 function cheapest<T>(choices: readonly T[], costOf: (choice: T) => number): T {
   return choices.reduce((best, choice) => (costOf(choice) < costOf(best) ? choice : best));
 }

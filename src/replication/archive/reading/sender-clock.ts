@@ -25,7 +25,7 @@ export interface SentBatch extends Dating {
 /** Consecutive batches between which the wall clock was not set. */
 interface Stretch {
   readonly batches: SentBatch[];
-  /** Of the wall clock from the monotonic one. */
+  /** The wall clock minus the monotonic clock. */
   offsetMs: number;
 }
 
