@@ -12,17 +12,16 @@ import { ambiguousRanges } from './ambiguous-jumps.ts';
 
 const { clockToleranceMs } = archiveLimits;
 
-/** As it truly was. */
+/** A batch with the true times of its sending. */
 interface SentBatch extends Pick<Batch, 'afterLsn' | 'lastLsn'> {
   readonly sender: number;
   /** By the latest clock. */
   readonly atMs: number;
   /** By the sender's clock, if nobody had set it. */
   readonly ownMs: number;
-  /** Of the sender's wall clock, if nobody had set it, from its monotonic one. */
+  /** `ownMs` minus the sender's monotonic clock. */
   readonly offsetMs: number;
   readonly errorMs: number;
-  readonly wasWrong: boolean;
   readonly isDated: boolean;
 }
 
@@ -73,8 +72,7 @@ export class ArchiveTimes {
     if (clock === undefined || reading === undefined) return;
     const ownMs = clock.wallMs() - clock.errorMs;
     const offsetMs = ownMs - clock.monotonicMs();
-    const error = { errorMs: clock.errorMs, wasWrong: isWrong(clock) };
-    const truth = { atMs: this.nowMs, ownMs, offsetMs, ...error, isDated: reading.notBeforeMs > 0 };
+    const truth = { atMs: this.nowMs, ownMs, offsetMs, errorMs: clock.errorMs, isDated: reading.notBeforeMs > 0 };
     if (!this.#sent.has(name)) this.#sent.set(name, { afterLsn, lastLsn, sender: reading.sender, ...truth });
     if (!truth.isDated) return;
     const notBeforeMs = reading.notBeforeMs - clock.errorMs;
@@ -92,19 +90,17 @@ export class ArchiveTimes {
   exactPoints(stored: readonly Batch[]): (point: { readonly lsn: number; readonly wallMs: number }) => boolean {
     const known = stored.flatMap(({ name }) => this.#sent.get(name) ?? []);
     const bySender = Map.groupBy(known, ({ sender }) => sender);
-    const doubts = known
-      .filter(({ wasWrong }) => wasWrong)
-      .flatMap((batch) => {
-        const own = bySender.get(batch.sender) ?? [];
-        const pauseMs = Math.max(...own.map(({ offsetMs }) => Math.abs(offsetMs - batch.offsetMs)));
-        if (pauseMs < clockToleranceMs / 2 && own.some(({ wasWrong }) => !wasWrong)) return [];
-        const later = known.filter(({ lastLsn, wasWrong, isDated }) => lastLsn > batch.lastLsn && isDated && !wasWrong);
-        return {
-          afterLsn: batch.afterLsn,
-          fromMs: batch.ownMs - pauseMs,
-          toMs: Math.min(...later.map(({ atMs }) => atMs)),
-        };
-      });
+    const doubts = known.filter(isWrong).flatMap((batch) => {
+      const own = bySender.get(batch.sender) ?? [];
+      const pauseMs = Math.max(...own.map(({ offsetMs }) => Math.abs(offsetMs - batch.offsetMs)));
+      if (pauseMs < clockToleranceMs / 2 && !own.every(isWrong)) return [];
+      const later = known.filter((each) => each.lastLsn > batch.lastLsn && each.isDated && !isWrong(each));
+      return {
+        afterLsn: batch.afterLsn,
+        fromMs: batch.ownMs - pauseMs,
+        toMs: Math.min(...later.map(({ atMs }) => atMs)),
+      };
+    });
     const isNearHiddenJump = this.#nearHiddenJumps(stored);
     return ({ lsn, wallMs }) =>
       !isNearHiddenJump(wallMs) &&
@@ -144,6 +140,6 @@ export class ArchiveTimes {
   }
 }
 
-function isWrong({ errorMs }: MachineClock): boolean {
+function isWrong({ errorMs }: Pick<MachineClock, 'errorMs'>): boolean {
   return Math.abs(errorMs) > clockToleranceMs;
 }
