@@ -7,7 +7,7 @@ import { passEpoch } from '../../src/cluster/register/configuration-changes.ts';
 import { votesOfNodes } from '../../src/cluster/votes/acceptor-places.ts';
 import { allCheckers } from '../../src/sim/checkers/all.ts';
 import type { ClusterOptions } from '../../src/sim/cluster-options.ts';
-import { forcedSetIsOnlyTheNext } from '../../src/sim/planted-bugs/forced-quorum.ts';
+import { forcedSetIsOnlyTheNext, withoutSkippedEpochs } from '../../src/sim/planted-bugs/forced-quorum.ts';
 import { Stage } from '../../src/sim/scenario.ts';
 import { SimulatedCluster, STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
@@ -25,12 +25,13 @@ async function play(story: (stage: Stage) => Promise<void>, options: Partial<Clu
 }
 
 /** As Start-ClusterNode -ForceQuorum does on the only survivor. */
-async function forceQuorum(stage: Stage, host: SimulatedHost): Promise<void> {
+async function forceQuorum(stage: Stage, host: SimulatedHost, bug?: typeof withoutSkippedEpochs): Promise<void> {
   await stage.becomes('it has no majority', () => host.service?.status().hasMajority === false, 5_000);
   const set = present(host.acceptorSet, 'The survivor runs');
   const document = present(host.service?.status().document, 'It has seen the register');
   const copies = [{ storageGroup: STORAGE_GROUP, copy: host.name, view: present(host.liveView, 'Its copy runs') }];
-  await set.force(forcedRegister({ document, incarnation: set.incarnation, nodes: [host.name], absent: [], copies }));
+  const forced = forcedRegister({ document, incarnation: set.incarnation, nodes: [host.name], absent: [], copies });
+  await set.force(bug?.(forced, host.liveView?.epochSeen ?? 0) ?? forced);
   await stage.becomes('the survivor serves', () => host.serving?.lossy === true, 5_000);
 }
 
@@ -58,26 +59,37 @@ for (const [name, options] of Object.entries(worlds)) {
   });
 }
 
-test('forced quorum: the survivor has missed mail and takeovers: no UID is used again, and the loss is recorded', async () => {
-  await play(async (stage) => {
-    const { active, passive, cluster } = stage;
+async function missedTakeovers(stage: Stage, bug?: typeof withoutSkippedEpochs): Promise<void> {
+  const { active, passive, cluster } = stage;
+  await stage.deliver(2);
+  stage.cut(passive.name, active.name, cluster.share);
+  for (let restart = 0; restart < 3; restart++) {
     await stage.deliver(2);
-    stage.cut(passive.name, active.name, cluster.share);
-    for (let restart = 0; restart < 3; restart++) {
-      await stage.deliver(2);
-      active.losePower();
-      active.start();
-      await stage.servesOn(active, 15_000);
-    }
-    const shown = (await stage.look()).messages.map(({ uid }) => uid);
     active.losePower();
-    await forceQuorum(stage, passive);
-    await stage.deliver(1);
-    const uids = (await stage.look()).messages.map(({ uid }) => uid);
-    assert.deepEqual(uids.slice(0, -1), shown.slice(0, 2));
-    assert((uids.at(-1) ?? 0) > Math.max(...shown));
-    assert.equal(cluster.group?.lossy?.to, passive.name);
-  });
+    active.start();
+    await stage.servesOn(active, 15_000);
+  }
+  const shown = (await stage.look()).messages.map(({ uid }) => uid);
+  const lastEpoch = present(active.serving, 'The old side serves').epoch;
+  active.losePower();
+  await forceQuorum(stage, passive, bug);
+  assert((passive.serving?.epoch ?? 0) > lastEpoch, 'no epoch is used again');
+  await stage.deliver(1);
+  const uids = (await stage.look()).messages.map(({ uid }) => uid);
+  assert.deepEqual(uids.slice(0, -1), shown.slice(0, 2));
+  assert((uids.at(-1) ?? 0) > Math.max(...shown));
+  assert.equal(cluster.group?.lossy?.to, passive.name);
+}
+
+test('forced quorum: the survivor has missed mail and takeovers: no UID is used again, and the loss is recorded', async () => {
+  await play(missedTakeovers);
+});
+
+test('forced quorum: planted bug, no epochs are skipped: an epoch is seen to be used again', async () => {
+  await assert.rejects(
+    play((stage) => missedTakeovers(stage, withoutSkippedEpochs)),
+    /no epoch is used again/,
+  );
 });
 
 /** The absent hosts keep their majority, and raise epoch, ballot and incarnation beyond those of the survivor. */
