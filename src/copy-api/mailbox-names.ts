@@ -1,4 +1,5 @@
 /** By which names a command finds a mailbox. The copy that looks for it and the host that asks must agree on them. */
+import { parseAddress } from '../mail/address.ts';
 
 interface Named {
   readonly guid: string;
@@ -6,10 +7,23 @@ interface Named {
   readonly displayName: string;
 }
 
-/** Its address, alias, display name and GUID, each as `foldedName` has it. */
+/**
+ * Its address, GUID, local part and display name, each as `foldedName` has it. A local part or display name that has the
+ * form of an address or a GUID is left out: whoever chose it would capture the commands meant for another recipient.
+ */
 export function namesOf({ address, displayName, guid }: Named): readonly string[] {
-  return [address, aliasOf(address), displayName, guid].map(foldedName);
+  const chosen = [aliasOf(address), displayName].filter((name) => !isUniqueName(name));
+  return [address, guid, ...chosen].map(foldedName);
 }
+
+/** Whether it has the form of an address or a GUID. At most one recipient in use has such a name. */
+export function isUniqueName(name: string): boolean {
+  const text = name.trim();
+  if (!text.includes('@')) return GUID.test(text);
+  return !/\s/.test(text) || parseAddress(text) !== undefined;
+}
+
+const GUID = /^[\da-f]{32}$/i;
 
 /** Blanks cannot be counted in a table. */
 export function foldedName(text: string): string {

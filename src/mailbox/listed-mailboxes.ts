@@ -5,7 +5,7 @@
 
 import type { AnswerOf, QuestionOf } from '../base/wire/method.ts';
 import { directoryLimits as limits } from '../copy-api/limits.ts';
-import { foldedName, namesOf } from '../copy-api/mailbox-names.ts';
+import { foldedName, isUniqueName, namesOf } from '../copy-api/mailbox-names.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { addressKeys } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
@@ -44,7 +44,7 @@ async function pageOf(store: CopyStore, question: QuestionOf<typeof peopleMethod
   return { mailboxes, next: null, total };
 }
 
-/** Primary addresses and GUIDs are unique and have indexes. For any other name all mailboxes are looked at. */
+/** Addresses and GUIDs are unique and have indexes. For any other name all mailboxes are looked at. */
 async function called(store: CopyStore, names: readonly string[]): Promise<ListedMailbox[]> {
   const found = new Map<number, ListedMailbox>();
   const take = (mailbox: Mailbox): void => {
@@ -52,10 +52,8 @@ async function called(store: CopyStore, names: readonly string[]): Promise<Liste
   };
   const open = new Set<string>();
   for (const name of names) {
-    const wanted = foldedName(name);
-    const owners = ownersOf(store, name);
-    for (const mailbox of owners) take(mailbox);
-    if (!owners.some(({ address, guid }) => guid === wanted || foldedName(address) === wanted)) open.add(wanted);
+    if (isUniqueName(name)) ownersOf(store, name.trim()).forEach(take);
+    else open.add(foldedName(name));
   }
   if (open.size === 0) return [...found.values()];
   for await (const { mailboxes } of store.people.all.byId(0, limits.namesATurn))

@@ -6,7 +6,7 @@ import type { AnswerOf } from '../../base/wire/method.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
-import { aliasOf, foldedName, namesOf } from '../../copy-api/mailbox-names.ts';
+import { aliasOf, foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -175,7 +175,7 @@ export async function findOne<T extends FoundMailbox>(
   const { answers, silent } = await askEach(groups, (group) => listIn(context, [group]));
   const found = selectNamed(answers.flat(), identity);
   // Only addresses and GUIDs are unique: the storage group that is silent may have another Anna.
-  const isSure = silent.length === 0 || identity.includes('@') || found[0]?.mailbox.guid === identity;
+  const isSure = silent.length === 0 || isUniqueName(identity);
   if (found.length === 1 && found[0] !== undefined && isSure) return found[0];
   if (found.length === 0) throw silent[0]?.problem ?? notFound(identity);
   throw new Problem('ParameterInvalid', `Cannot tell which ${word} ${identity} is: give the mail address.`);
@@ -186,14 +186,15 @@ export function noMailbox(identity: string): Problem {
 }
 
 /**
- * By address, alias, display name or GUID; then by a further address. An address in the other form of its domain counts
- * where none has the form that was given: the first release let both be made.
+ * By address, local part, display name or GUID; then by an alias. An address or a GUID selects only its owner, whatever
+ * the display names are. An address in the other form of its domain counts where none has the form that was given: the
+ * first release let both be made.
  */
 export function selectNamed<T extends FoundMailbox>(mailboxes: readonly T[], identity: string): readonly T[] {
   const wanted = foldedName(identity);
   const exact = mailboxes.filter(({ mailbox }) => namesOf(mailbox).includes(wanted));
   if (exact.length > 0 || !identity.includes('@')) return exact;
-  const key = canonicalAddress(identity);
+  const key = canonicalAddress(identity.trim());
   return mailboxes.filter(({ mailbox }) => addressesOf(mailbox).some((each) => canonicalAddress(each) === key));
 }
 

@@ -6,7 +6,7 @@ import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
 import { lineOfText, name } from '../schemas.ts';
 import { groupsIn } from './groups.ts';
-import { type FoundMailbox, findMailbox, mailboxesCalled, selectNamed } from './mailboxes.ts';
+import { type FoundMailbox, findMailbox, findOne, mailboxesCalled, noMailbox } from './mailboxes.ts';
 
 const SEND_AS = 'Send As';
 
@@ -20,10 +20,11 @@ export const extendedRights = lineOfText(40)
   .describe(`The right: '${SEND_AS}'.`);
 
 /** Problem('MailboxNotFound' | 'ParameterInvalid') */
-export async function findSender(context: AdminContext, identity: string): Promise<FoundMailbox> {
-  // Only an address is unique.
-  const [found, second] = selectNamed(await listAll(context, groupsIn, identity.includes('@')), identity);
-  return found !== undefined && second === undefined ? found : findMailbox(context, identity);
+export function findSender(context: AdminContext, identity: string): Promise<FoundMailbox> {
+  // One search over both kinds, so that a group's display name does not outrank a mailbox's local part.
+  const listIn = async (...where: Parameters<typeof groupsIn>) =>
+    (await Promise.all([mailboxesCalled([identity])(...where), groupsIn(...where)])).flat();
+  return findOne(context, identity, { word: 'mailbox or group', listIn, notFound: noMailbox });
 }
 
 /** GUIDs. */

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { isUniqueName } from '../../../copy-api/mailbox-names.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { listAll } from '../../each-storage-group.ts';
@@ -34,7 +35,7 @@ export const connectMailbox = declareCommand({
     },
   ],
   handler: async (context, { Identity: identity, User: address = null }) => {
-    const removed = await listAll(context, removedMailboxesIn, identity.includes('@'));
+    const removed = await listAll(context, removedMailboxesIn, isUniqueName(identity));
     const { group, mailbox } = onlyOne(selectNamed(removed, identity), identity);
     await checkAddresses(context, group, [address ?? mailbox.address]);
     const within = await roomFor(context, group, address ?? mailbox.address);
