@@ -42,7 +42,7 @@ test('app passwords: their text: typed in any case and grouping; a chosen passwo
 
 test("app passwords: a login: says which one it was; it is nobody else's, and stands in no record", async () => {
   const { store, logIn, opens, anna, phone, first } = await story();
-  const own = { outcome: 'ok', mailboxId: anna.id, address: ANNA, storageGroup: 'First' };
+  const own = { outcome: 'ok', mailboxId: anna.id, guid: anna.guid, address: ANNA, storageGroup: 'First' };
   assert.deepEqual([await logIn(ANNA, phone), await logIn(ANNA)], [{ ...own, appPassword: 'Phone' }, own]);
   const bo = await makeUser(store, 'bo@example.test');
   assert.equal(await opens(bo.address, phone), 'wrong');

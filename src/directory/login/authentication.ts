@@ -45,6 +45,8 @@ interface NamedMailbox {
   /** Further ones, if there are any. */
   readonly others?: readonly string[] | undefined;
   readonly storageGroup: string;
+  /** Absent below format level 7. */
+  readonly guid?: string | undefined;
 }
 
 /** It names the mailbox that is opened. */
@@ -413,6 +415,6 @@ function byAppPassword(mailbox: LoginMailbox | undefined, { password }: LoginReq
   return mailbox && appPassword && { ...mailbox, appPassword };
 }
 
-function namesOf({ mailboxId, address, others, storageGroup }: NamedMailbox): NamedMailbox {
-  return { mailboxId, address, storageGroup, ...(others && { others }) };
+function namesOf({ mailboxId, address, others, storageGroup, access }: LoginMailbox): NamedMailbox {
+  return { mailboxId, address, storageGroup, ...(others && { others }), ...(access && { guid: access.guid }) };
 }

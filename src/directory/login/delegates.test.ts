@@ -40,8 +40,9 @@ test('delegates: a login that names both: opens the shared mailbox, with her pas
     outcome: 'ok',
     mailboxId: info.id,
     address: INFO,
+    guid: info.guid,
     storageGroup: 'Second',
-    delegate: { mailboxId: anna.id, address: ANNA, storageGroup: 'First' },
+    delegate: { mailboxId: anna.id, address: ANNA, guid: anna.guid, storageGroup: 'First' },
   });
   assert.deepEqual([await opens(`${ANNA}/Info `), await opens('anna', PASSWORD, INFO)], [INFO, INFO]);
   assert.deepEqual(await logIn(ANNA, PASSWORD, 'anna'), await logIn(ANNA));

@@ -32,3 +32,25 @@ test('delivery trace: more names than there is room for, and one that is no line
   assert.ok(names.size > 50);
   assert.deepEqual([...names], many.slice(0, names.size));
 });
+
+const GUID = '0b9c5d1e7a424f6b9c3d2e8f1a6b4c70';
+
+test('delivery trace: the submitter: is decoded with or without an origin and redirects', () => {
+  for (const more of [{}, { origin: 'login' }, { redirects: 2 }, { origin: 'redirect', redirects: 1 }] as const) {
+    const trace = { received: 'from a', names: new Map([['a@c.test', 'b@c.test']]), submitter: GUID, ...more };
+    assert.deepEqual(decodeTrace(encodeTrace(trace)), trace);
+  }
+});
+
+test('delivery trace: text that a sender controls: cannot name a submitter', () => {
+  for (const forged of [`submitter=${GUID}`, `x\nsubmitter=${GUID}`, `x\nsubmitter=${GUID}\ny`]) {
+    const names = new Map([
+      [forged, ''],
+      ['a@c.test', forged],
+    ]);
+    for (const more of [{ names }, { results: forged }, { spam: forged }]) {
+      const text = encodeTrace({ received: `submitter=${GUID}`, names: new Map(), ...more });
+      assert.equal(decodeTrace(text).submitter, undefined);
+    }
+  }
+});

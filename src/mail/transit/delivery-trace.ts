@@ -19,6 +19,12 @@ export interface DeliveryTrace {
   readonly spam?: string | undefined;
   /** How often scripts have redirected it. Absent: never. */
   readonly redirects?: number | undefined;
+  /**
+   * The GUID of the account that logged in to submit the message; for a delegate, the delegate's own. It stays with the
+   * message through groups, forwardings and redirects. Absent without a login, below format level 7, and in mail that
+   * an earlier version accepted or forwarded.
+   */
+  readonly submitter?: string | undefined;
 }
 
 /** No mailbox is called so: an earlier version takes them for names of some that it never asks for. */
@@ -28,13 +34,17 @@ const SPAM = ' ';
 /** Without a tab: an earlier version passes over such lines. */
 const ORIGIN = 'origin=';
 const REDIRECTS = /^redirects=(\d+)$/;
+/** A sender cannot forge this line: the Received value has no line break, and every other line of his has a tab. */
+const SUBMITTER = /^submitter=([0-9a-f]{32})$/;
 
 const CONTROLS = /\p{Cc}/u;
 
 /** Names for which there is no room are left out: the recipient then finds the mailbox's own. */
-export function encodeTrace({ received, origin, names, results, spam, redirects }: DeliveryTrace): string {
+export function encodeTrace({ received, origin, names, results, spam, redirects, submitter }: DeliveryTrace): string {
   let text = origin === undefined ? received : `${received}\n${ORIGIN}${origin}`;
   if (redirects) text += `\nredirects=${redirects}`;
+  // Earlier versions look for the two lines above by position.
+  if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
   for (const [key, found] of [
     [RESULTS, results],
     [SPAM, spam],
@@ -61,8 +71,10 @@ export function decodeTrace(text: string): DeliveryTrace {
   for (const key of [RESULTS, SPAM]) all.delete(key);
   const origin = origins.find((each) => lines[0] === ORIGIN + each);
   const redirects = REDIRECTS.exec(lines[origin === undefined ? 0 : 1] ?? '')?.[1];
+  const [submitter] = lines.slice(0, 3).flatMap((line) => SUBMITTER.exec(line)?.[1] ?? []);
   return {
     received,
+    ...(submitter !== undefined && { submitter }),
     ...(redirects !== undefined && { redirects: Number(redirects) }),
     names: all,
     ...(origin && { origin }),

@@ -4,6 +4,8 @@ interface LoginMailbox {
   readonly mailboxId: number;
   readonly address: string;
   readonly storageGroup: string;
+  /** Absent below format level 7. */
+  readonly guid?: string | undefined;
   /** Further addresses of the same mailbox, if it has some. */
   readonly others?: readonly string[] | undefined;
 }

@@ -14,6 +14,8 @@ export function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): nu
 export interface Login {
   readonly address: string;
   readonly storageGroup: string;
+  /** Absent below format level 7. */
+  readonly guid?: string | undefined;
   /** Further addresses of the same mailbox. */
   readonly others: readonly string[];
 }

@@ -243,8 +243,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (outcome.outcome === 'ok') {
       this.#watchAccount(outcome, session);
       // Full access is no right to send: a delegate sends as himself, and as others by Send As.
-      const { address, storageGroup, others = [] } = outcome.delegate ?? outcome;
-      return { address, storageGroup, others };
+      const { address, storageGroup, others = [], guid } = outcome.delegate ?? outcome;
+      return { address, storageGroup, others, guid };
     }
     if (outcome.outcome === 'unavailable') return replies.loginUnavailable;
     const state = this.#stateOf(session);
@@ -370,7 +370,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const acceptedMs = this.clock.wallMs();
     const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
     const facts = { login: login?.address, origin, hostName: this.#ports.hostName, mailboxes, results, spam };
-    const trace = traceOf(session, { ...facts, wallMs: acceptedMs });
+    const trace = traceOf(session, { ...facts, submitter: login?.guid, wallMs: acceptedMs });
     // Of a group too: one reply speaks for its members.
     const hasOneReply = !this.isLmtp || recipients.length > rcpts.length;
     const incoming = { login, sender, recipients, ...content, rest: message.rest, hasOneReply, trace, acceptedMs };

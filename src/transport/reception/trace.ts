@@ -13,6 +13,8 @@ import type { Origin } from '../../mail/transit/origin.ts';
 export interface TraceFacts {
   /** Undefined: nobody did. */
   readonly login: string | undefined;
+  /** The GUID of that account. */
+  readonly submitter?: string | undefined;
   readonly origin?: Origin | undefined;
   readonly hostName: string;
   readonly wallMs: number;
@@ -32,8 +34,8 @@ const NOT_IN_COMMENTS = /[()\\]/g;
 export function traceOf(session: SMTPServerSession, facts: TraceFacts): string {
   // Of several names for one mailbox the first counts.
   const names = new Map([...facts.mailboxes].reverse().map(([name, mailbox]) => [mailbox, name] as const));
-  const { origin, results, spam } = facts;
-  return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam });
+  const { origin, results, spam, submitter } = facts;
+  return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam, submitter });
 }
 
 function receivedBy(session: SMTPServerSession, { login, hostName, wallMs }: TraceFacts): string {
