@@ -1,0 +1,94 @@
+/**
+ * Finds what a mailbox's scripts can send, without running them: redirects and automatic replies. Conditions are not
+ * evaluated, so the result includes every action that some message could trigger.
+ */
+import { singleAddressOf } from './check-arguments.ts';
+import { parseScript } from './parse.ts';
+import type { Command, Script } from './script.ts';
+import { ScriptError, shown } from './script-error.ts';
+import { findScript, type NamedScript, type ScriptSet } from './script-set.ts';
+import { hasReferences } from './variables.ts';
+
+export interface OutgoingAction {
+  /** `computed` is a redirect whose target contains a variable, so it can go to any address. */
+  readonly kind: 'redirect' | 'computed' | 'reply';
+  /** An address; for `computed`, the expression and the addresses that the scripts assign; '' for a reply. */
+  readonly target: string;
+  /** The script that contains the action. */
+  readonly script: string;
+  readonly isGlobal: boolean;
+}
+
+export interface ScriptSets {
+  readonly personal: ScriptSet;
+  readonly global: ScriptSet;
+}
+
+/** The maximum number of assigned addresses that are shown with a computed target. */
+const MAX_ASSIGNED = 3;
+/** Command names cannot be encoded, so a script without these words need not be parsed. */
+const RELEVANT = /redirect|vacation|include|\bset\b/i;
+
+/** Returns the distinct actions of the active script at `start` and of all scripts that it includes. */
+export function outgoingActions(sets: ScriptSets, start: keyof ScriptSets): readonly OutgoingAction[] {
+  const reached = reachedScripts(sets, start);
+  const assigned = new Set(reached.flatMap(({ commands }) => commands.flatMap(assignedAddress)));
+  const hint = assigned.size === 0 ? '' : ` (set to ${[...assigned].slice(0, MAX_ASSIGNED).join(', ')})`;
+  const actions = new Map<string, OutgoingAction>();
+  for (const { name: script, isGlobal, commands, hasVariables } of reached) {
+    for (const command of commands) {
+      const action = actionOf(command, hasVariables, hint);
+      if (action !== undefined)
+        actions.set(JSON.stringify([action, script, isGlobal]), { ...action, script, isGlobal });
+    }
+  }
+  return [...actions.values()];
+}
+
+function actionOf({ name, values }: Command, hasVariables: boolean, hint: string) {
+  const text = values[0]?.[0] ?? '';
+  if (name === 'vacation') return { kind: 'reply', target: '' } as const;
+  if (name !== 'redirect') return undefined;
+  if (hasVariables && hasReferences(text)) return { kind: 'computed', target: `${shown(text)}${hint}` } as const;
+  const target = unlessInvalid(() => singleAddressOf(text).address);
+  return target === undefined ? undefined : ({ kind: 'redirect', target } as const);
+}
+
+function assignedAddress({ name, values }: Command): readonly string[] {
+  const text = values[1]?.[0] ?? '';
+  if (name !== 'set' || !text.includes('@')) return [];
+  const address = unlessInvalid(() => singleAddressOf(text).address);
+  return address === undefined ? [] : [address];
+}
+
+/** Each script is visited once, so scripts that include each other end the walk. */
+function reachedScripts(sets: ScriptSets, start: keyof ScriptSets) {
+  const active = sets[start].find(({ isActive }) => isActive);
+  const pending = new Map<NamedScript, boolean>(active && [[active, start === 'global']]);
+  const reached = [];
+  for (const [{ name, text }, isGlobal] of pending) {
+    const script: Script | undefined = RELEVANT.test(text) ? unlessInvalid(() => parseScript(text)) : undefined;
+    const commands = flattened(script?.commands ?? []);
+    reached.push({ name, isGlobal, commands, hasVariables: script?.extensions.has('variables') === true });
+    for (const { tags, values } of commands.filter((command) => command.name === 'include')) {
+      const location = tags['location']?.name === 'global' ? 'global' : 'personal';
+      const included = findScript(sets[location], values[0]?.[0] ?? '');
+      if (included !== undefined) pending.set(included, location === 'global');
+    }
+  }
+  return reached;
+}
+
+function flattened(commands: readonly Command[]): readonly Command[] {
+  return commands.flatMap((command) => [command, ...flattened(command.block)]);
+}
+
+/** An invalid script or address fails at delivery, and then sends nothing. */
+function unlessInvalid<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ScriptError) return undefined;
+    throw error;
+  }
+}
