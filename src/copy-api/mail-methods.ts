@@ -20,6 +20,8 @@ const listing = {
 
 /** `appPasswords`: their hashes. */
 const account = v.object({
+  /** An id can be given again after a loss or a restore. Absent: the copy is of an earlier version. */
+  guid: v.optional(v.string()),
   phc: v.nullable(v.string()),
   generation: v.number(),
   appPasswords: v.optional(v.array(v.string())),

@@ -26,6 +26,7 @@ export class MailboxList {
   /** Of mailboxes that have just left for another storage group, oldest first. */
   readonly #departed = new Map<string, { readonly address: string; readonly untilMs: number }>();
   #digest = '';
+  #version = 0;
   /** The one that tells its changes. */
   #followed: ActiveCopy | undefined;
   /** While the list is fetched: what was told meanwhile, which it may lack. */
@@ -48,6 +49,11 @@ export class MailboxList {
   /** Whether the active copy tells its changes. The last ones may be on their way. */
   get isFollowed(): boolean {
     return this.#followed !== undefined && this.#followed === this.#finder.active();
+  }
+
+  /** Increases whenever a mailbox may have lost an address. */
+  get version(): number {
+    return this.#version;
   }
 
   get size(): number {
@@ -102,6 +108,7 @@ export class MailboxList {
     this.#addresses ??= new Map();
     for (const address of removed) this.#addresses.delete(keyOf(address));
     for (const address of added) this.#addresses.set(keyOf(address), address);
+    if (removed.length > 0) this.#version += 1;
     this.#digest = '';
     this.onNews();
   }
@@ -154,6 +161,8 @@ export class MailboxList {
     });
     const { digest, addresses } = followed ?? (await call(copy.rpc, mailMethods.addresses, known));
     if (followed !== undefined) this.#followed = copy;
+    // An address may have changed hands while no copy was followed, and the list looks the same then.
+    if (followed !== undefined || addresses !== null) this.#version += 1;
     if (addresses === null) return;
     this.#addresses = byKey(addresses);
     this.#digest = digest;

@@ -17,11 +17,12 @@ export type SendAsAnswer = 'allowed' | 'denied' | 'undecided';
  */
 export async function askForSendAs(
   finders: readonly CopyFinder[],
-  login: { readonly address: string; readonly storageGroup: string },
+  login: { readonly address: string; readonly storageGroup: string; readonly guid?: string | undefined },
   names: readonly string[],
 ): Promise<SendAsAnswer> {
   const own = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
-  const user = own && (await askOne(own, login.address));
+  // Below format level 7 a login has no GUID.
+  const user = login.guid === undefined ? own && (await askOne(own, login.address)) : { guid: login.guid };
   if (user === undefined) return 'undecided';
   for (const name of names) {
     const owners = await askWhereItMayBe(finders, [name], (finder) => askOne(finder, name), Boolean);

@@ -90,8 +90,9 @@ type OpenAccount = AnswerOf<typeof mailMethods.accounts>['accounts'][number];
 
 /** The owner's password and lock are nothing to a delegate: the mailbox of somebody who has left is locked. */
 function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {
-  const isOpen = store.mailboxById(mailboxId) !== undefined && store.people.access.isDelegate(mailboxId, userGuid);
-  return isOpen ? { phc: null, generation: 0 } : null;
+  const mailbox = store.mailboxById(mailboxId);
+  const isOpen = mailbox !== undefined && store.people.access.isDelegate(mailboxId, userGuid);
+  return isOpen ? { guid: mailbox.guid, phc: null, generation: 0 } : null;
 }
 
 /** Null: nobody logs in as it. */
@@ -101,7 +102,8 @@ export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   if (mailbox === undefined || lockedMs !== null || store.people.access.isShared(mailboxId)) return null;
   // Without the keys for SCRAM, which a login adds to the same password.
   const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
-  return { phc, generation, appPasswords: store.people.access.appPasswords(mailboxId).map(({ hash }) => hash) };
+  const appPasswords = store.people.access.appPasswords(mailboxId).map(({ hash }) => hash);
+  return { guid: mailbox.guid, phc, generation, appPasswords };
 }
 
 /** Problem('Busy') for one that will be here in a moment: nobody must hear that it is not there. */

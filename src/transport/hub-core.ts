@@ -93,6 +93,7 @@ export interface HubStatus {
 }
 
 interface SendingUser {
+  readonly guid?: string | undefined;
   readonly address: string;
   readonly others?: readonly string[] | undefined;
   readonly storageGroup: string;

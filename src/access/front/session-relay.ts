@@ -45,6 +45,8 @@ export interface RelayOptions extends RelayParts {
   readonly client: RelayedClient;
   readonly finder: CopyFinder;
   readonly mailboxId: number;
+  /** Of that mailbox. Absent below format level 7. */
+  readonly guid?: string | undefined;
   /** It is not his own. */
   readonly isDelegate?: boolean;
   /** 32 hex digits that nobody can guess. A frame that begins with them has a line for this side in front. */
@@ -131,7 +133,7 @@ export class SessionRelay {
 
   /** `said`: the copy before may have carried it out. */
   #join(channel: Channel, epoch: number, how: { tag: string; resume?: object }, said: readonly Buffer[] = []): void {
-    const { finder, mailboxId, isDelegate, restMark, protocol, unanswered, client } = this.#options;
+    const { finder, mailboxId, guid, isDelegate, restMark, protocol, unanswered, client } = this.#options;
     this.#channel = channel;
     this.#atRest = how.resume;
     channel.onClose((reason) => this.#leave(channel, epoch, reason));
@@ -141,7 +143,7 @@ export class SessionRelay {
     });
     const repeatedBytes = frameLength(said);
     const again = { ...(repeatedBytes > 0 && { repeatedBytes }), invited: this.#invited };
-    const opened = { mailboxId, ...(isDelegate === true && { isDelegate }) };
+    const opened = { mailboxId, guid, ...(isDelegate === true && { isDelegate }) };
     const abilities = client.compress && { compresses: true };
     channel.send(encodeHello({ service: protocol.service, ...opened, restMark, ...abilities, ...how, ...again }));
     this.#unanswered.forget();

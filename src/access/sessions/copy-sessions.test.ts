@@ -31,10 +31,10 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
   const sessions = sessionsOf(store);
   const network = new MemoryNetwork();
   const refused: string[] = [];
-  const open = async (mailboxId: number) => {
+  const open = async (mailboxId: number, guid?: string) => {
     const close = network.host('node1').listen('node1/imap', (channel) => {
       try {
-        sessions.join(channel, { service: 'imap', mailboxId, tag: 'a' });
+        sessions.join(channel, { service: 'imap', mailboxId, guid, tag: 'a' });
       } catch (error) {
         refused.push((error as { code: string }).code);
       }
@@ -48,13 +48,15 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
     await settle();
     return seen;
   };
-  const [hers, his] = [await open(anna.mailbox.id), await open(bo.mailbox.id)];
+  const [hers, his] = [await open(anna.mailbox.id), await open(bo.mailbox.id, bo.mailbox.guid)];
   assert.deepEqual([hers.isClosed, his.isClosed], [false, false]);
   await store.people.remove(anna.mailbox.id);
   await settle();
   assert.deepEqual([hers.isClosed, his.isClosed], [true, false]);
   await open(anna.mailbox.id);
-  assert.deepEqual(refused, ['MailboxNotFound']);
+  // After a loss or a restore, the id from her login can be another mailbox's.
+  await open(bo.mailbox.id, anna.mailbox.guid);
+  assert.deepEqual(refused, ['MailboxNotFound', 'MailboxNotFound']);
 });
 
 test('imap sessions: how another copy can go on: leaves in one frame with the answer, for an earlier front end in one of its own', async () => {

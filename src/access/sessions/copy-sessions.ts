@@ -21,6 +21,8 @@ import type { Session, SessionLink, SessionProtocol } from './session-protocol.t
 
 const helloSchema = v.looseObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
+  /** Absent: an earlier front end, or a format level below 7. */
+  guid: v.optional(v.string()),
   isDelegate: v.optional(v.boolean()),
   tag: v.pipe(v.string(), v.minLength(1), v.maxLength(1_024)),
   /**
@@ -75,10 +77,11 @@ export class CopySessions {
     if (store === undefined) throw temporaryProblem('NotActive', 'Cannot open a session: this copy is not active');
     const parsed = v.safeParse(helloSchema, hello);
     if (!parsed.success) throw new Problem('Malformed', 'Cannot open a session: the hello does not name a mailbox');
-    const { mailboxId, isDelegate, resume } = parsed.output;
+    const { mailboxId, guid, isDelegate, resume } = parsed.output;
     const inbox = store.folderByName(mailboxId, INBOX);
-    // Between the login and now the mailbox may have been removed.
-    if (inbox === undefined || store.mailboxById(mailboxId) === undefined) {
+    const mailbox = store.mailboxById(mailboxId);
+    // Since the login the mailbox may have been removed. After a loss or a restore, another one may have its id.
+    if (inbox === undefined || mailbox === undefined || (guid !== undefined && mailbox.guid !== guid)) {
       if (resume !== undefined) channel.send(Buffer.from(protocol.front.farewell('The mailbox was removed')));
       throw new Problem('MailboxNotFound', 'Cannot open a session: the mailbox was removed');
     }

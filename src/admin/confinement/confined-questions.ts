@@ -180,11 +180,12 @@ const hostRules = new Map<Method, Rule[1]>([
     mustBeOwn(view, ...question.addresses);
     return ask(hostMethods.cachedAddresses, question);
   }),
-  rule(lastLoginsMethod, async (addresses, ask, view) => {
-    mustBeOwn(view, ...addresses);
-    const logins = await ask(lastLoginsMethod, addresses);
-    return logins.map((login) =>
-      login?.delegate === undefined || isInDomains(view.domains, login.delegate) ? login : null,
+  rule(lastLoginsMethod, async (names, ask, view) => {
+    mustBeOwn(view, ...names.filter((name) => name.includes('@')));
+    const isOwn = (address = '') => isInDomains(view.domains, address);
+    // A GUID does not tell its domain, so the address in the response decides.
+    return (await ask(lastLoginsMethod, names)).map((login, index) =>
+      isOwn(login?.address ?? names[index]) && (login?.delegate === undefined || isOwn(login.delegate)) ? login : null,
     );
   }),
 ]);

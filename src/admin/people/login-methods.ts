@@ -17,13 +17,15 @@ const loginSchema = v.object({
   protocol: v.optional(v.string()),
   /** Of the mailbox: its address may be somebody else's later. */
   guid: v.optional(v.string()),
+  /** The mailbox's primary address at the time. */
+  address: v.optional(v.string()),
 });
 export type LastLogin = Checked<typeof loginSchema>;
 
 /** A host asks each of its front ends for as long. */
 export const LAST_LOGINS_MS = 1_000;
 
-/** For addresses, in their order. */
+/** For GUIDs and addresses, in their order. A host of an earlier version knows addresses only. */
 export const lastLoginsMethod = defineMethod('last-logins', {
   callers: commandHosts,
   timeoutMs: 2 * LAST_LOGINS_MS,
@@ -47,7 +49,7 @@ export const recentLoginsMethod = defineMethod('recent-logins', {
 });
 
 /** Newest first. Of those that differ in their time alone the last one stays: a telephone logs in every minute. */
-export function recentLogins(logins: readonly LastLogin[]): readonly LastLogin[] {
+export function recentLogins<T extends LastLogin>(logins: readonly T[]): readonly T[] {
   const kindOf = ({ from, protocol, delegate, appPassword, passkey }: LastLogin): string =>
     JSON.stringify([from, protocol, delegate, appPassword, passkey]);
   const kinds = Map.groupBy(

@@ -74,6 +74,10 @@ test('accounts: a new password while the old one was being checked: the session 
   assert.equal(await (await story(7, { phc: 'earlier' })).look(), true);
 });
 
+test('accounts: after a loss or a restore another mailbox has the id, and the same password: the session ends', async () => {
+  assert.equal(await (await story(7, { guid: 'ab'.repeat(16) })).look(), true);
+});
+
 test('accounts: keys for SCRAM and a new address: the session goes on, and leaves no timer', async () => {
   const { store, id, look, release, timers } = await story(7);
   await store.setCredential(id, 'first keys');

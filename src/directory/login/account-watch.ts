@@ -139,5 +139,6 @@ function questionAbout(sessions: readonly Session[]): AccountsQuestion {
 
 function stillHolds(session: Session, account: AccountsAnswer['accounts'][number] | undefined): boolean {
   if (account?.phc !== session.phc || account.generation !== session.generation) return false;
+  if (session.guid !== undefined && account.guid !== undefined && account.guid !== session.guid) return false;
   return session.appPassword === undefined || account.appPasswords?.includes(session.appPassword) === true;
 }

@@ -34,6 +34,7 @@ import { FailureDelays } from './failure-delays.ts';
 import { HashTurns } from './hash-turns.ts';
 import { KnownLogins } from './known-logins.ts';
 import { splitNames, type TypedNames } from './login-names.ts';
+import { type CurrentAddresses, OwnAddresses } from './own-addresses.ts';
 import { PasswordCheck } from './password-check.ts';
 import { MAX_PASSWORD_BYTES } from './password-hash.ts';
 import { type FoundLogin, ScramLogins } from './scram-logins.ts';
@@ -70,6 +71,8 @@ export interface Logins {
    * password or its full access was removed.
    */
   readonly watch?: ((login: LoginResult, end: () => void) => Cancel) | undefined;
+  /** The addresses that the user of this very result has now. */
+  readonly addresses?: ((login: LoginResult) => Promise<CurrentAddresses>) | undefined;
 }
 
 export interface LoginRequest extends TypedNames {
@@ -120,6 +123,7 @@ interface LoginMailbox extends NamedMailbox {
   /** Absent below format level 7. */
   readonly access?: Access | undefined;
   readonly isStillKnown?: HeldAccount['isStillKnown'];
+  readonly addresses: OwnAddresses;
   /** The one by which its owner has proved who he is. */
   readonly appPassword?: Access['appPasswords'][number] | undefined;
 }
@@ -137,6 +141,7 @@ export class Authenticator {
   readonly #watch: AccountWatch;
   /** Beside the results, which travel through code that has no business with hashes. */
   readonly #held = new WeakMap<LoginResult, readonly HeldAccount[]>();
+  readonly #addresses = new WeakMap<LoginResult, OwnAddresses>();
   /** Of their own: a directory that hangs must not hold up whoever does not need it. */
   readonly #directoryTurns = new HashTurns({
     ...authenticationLimits,
@@ -187,6 +192,11 @@ export class Authenticator {
     return present(this.#held.get(login), 'Only a login that was accepted holds an account');
   }
 
+  /** See Logins. */
+  addresses(login: LoginResult): Promise<CurrentAddresses> {
+    return present(this.#addresses.get(login), 'Only a login that was accepted has addresses').current();
+  }
+
   /** For a passkey of that mailbox. Like an app password, it counts only while its owner could log in without it. */
   async admit({ address, guid }: { address: string; guid: string }, remoteAddress: string): Promise<LoginResult> {
     const mailbox = await this.#find(address);
@@ -220,16 +230,17 @@ export class Authenticator {
     };
     const how = { outcome: 'ok', ...(appPassword && { appPassword: appPassword.name }) } as const;
     if (opened?.storageGroup === storageGroup && opened.mailboxId === mailboxId)
-      return this.#hold({ ...how, ...namesOf(person) }, [own]);
+      return this.#hold({ ...how, ...namesOf(person) }, person, [own]);
     if (opened?.access?.isOpen !== true) {
       this.#options.logger.warn({ user: person.address, mailbox: opened?.address }, 'login: no access to that mailbox');
       return { outcome: 'wrong' };
     }
     const access = { ...namesOf(opened), guid: opened.access.guid, phc: null, userGuid: person.access?.guid };
-    return this.#hold({ ...how, ...namesOf(opened), delegate: namesOf(person) }, [own, access]);
+    return this.#hold({ ...how, ...namesOf(opened), delegate: namesOf(person) }, person, [own, access]);
   }
 
-  #hold(login: AcceptedLogin, accounts: readonly HeldAccount[]): LoginResult {
+  #hold(login: AcceptedLogin, person: LoginMailbox, accounts: readonly HeldAccount[]): LoginResult {
+    this.#addresses.set(login, person.addresses);
     this.#held.set(login, accounts);
     return login;
   }
@@ -363,11 +374,14 @@ export class Authenticator {
     const copy = await finder.whenActive(authenticationLimits.waitForActiveMs);
     if (copy === undefined) return 'unavailable';
     try {
+      const listVersion = finder.addresses.version;
       // As it was typed: the copy knows which forms of an address are the same.
       const { found } = await call(copy.rpc, mailMethods.credential, { address: user, userGuid });
       if (found === null) return undefined;
       const credential = found.phc === null ? { phc: null } : splitCredential(found.phc);
-      return { ...found, ...credential, storageGroup: finder.storageGroup };
+      const { mailboxId, address, others, access } = found;
+      const addresses = new OwnAddresses(finder, { mailboxId, address, others, guid: access?.guid }, listVersion);
+      return { ...found, ...credential, storageGroup: finder.storageGroup, addresses };
     } catch (error) {
       if (!isProblem(error)) throw error;
       return 'unavailable';

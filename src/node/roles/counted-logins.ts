@@ -42,6 +42,7 @@ export function countedLogins(counts: LoginCounts, protocol: string): Logins {
   const verify = async (request: LoginRequest): Promise<LoginResult> =>
     counted(await authenticator.verify(request), request.remoteAddress);
   return Object.assign(verify, {
+    addresses: (login: LoginResult) => authenticator.addresses(login),
     scram: { isOffered: () => scram.isOffered(), begin },
     watch: authenticator.watch.bind(authenticator),
   });

@@ -26,6 +26,10 @@ test("last logins: a telephone that polls pushes nothing out, all survive a rest
   await logins.save();
   const again = new LastLogins(options);
   assert.deepEqual([places(again), again.of([ANNA])[0]?.from], [['phone', 'office'], 'phone']);
+  await note('phone', 'newcomer');
+  assert.deepEqual(places(logins), ['phone', 'office'], 'a newcomer at her address and her desk displaces nothing');
+  const guids = logins.of(['a', 'newcomer', ANNA, 'unknown']).map((login) => login?.guid);
+  assert.deepEqual(guids, ['a', 'newcomer', 'newcomer', undefined]);
   for (let place = 0; place < 2 * RECENT_LOGINS; place++) await note(`place ${place}`);
   assert.equal(places(logins).length, RECENT_LOGINS);
 });

@@ -20,10 +20,14 @@ interface LastLoginsOptions {
   readonly logger: Logger;
 }
 
+type NotedLogin = LastLogin & { readonly address: string };
+
 export class LastLogins {
   readonly #options: LastLoginsOptions;
-  /** By address, oldest first; in each list the newest is first. */
-  readonly #logins = new Map<string, readonly LastLogin[]>();
+  /** By GUID, or by address for logins without one. The oldest account is first, and in each list the newest login. */
+  readonly #logins = new Map<string, readonly NotedLogin[]>();
+  /** The key of the account that logged in last under each primary address. */
+  readonly #keys = new Map<string, string>();
   #count = 0;
   #isSaveDue = false;
   #saved = Promise.resolve();
@@ -41,28 +45,29 @@ export class LastLogins {
   }
 
   #add(address: string, login: LastLogin): void {
-    const logins = recentLogins([login, ...this.#forget(address)]);
-    this.#logins.set(address, logins);
+    const key = login.guid ?? address;
+    const logins = recentLogins([{ ...login, address }, ...this.#forget(key)]);
+    this.#logins.set(key, logins);
+    this.#keys.set(address, key);
     this.#count += logins.length;
     while (this.#count > MAX_LOGINS) this.#forget(this.#logins.keys().next().value ?? '');
   }
 
-  #forget(address: string): readonly LastLogin[] {
-    const logins = this.#logins.get(address) ?? [];
-    this.#logins.delete(address);
+  #forget(key: string): readonly NotedLogin[] {
+    const logins = this.#logins.get(key) ?? [];
+    this.#logins.delete(key);
+    for (const { address } of logins) if (this.#keys.get(address) === key) this.#keys.delete(address);
     this.#count -= logins.length;
     return logins;
   }
 
-  /** Not those of somebody who had one of its addresses before. */
-  recent({ guid, addresses }: LoginAccount): readonly LastLogin[] {
-    const all = addresses.flatMap((address) => this.#logins.get(canonicalAddress(address)) ?? []);
-    return recentLogins(all.filter((login) => login.guid === guid));
+  recent({ guid }: LoginAccount): readonly LastLogin[] {
+    return this.#logins.get(guid) ?? [];
   }
 
-  /** The very last ones, in the order of `addresses`. */
-  of(addresses: readonly string[]): readonly (LastLogin | null)[] {
-    return addresses.map((address) => this.#logins.get(canonicalAddress(address))?.[0] ?? null);
+  /** The very last ones, in the order of `names`, which are GUIDs or addresses. */
+  of(names: readonly string[]): readonly (LastLogin | null)[] {
+    return names.map((name) => this.#logins.get(this.#keys.get(canonicalAddress(name)) ?? name)?.[0] ?? null);
   }
 
   /** Never rejects. */
@@ -72,7 +77,9 @@ export class LastLogins {
     this.#saved = this.#saved
       .then(() => {
         this.#isSaveDue = false;
-        const pairs = [...this.#logins].flatMap(([key, all]) => all.toReversed().map((login) => [key, login]));
+        const pairs = [...this.#logins.values()].flatMap((all) =>
+          all.toReversed().map(({ address, ...login }) => [address, login]),
+        );
         return replaceFileOnPool(path, JSON.stringify(pairs));
       })
       .catch((error: unknown) => logger.warn({ reason: messageOf(error) }, 'the last logins cannot be saved'));

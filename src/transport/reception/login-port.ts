@@ -1,4 +1,5 @@
 /** How the reception has logins checked, and learns that their accounts have changed. */
+import type { CurrentAddresses } from '../../directory/login/own-addresses.ts';
 
 interface LoginMailbox {
   readonly mailboxId: number;
@@ -31,4 +32,6 @@ export interface LoginPort {
   readonly scram?: { isOffered(): boolean; begin(remoteAddress: string): LoginExchange } | undefined;
   /** Calls `end` when the account of this very outcome has changed. Returns the undo. */
   readonly watch?: ((login: LoginOutcome, end: () => void) => () => void) | undefined;
+  /** The addresses that the user of this very outcome has now. Absent: they stay as at the login. */
+  readonly addresses?: ((login: LoginOutcome) => Promise<CurrentAddresses>) | undefined;
 }

@@ -26,7 +26,6 @@ import { messageOf } from '../../base/problem.ts';
 import { inTurns } from '../../base/turns.ts';
 import type { ConnectionRoom } from '../../base/wire/connection-room.ts';
 import type { RecipientAnswer } from '../../directory/recipients.ts';
-import { canonicalAddress } from '../../mail/address.ts';
 import { authorsOf } from '../../mail/transit/authors.ts';
 import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import type { Origin } from '../../mail/transit/origin.ts';
@@ -48,6 +47,7 @@ import { declaredBytes, type Login, loginOf, senderOf } from './session-facts.ts
 import { combine, type RefusedCommand, type SessionHost, SmtpSession } from './smtp-session.ts';
 import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
 import { originOfSubmitted } from './submitted-authors.ts';
+import { maySendAs, refusalOfSender } from './submitted-sender.ts';
 import { traceOf } from './trace.ts';
 import { wasDeliveredToAll } from './was-delivered.ts';
 
@@ -62,10 +62,7 @@ export interface ReceptionPorts {
   /** For an address in another domain: may somebody of this storage group send there? */
   wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
   /** For an address that is none of the user's own. */
-  maySendAs(
-    sender: string,
-    login: { readonly address: string; readonly others?: readonly string[]; readonly storageGroup: string },
-  ): Promise<'allowed' | keyof typeof replies.sendAs>;
+  maySendAs(sender: string, login: Login): Promise<'allowed' | keyof typeof replies.sendAs>;
   /** For a return address of forwarded mail: who gets the report, or why nobody can. Undefined for all others. */
   wayBack(recipient: string): Promise<AcceptedRecipient | Exclude<WayOut, 'open'> | undefined>;
   /** As of AuthorRules. */
@@ -122,6 +119,7 @@ const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
 
 interface SessionState {
   failedLogins: number;
+  outcome?: LoginOutcome;
   /** The connection is closing; a client that goes on sending gets nothing through. */
   hasLostAccount?: true;
   releaseAccount?: (() => void) | undefined;
@@ -242,6 +240,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply {
     if (outcome.outcome === 'ok') {
       this.#watchAccount(outcome, session);
+      this.#stateOf(session).outcome = outcome;
       // Full access is no right to send: a delegate sends as himself, and as others by Send As.
       const { address, storageGroup, others = [], guid } = outcome.delegate ?? outcome;
       return { address, storageGroup, others, guid };
@@ -274,27 +273,24 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (this.#ports.kind !== 'submission') return callback();
     const login = loginOf(session);
     if (login === undefined) return callback(errorOf(replies.loginFirst));
-    // Read receipts and other reports come from nobody, so that nothing answers them (RFC 8098 3, RFC 5321 4.5.5).
-    if (sender.address === '') return callback();
-    if (!sender.address.includes('@')) sender.address += `@${domainOf(login.address)}`;
-    this.#maySendAs(login, sender.address).then(
-      (answer) => callback(answer === 'allowed' ? null : errorOf(replies.sendAs[answer])),
+    if (sender.address !== '' && !sender.address.includes('@')) sender.address += `@${domainOf(login.address)}`;
+    this.#refusalOfSender(sender.address, session).then(
+      (refusal) => callback(refusal === undefined ? null : errorOf(refusal)),
       (error: unknown) => this.#fail(error, callback),
     );
   }
 
-  async #maySendAs(login: Login, sender: string): Promise<'allowed' | keyof typeof replies.sendAs> {
-    const own = [login.address, ...login.others].map(canonicalAddress);
-    return own.includes(canonicalAddress(sender)) ? 'allowed' : this.#ports.maySendAs(sender, login);
+  #refusalOfSender(sender: string, session: SMTPServerSession): Promise<Reply | undefined> {
+    return refusalOfSender(this.#ports, { login: loginOf(session), outcome: this.#stateOf(session).outcome }, sender);
   }
 
   /** A name without a domain, as devices write it, is free unless it is somebody else's. */
   async #mayBeAuthor(login: Login, author: string): Promise<'allowed' | keyof typeof replies.sendAs> {
-    if (author.includes('@')) return this.#maySendAs(login, author);
+    if (author.includes('@')) return maySendAs(this.#ports, login, author);
     const address = `${author}@${domainOf(login.address)}`;
     const owner = await this.#ports.resolve(address, 0, true);
     const isFree = owner.outcome === 'known' ? isCatchAll(owner.address) : /unknown|not-local/.test(owner.outcome);
-    return isFree ? 'allowed' : this.#maySendAs(login, address);
+    return isFree ? 'allowed' : maySendAs(this.#ports, login, address);
   }
 
   override onRcptTo(recipient: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
@@ -355,7 +351,9 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   async #offer(message: WholeMessage, session: SMTPServerSession): Promise<{ verdict: Verdict } & Partial<Reception>> {
     const { recipients, rcpts, hasLostAccount } = this.#stateOf(session);
     const toAll = (reply: Reply): Verdict => ({ kind: 'answer', replies: recipients.map(() => reply) });
-    if (hasLostAccount) return { verdict: toAll(replies.accountChanged) };
+    // The sender is checked again, because a client can wait for minutes between MAIL and the end of its message.
+    const refusal = hasLostAccount ? replies.accountChanged : await this.#refusalOfSender(senderOf(session), session);
+    if (refusal !== undefined) return { verdict: toAll(refusal) };
     const login = loginOf(session);
     const origin = this.#refusal(message, session) ?? (await this.#originOf(message.bytes, session));
     if (typeof origin === 'object') return { verdict: toAll(origin) };

@@ -109,15 +109,19 @@ function sortedByName(all: readonly FoundMailbox[], words: readonly string[]): r
     .map(({ found }) => found);
 }
 
-/** A login stands under the primary address of its time. One from before the mailbox was made is somebody else's. */
+/** A login below format level 7 has only its address. One from before the mailbox was made is somebody else's. */
 async function lastLogins(context: AdminContext, page: readonly FoundMailbox[]): Promise<(LastLogin | null)[]> {
-  const addresses = page.flatMap(({ mailbox }) => addressesOf(mailbox));
+  const namesOf = ({ mailbox }: FoundMailbox) => [mailbox.guid, ...addressesOf(mailbox)];
+  const names = page.flatMap(namesOf);
   const asked = await reachableWith(context, ['hub', 'access'], 'the logins');
-  const answers = [...(await askEachHost(context, asked, lastLoginsMethod, addresses)).values()];
-  const byAddress = new Map(addresses.map((each, index) => [each, latestLogin(answers.map((all) => all[index]))]));
-  return page.map(({ mailbox }) => {
-    const last = latestLogin(addressesOf(mailbox).map((address) => byAddress.get(address)));
-    return last !== null && last.atMs >= mailbox.createdMs ? last : null;
+  const answers = [...(await askEachHost(context, asked, lastLoginsMethod, names)).values()];
+  const byName = new Map(names.map((name, index) => [name, answers.flatMap((all) => all[index] ?? [])]));
+  return page.map((found) => {
+    const { guid, createdMs } = found.mailbox;
+    const logins = namesOf(found).flatMap((name) => byName.get(name) ?? []);
+    return latestLogin(
+      logins.filter((each) => (each.guid === undefined ? each.atMs >= createdMs : each.guid === guid)),
+    );
   });
 }
 

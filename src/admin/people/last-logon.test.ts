@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hostingWorld } from '../testing/hosting-world.ts';
+import type { LastLogin } from './login-methods.ts';
+
+test("last logon: her address passes to a colleague's mailbox: she keeps her login, and he does not get it", async () => {
+  const { cluster, first, hoster, customer } = hostingWorld();
+  const make = (address: string) => first.createMailbox({ address, displayName: '', credential: null });
+  const [bo, anna] = [await make('bo@own.test'), await make('anna@own.test')];
+  const login = { atMs: anna.createdMs + 1, from: '192.0.2.7', guid: anna.guid, address: anna.address };
+  let known: Record<string, LastLogin> = { [anna.guid]: login, [anna.address]: login };
+  cluster.answerHost = async (_host, _method, names) => (names as string[]).map((name) => known[name] ?? null);
+  await first.people.rename(anna.id, { address: 'berg@own.test', removed: [anna.address] });
+  await first.people.rename(bo.id, { added: [anna.address] });
+  const places = async (run: typeof hoster) =>
+    (await run('Get-MailboxStatistics')).map((row) => [row['PrimarySmtpAddress'], row['LastLogonAddress']]);
+  const expected = [
+    ['berg@own.test', '192.0.2.7'],
+    ['bo@own.test', null],
+  ];
+  assert.deepEqual([await places(hoster), await places(customer)], [expected, expected]);
+  known = { [anna.guid]: { ...login, address: 'anna@rival.test' } };
+  assert.deepEqual((await places(customer))[0], ['berg@own.test', null], "a login in another customer's domain");
+});
