@@ -74,6 +74,8 @@ export interface Command {
   readonly confinedTo?: Confinement;
   /** Optional parameters that are closed to them all the same. */
   readonly unboundOnly?: readonly string[];
+  /** Runs before the handler, with the whole cluster even for such an administrator. It must show him nothing. */
+  readonly prepare?: (whole: AdminContext) => Promise<void>;
   /** Set for commands that change something; they take -WhatIf and -Confirm. */
   readonly change: Change | undefined;
   readonly columns: readonly Column[];
@@ -116,6 +118,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
   readonly permission: Permission;
   readonly confinedTo?: Confinement;
   readonly unboundOnly?: readonly string[];
+  readonly prepare?: NonNullable<Command['prepare']>;
   readonly change?: ChangeDeclaration<z.output<z.ZodObject<Shape>>>;
   /** Absent: it returns no objects. */
   readonly columns?: readonly Column[];

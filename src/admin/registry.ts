@@ -110,6 +110,7 @@ export async function execute(whole: AdminContext, request: unknown, held: Permi
   const parameters = validate(command, given.values);
   if (whatIf) return { rows: [], whatIf: await whatWouldBeDone(context, command, parameters) };
   try {
+    await command.prepare?.(whole);
     return { rows: await command.handler(context, parameters, catalogFor(whole.caller)) };
   } catch (error) {
     throw isUnanswered(error) ? withNextStep(error, command.change !== undefined) : error;

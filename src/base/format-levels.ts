@@ -109,6 +109,8 @@ export const neededLevel = {
   comparedVotes: 8,
   /** Branches in the archive, and checksums and clock readings in its names. */
   archiveBranches: 8,
+  /** The configured postmaster is a mailbox, whatever its address. */
+  postmasterGuid: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -372,10 +372,10 @@ test('recipients: postmaster on the first day while a copy takes over: waits for
 });
 
 test('recipients: postmaster: the mailbox of that name, else whom the administrator has named', async () => {
-  let named: string | undefined = 'bernd@example.com';
+  let named = 'bernd@example.com';
   const { clock, copies, store, directory } = await world(new MemoryCache(), {
     acceptedDomains: ['example.com', 'example.org'],
-    postmaster: () => named,
+    postmaster: () => ({ address: named }),
   });
   copies.activate('node1', store);
   await settle();
@@ -386,4 +386,49 @@ test('recipients: postmaster: the mailbox of that name, else whom the administra
   assert.equal(await recipient(directory, clock, 'postmaster'), 'Bernd@Example.com');
   named = 'gone@example.com';
   assert.equal(await recipient(directory, clock, 'postmaster'), 'postmaster@example.org', 'the named one is gone');
+});
+
+test('recipients: postmaster mail of one customer: never goes to another, whoever is configured or has the main domain', async () => {
+  let named = 'gone@example.com';
+  const administrators: Record<string, { domains: string[] }> = { carla: { domains: ['one.test', 'uno.test'] } };
+  const { clock, copies, store, directory } = await world(new MemoryCache(), {
+    acceptedDomains: ['example.com', 'one.test', 'uno.test', 'two.test', 'three.test'],
+    postmaster: () => ({ address: named }),
+    domainAdministrators: () => administrators,
+  });
+  for (const address of ['postmaster@one.test', 'max@one.test']) store.add(address, null);
+  copies.activate('node1', store);
+  await settle();
+  const readerOf = (domain: string) => recipient(directory, clock, `postmaster@${domain}`);
+  assert.equal(await readerOf('uno.test'), 'postmaster@one.test', 'the same customer');
+  assert.equal(await readerOf('two.test'), 'postmaster@example.com');
+  named = 'max@one.test';
+  assert.deepEqual([await readerOf('uno.test'), await readerOf('two.test')], [named, 'postmaster@example.com']);
+  administrators['dora'] = { domains: ['example.com'] };
+  assert.equal(await readerOf('two.test'), 'postmaster@two.test');
+  administrators['emil'] = { domains: ['three.test'] };
+  assert.equal(await readerOf('three.test'), 'postmaster@three.test', 'two.test has no administrator');
+});
+
+test('recipients: the configured postmaster is renamed, removed and offline: the newcomer at her address gets nothing', async () => {
+  const { store } = makeWorld();
+  const create = (address: string) => store.createMailbox({ address, displayName: '', credential: null });
+  const { id, guid, address } = await create('eva@example.com');
+  const { clock, copies, directory } = await world(new MemoryCache(), { postmaster: () => ({ address, guid }) });
+  const offline = directory.resolve('postmaster');
+  await clock.advance(directoryLimits.postmasterWaitMs + 1);
+  await settle();
+  await clock.advance(directoryLimits.postmasterWaitMs);
+  assert.equal((await offline).outcome, 'undecided');
+  copies.activate('node1', store);
+  await settle();
+  const reader = async () => Reflect.get(await directory.resolve('postmaster'), 'address');
+  assert.equal(await reader(), address);
+  await store.people.rename(id, { address: 'eva.berg@example.com', removed: [address] });
+  await create(address);
+  await settle();
+  assert.equal(await reader(), 'eva.berg@example.com');
+  await store.people.remove(id);
+  await settle();
+  assert.equal(await reader(), 'postmaster@example.com');
 });

@@ -16,16 +16,20 @@ import { isProblem, messageOf } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { type Address, canonicalDomain, parseAddress } from '../mail/address.ts';
+import type { DomainAdministrators } from '../mail/customers.ts';
 import { maxRecipientsAt } from '../mail/transit/delivery.ts';
 import {
+  automaticPostmaster,
   DEFAULT_TAG_SEPARATOR,
   isCatchAll,
+  type NamingRules,
   POSTMASTER,
   postmasterOf,
   recipientNames,
 } from '../mail/transit/recipient-names.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import { AddressWatch } from './changing-hands.ts';
+import { ConfiguredPostmaster, type PostmasterSetting } from './configured-postmaster.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-of-people.ts';
@@ -64,7 +68,8 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' |
   /** Between a name and its tag; '' where there are no tags. */
   readonly tagSeparator?: string | undefined;
   /** Who takes mail for postmaster, if an administrator has named somebody. */
-  readonly postmaster?: (() => string | undefined) | undefined;
+  readonly postmaster?: (() => PostmasterSetting | undefined) | undefined;
+  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
   /** Asked for whom no mailbox takes mail. */
   readonly people?: PeopleDirectory | undefined;
   /** Of the cluster, asked again and again. Absent: the first one. */
@@ -82,9 +87,11 @@ export class RecipientDirectory {
   readonly #finders: CopyFinder[];
   readonly #room: RoomQuestion;
   readonly #watch: AddressWatch | undefined;
+  readonly #postmaster: ConfiguredPostmaster;
+  /** By address. */
+  readonly #makingPostmaster = new Map<string, Promise<boolean>>();
   #openLookups = 0;
   #resting: Promise<void> | undefined;
-  #makingPostmaster: Promise<boolean> | undefined;
   #saving: Promise<void> | undefined;
   #unsaved = false;
   #closed = false;
@@ -93,6 +100,7 @@ export class RecipientDirectory {
     this.#options = options;
     this.#finders = [...options.finders];
     this.#watch = options.people?.ownerOf && new AddressWatch(options.people, options.clock);
+    this.#postmaster = new ConfiguredPostmaster(options.postmaster ?? (() => undefined), this.#finders);
     this.#room = new RoomQuestion(options.clock);
   }
 
@@ -149,6 +157,7 @@ export class RecipientDirectory {
 
   /** The same, whether there is room or not. */
   async locate(recipient: string): Promise<RecipientAnswer> {
+    if (!(await this.refreshPostmasterFor(recipient))) return { outcome: 'undecided' };
     const ask = async (): Promise<RecipientAnswer> => {
       const found = await this.#find(recipient);
       const here = this.#watch !== undefined && (await this.#isGone(found)) ? await this.#find(recipient) : found;
@@ -172,6 +181,15 @@ export class RecipientDirectory {
     });
   }
 
+  /** Updates `namesFor`. False: the recipient may mean the configured postmaster, who cannot be found now. */
+  async refreshPostmasterFor(recipient: string): Promise<boolean> {
+    const parsed = parseAddress(this.#withDomain(recipient));
+    if (parsed === undefined || automaticPostmaster(parsed, this.#rules) === undefined) return true;
+    const domain = canonicalDomain(parsed.domain);
+    if (!this.#isOurs(domain) || this.#recall(postmasterOf(domain)) !== undefined) return true;
+    return await this.#postmaster.refresh();
+  }
+
   /** Of mailboxes, in their order: the first that exists takes the mail for this address. None: it is not ours. */
   namesFor(recipient: string): readonly string[] {
     const parsed = parseAddress(this.#withDomain(recipient));
@@ -189,7 +207,7 @@ export class RecipientDirectory {
     const names = this.#namesOf(parsed);
     const rank = names.findIndex((name) => this.#recall(name) !== undefined);
     const remembered = this.#recall(names[rank] ?? '');
-    if (remembered === undefined) return this.#lookUpNew(names);
+    if (remembered === undefined) return this.#lookUpNew(names, automaticPostmaster(parsed, this.#rules));
     const untold = this.#finders.filter(({ addresses }) => !addresses.isFollowed);
     const preferred = rank === 0 ? 'unknown' : await this.#lookUp(untold, names.slice(0, rank), 0);
     return known(typeof preferred === 'object' ? preferred : remembered);
@@ -250,24 +268,26 @@ export class RecipientDirectory {
   }
 
   /** Of names that are not on the list. */
-  async #lookUpNew(names: readonly string[]): Promise<RecipientAnswer> {
-    const isForPostmaster = names.includes(this.#mainPostmaster);
+  async #lookUpNew(names: readonly string[], postmaster: string | undefined): Promise<RecipientAnswer> {
+    const isForPostmaster = postmaster !== undefined;
     const { lookupWaitMs, postmasterWaitMs } = directoryLimits;
     if (this.#resting !== undefined) await this.#resting;
     const found = await this.#lookUp(this.#finders, names, isForPostmaster ? postmasterWaitMs : lookupWaitMs);
     if (typeof found === 'object') return known(found);
-    return found === 'unknown' && isForPostmaster ? this.#newPostmaster() : { outcome: found };
+    return found === 'unknown' && isForPostmaster ? this.#newPostmaster(postmaster) : { outcome: found };
   }
 
   /** Only when every storage group has said that it has none. */
-  async #newPostmaster(): Promise<RecipientAnswer> {
+  async #newPostmaster(address: string): Promise<RecipientAnswer> {
     const [finder] = this.#finders;
     if (finder === undefined) return { outcome: 'unknown' };
-    const address = this.#mainPostmaster;
-    this.#makingPostmaster ??= makePostmaster(finder, address).finally(() => {
-      this.#makingPostmaster = undefined;
-    });
-    if (!(await this.#makingPostmaster)) return { outcome: 'undecided' };
+    const making =
+      this.#makingPostmaster.get(address) ??
+      makePostmaster(finder, address, this.#options.domainLimits?.()).finally(() =>
+        this.#makingPostmaster.delete(address),
+      );
+    this.#makingPostmaster.set(address, making);
+    if (!(await making)) return { outcome: 'undecided' };
     this.#add({ finder, address });
     return known({ finder, address });
   }
@@ -281,8 +301,17 @@ export class RecipientDirectory {
   }
 
   #namesOf(address: Address): readonly string[] {
-    const { tagSeparator = DEFAULT_TAG_SEPARATOR, postmaster, acceptedDomains: domains } = this.#options;
-    return recipientNames(address, { tagSeparator, postmaster, domains });
+    return recipientNames(address, this.#rules);
+  }
+
+  get #rules(): NamingRules {
+    const { tagSeparator = DEFAULT_TAG_SEPARATOR, domainAdministrators, acceptedDomains: domains } = this.#options;
+    return {
+      tagSeparator,
+      postmaster: () => this.#postmaster.address(),
+      administrators: domainAdministrators,
+      domains,
+    };
   }
 
   #recall(name: string): FoundMailbox | undefined {

@@ -71,6 +71,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     place: parts.groups.place,
     acceptedDomains: config.acceptedDomains,
     domainLimits: notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock),
+    domainAdministrators: notedSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
     tagSeparator: config.tagSeparator,
     people: parts.people,
     postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),

@@ -51,7 +51,14 @@ export interface HubStorageGroup {
 export interface HubCoreOptions
   extends Pick<
     RecipientDirectoryOptions,
-    'acceptedDomains' | 'domainLimits' | 'tagSeparator' | 'postmaster' | 'people' | 'catchUp' | 'place'
+    | 'acceptedDomains'
+    | 'domainLimits'
+    | 'domainAdministrators'
+    | 'tagSeparator'
+    | 'postmaster'
+    | 'people'
+    | 'catchUp'
+    | 'place'
   > {
   /** To begin with. */
   readonly storageGroups: readonly HubStorageGroup[];
@@ -188,6 +195,7 @@ export class HubCore {
   /** May this user send from an address that is none of his own? */
   async maySendAs(sender: string, login: SendingUser): Promise<SendAsAnswer> {
     const finders = [...this.#ways.values()].map(({ finder }) => finder);
+    await this.#directory.refreshPostmasterFor(sender);
     const answer = await askForSendAs(finders, login, this.#directory.namesFor(sender));
     return answer === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : answer;
   }
@@ -285,6 +293,7 @@ function directoryOf(options: HubCoreOptions): RecipientDirectory {
     people,
     catchUp: options.catchUp,
     domainLimits: options.domainLimits,
+    domainAdministrators: options.domainAdministrators,
     formatLevel: options.formatLevel,
     finders: storageGroups.map((group) => group.finder),
     place: options.place,

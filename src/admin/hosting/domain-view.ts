@@ -1,8 +1,10 @@
 /** What of mailboxes and of sentences an administrator sees who is bound to domains (admin/confinement). */
 import { Problem } from '../../base/problem.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
+import type { DomainAdministrators } from '../../mail/customers.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
@@ -19,6 +21,13 @@ export function notForDomains(cannot: string): Problem {
   return new Problem(
     'PermissionDenied',
     `${cannot}: that concerns the whole cluster, and your role is bound to domains. Ask the cluster's administrator.`,
+  );
+}
+
+/** The administrators who define the customers (mail/customers.ts). */
+export function customersOf({ domainAdministrators = {} }: RegisterDocument): DomainAdministrators {
+  return Object.fromEntries(
+    Object.entries(domainAdministrators).map(([name, { domains = [] }]) => [name, { domains }]),
   );
 }
 

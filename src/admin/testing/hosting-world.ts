@@ -4,19 +4,18 @@ import { encodeBody } from '../../base/wire/method.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
+import type { Permission } from '../command.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP } from './fake-cluster.ts';
 
-export function hostingWorld() {
+export function hostingWorld(formatLevel = 7) {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 7;
+  cluster.formatLevel = formatLevel;
   cluster.acceptedDomains = ['example.test', 'own.test', 'rival.test'];
   cluster.described = { acceptedDomains: cluster.acceptedDomains };
   cluster.others = { Second: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
-  const [first, second] = [1, 2].map(
-    (seed) => makeWorld({ seed, journal: new MemoryJournal({ formatLevel: 7 }) }).store,
-  );
+  const [first, second] = [1, 2].map((seed) => makeWorld({ seed, journal: new MemoryJournal({ formatLevel }) }).store);
   const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
   const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
   cluster.answerCopy = async (group, method, body) =>
@@ -24,10 +23,10 @@ export function hostingWorld() {
       String(await handlers[group === GROUP ? 'first' : 'second'][method]?.(encodeBody(body), 'node1')) || '{}',
     );
   const as =
-    (domains?: readonly string[]) =>
+    (domains?: readonly string[], role: Permission = 'Server Administrator') =>
     async (command: string, parameters: Record<string, unknown> = {}) => {
       cluster.caller = { name: null, domains };
-      return (await execute(cluster, { command, parameters }, 'Server Administrator')).rows;
+      return (await execute(cluster, { command, parameters }, role)).rows;
     };
-  return { cluster, ...stores, hoster: as(), customer: as(['own.test']) };
+  return { cluster, ...stores, as, hoster: as(), customer: as(['own.test']) };
 }

@@ -1,8 +1,10 @@
 /** Changes of the register that administrators make. Same shape as changes.ts: undefined when the condition fails. */
 
+import { neededLevel } from '../../base/format-levels.ts';
 import { hostOf } from '../copy-name.ts';
 import { MAX_NODES } from '../limits.ts';
 import { next, withGroup } from './changes.ts';
+import { formatLevelOf } from './format-level.ts';
 import { endMaintenance } from './node-maintenance.ts';
 import {
   type ClusteredMailboxServerRecord,
@@ -278,10 +280,22 @@ export function setFailback(document: RegisterDocument, server: string, failback
 }
 
 /** undefined: nobody is named any more. */
-export function setPostmaster(document: RegisterDocument, server: string, address: string | undefined): Changed {
-  return changeServer(document, server, ({ postmaster: _before, ...record }) =>
-    address === undefined ? record : { ...record, postmaster: address },
+export function setPostmaster(
+  document: RegisterDocument,
+  server: string,
+  address: string | undefined,
+  guid?: string,
+): Changed {
+  const bound = guid !== undefined && formatLevelOf(document) >= neededLevel.postmasterGuid && { postmasterGuid: guid };
+  return changeServer(document, server, ({ postmaster: _address, postmasterGuid: _guid, ...record }) =>
+    address === undefined ? record : { ...record, postmaster: address, ...bound },
   );
+}
+
+/** That of the first server that has one: it holds for the whole cluster. */
+export function configuredPostmaster({ clusteredMailboxServers }: RegisterDocument) {
+  const record = Object.values(clusteredMailboxServers).find(({ postmaster }) => postmaster !== undefined);
+  return record?.postmaster === undefined ? undefined : { address: record.postmaster, guid: record.postmasterGuid };
 }
 
 /** A machine that may serve it from now on. */

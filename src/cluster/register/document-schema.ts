@@ -173,6 +173,7 @@ const clusteredMailboxServer = fields({
     ]),
   ),
   postmaster: optional(comment),
+  postmasterGuid: optional(comment),
   stopped: optional(fields({ reason: comment })),
   ...movingAddresses,
 });

@@ -199,6 +199,8 @@ export interface ClusteredMailboxServerRecord extends MovingAddresses {
   readonly failback?: FailbackPolicy;
   /** The address of the mailbox that takes mail for postmaster. Absent: nobody was named. */
   readonly postmaster?: string;
+  /** From format level 8 on. With it, `postmaster` is only the address that the mailbox had when it was chosen. */
+  readonly postmasterGuid?: string;
   /** Set by Stop-ClusteredMailboxServer; nothing of it is mounted until Start. */
   readonly stopped?: { readonly reason: string };
 }

@@ -5,8 +5,11 @@
  * the postmaster of another of our domains; in the main one the mailbox is made when there is none. What nobody else
  * takes goes to whoever has the address `*@` that domain (a catch-all). The answer is a list, and the first mailbox on
  * it that exists takes the mail.
+ *
+ * Postmaster mail holds complaints and reports about a domain's users, so it never goes to another customer.
  */
 import { type Address, canonicalAddress, canonicalDomain, formatAddress } from '../address.ts';
+import { areSeparated, type DomainAdministrators, isCustomers } from '../customers.ts';
 import { MAX_POSTMASTER_DOMAINS } from '../limits.ts';
 
 export const POSTMASTER = 'postmaster';
@@ -19,21 +22,42 @@ export interface NamingRules {
   readonly tagSeparator: string;
   /** Whom the administrator has named; asked only for mail to postmaster. */
   readonly postmaster: (() => string | undefined) | undefined;
+  /** They define the customers. Read only for mail to postmaster. */
+  readonly administrators?: (() => DomainAdministrators) | undefined;
   /** Ours; the first is the main one. */
   readonly domains: readonly string[];
 }
 
 /** Addresses in the order of preference, the one that was asked for first. */
 export function recipientNames(address: Address, rules: NamingRules): readonly string[] {
-  const { localPart, domain } = address;
-  const tagAt = rules.tagSeparator === '' ? -1 : localPart.indexOf(rules.tagSeparator);
-  const names = [address, ...(tagAt > 0 ? [{ localPart: localPart.slice(0, tagAt), domain }] : [])];
+  const names = withAndWithoutTag(address, rules);
   const written = names.map(formatAddress);
-  const catchAll = formatAddress({ localPart: EVERYBODY_ELSE, domain });
-  if (!names.some(isPostmaster)) return [...written, catchAll];
-  const named = rules.postmaster?.();
+  const catchAll = formatAddress({ localPart: EVERYBODY_ELSE, domain: address.domain });
+  return [...written, ...(names.some(isPostmaster) ? substitutes(address.domain, rules) : []), catchAll];
+}
+
+/** The mailbox to create when none of `recipientNames` exists. Undefined: the address is not a postmaster's. */
+export function automaticPostmaster(address: Address, rules: NamingRules): string | undefined {
+  if (!withAndWithoutTag(address, rules).some(isPostmaster)) return undefined;
+  const main = postmasterOf(rules.domains[0] ?? '');
+  return substitutes(address.domain, rules).includes(main) ? main : postmasterOf(address.domain);
+}
+
+function withAndWithoutTag(address: Address, { tagSeparator }: NamingRules): readonly Address[] {
+  const tagAt = tagSeparator === '' ? -1 : address.localPart.indexOf(tagSeparator);
+  return tagAt > 0 ? [address, { ...address, localPart: address.localPart.slice(0, tagAt) }] : [address];
+}
+
+/** Who may get the postmaster mail of `domain`: the same customer, or the operator. */
+function substitutes(domain: string, rules: NamingRules): readonly string[] {
+  const [administrators, named] = [rules.administrators?.() ?? {}, rules.postmaster?.()];
   const others = rules.domains.slice(0, MAX_POSTMASTER_DOMAINS).map(postmasterOf);
-  return [...written, ...(named === undefined ? [] : [named]), ...others, catchAll];
+  // Any other domain without an administrator may be that of a customer who has none.
+  const isOperators = (name: string): boolean =>
+    (name === named || name === others[0]) && !isCustomers(administrators, name);
+  return [...(named === undefined ? [] : [named]), ...others].filter(
+    (name) => isOperators(name) || !areSeparated(administrators, name, postmasterOf(domain)),
+  );
 }
 
 /** Of an address that recipientNames has given. */

@@ -12,6 +12,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
+import { areSeparated, type DomainAdministrators } from '../../mail/customers.ts';
 import { INBOX, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
 import type { UidSet } from '../../mail/uid-set.ts';
 import type {
@@ -36,7 +37,6 @@ import {
   WHOLE_MAILBOX,
 } from '../../store/mailbox-keeping.ts';
 import type { Once } from '../../store/messages/command-memory.ts';
-import { areSeparated, type DomainAdministrators } from './customers.ts';
 import type { SearchReader } from './large-message-search.ts';
 import { type FolderPlace, isOthers, nameOfFolder, placeOfName } from './other-users.ts';
 import { hasAll, notPermitted, settableFlags } from './rights.ts';

@@ -78,6 +78,6 @@ test('register notes: postmaster: whom the register names, nobody, and a host th
     [setPostmaster(named, 'mbx01', undefined) ?? named, undefined],
   ] as const) {
     await see(document);
-    assert.equal(readPostmaster(path), expected);
+    assert.equal(readPostmaster(path)?.address, expected);
   }
 });

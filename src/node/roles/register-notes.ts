@@ -9,8 +9,10 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { administratorsOf } from '../../cluster/register/administrators.ts';
+import { configuredPostmaster } from '../../cluster/register/configuration-changes.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { PostmasterSetting } from '../../directory/configured-postmaster.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { replaceFileOnPool } from '../../host/disk/synced-files.ts';
 import type { Administrators } from '../../web/server/sessions.ts';
@@ -54,10 +56,9 @@ export class RegisterNotes {
   async #write(document: RegisterDocument): Promise<void> {
     this.#isWaiting = false;
     const { dataFolder } = this.#options;
-    const named = Object.values(document.clusteredMailboxServers).find((server) => server.postmaster !== undefined);
-    const postmaster = hostFiles.postmaster(dataFolder);
-    if (named?.postmaster !== readPostmaster(postmaster))
-      await replaceFileOnPool(postmaster, `${named?.postmaster ?? ''}\n`);
+    const { address = '', guid } = configuredPostmaster(document) ?? {};
+    const [postmaster, lines] = [hostFiles.postmaster(dataFolder), `${address}\n${guid ? `${guid}\n` : ''}`];
+    if (lines !== readText(postmaster, '\n')) await replaceFileOnPool(postmaster, lines);
     const { transport = {}, imap = {}, pop = {}, manageSieve = {}, internet = {}, administrators = {} } = document;
     const { selfService = {}, archive = {}, domainAdministrators = {}, domainLimits = {} } = document;
     const formatLevel = { level: formatLevelOf(document) };
@@ -76,8 +77,9 @@ function readText(path: string, absent = '{}\n'): string {
 }
 
 /** Undefined: nobody was named. */
-export function readPostmaster(path: string): string | undefined {
-  return readText(path, '').trim() || undefined;
+export function readPostmaster(path: string): PostmasterSetting | undefined {
+  const [address, guid] = readText(path, '').trim().split('\n');
+  return address ? { address, ...(guid && { guid }) } : undefined;
 }
 
 /** They are small, and read with each request of somebody who came by name. */

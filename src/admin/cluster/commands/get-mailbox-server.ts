@@ -4,6 +4,7 @@ import { DIAL_LOG_FILES } from '../../../cluster/decisions/estimate-loss.ts';
 import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { findServer, shownNameOf } from '../../objects.ts';
+import { postmasterAddress } from '../../people/postmaster.ts';
 import { name } from '../../schemas.ts';
 
 export const getMailboxServer = declareCommand({
@@ -33,7 +34,7 @@ export const getMailboxServer = declareCommand({
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
     const names = identity === undefined ? Object.keys(document.clusteredMailboxServers) : [identity];
-    return names.map((each) => {
+    const rows = names.map(async (each) => {
       const { name: found, record } = findServer(document, each);
       return {
         Identity: found,
@@ -43,10 +44,12 @@ export const getMailboxServer = declareCommand({
         ToleratedLogFiles: DIAL_LOG_FILES[record.autoDatabaseMountDial],
         ForcedDatabaseMountAfter: record.forcedDatabaseMountAfterHours?.toString() ?? 'Unlimited',
         Failback: failbackText(record.failback),
-        Postmaster: record.postmaster ?? null,
+        Postmaster:
+          (await postmasterAddress(context, { address: record.postmaster, guid: record.postmasterGuid })) ?? null,
         StopReason: record.stopped?.reason ?? null,
       };
     });
+    return await Promise.all(rows);
   },
 });
 

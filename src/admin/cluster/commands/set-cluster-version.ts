@@ -12,6 +12,7 @@ import type { RegisterDocument } from '../../../cluster/register/register-docume
 import { declareCommand } from '../../command.ts';
 import { takeDomainsOver } from '../../domains/accepted-domains.ts';
 import { spreadOrganisation } from '../../organisation.ts';
+import { bindPostmaster } from '../../people/postmaster.ts';
 import { force } from '../../schemas.ts';
 import { untilServed } from '../../until-obeyed.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
@@ -52,6 +53,7 @@ export const setClusterVersion = declareCommand({
     await takeDomainsOver(context);
     await untilServed(context, Object.keys(document.storageGroups), document);
     if (level >= neededLevel.organisation) await spreadOrganisation(context);
+    await bindPostmaster(context);
   },
 });
 

@@ -13,8 +13,10 @@ import {
   setPostmaster,
 } from '../../../cluster/register/configuration-changes.ts';
 import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';
+import { isCustomers } from '../../../mail/customers.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { customersOf } from '../../hosting/domain-view.ts';
 import { findServer, refuseServerName } from '../../objects.ts';
 import { findMailbox } from '../../people/mailboxes.ts';
 import { parseDuration } from '../../quantities.ts';
@@ -90,7 +92,7 @@ export const setMailboxServer = declareCommand({
       compose(latest, [
         (current) => setMountPolicy(current, server.name, policy),
         (current) => back && setFailback(current, server.name, back),
-        (current) => recipient && setPostmaster(current, server.name, recipient.address),
+        (current) => recipient && setPostmaster(current, server.name, recipient.address, recipient.guid),
         (current) => (wanted === undefined ? undefined : renameServer(current, server.name, wanted)),
       ]),
     );
@@ -98,9 +100,12 @@ export const setMailboxServer = declareCommand({
 });
 
 /** Problem('MailboxNotFound' | 'ParameterInvalid') */
-async function addressOf(context: AdminContext, identity: string): Promise<{ address: string | undefined }> {
-  if (identity.toLowerCase() === 'none') return { address: undefined };
-  return { address: (await findMailbox(context, identity)).mailbox.address };
+async function addressOf(context: AdminContext, identity: string): Promise<{ address?: string; guid?: string }> {
+  if (identity.toLowerCase() === 'none') return {};
+  const { address, guid } = (await findMailbox(context, identity)).mailbox;
+  if (isCustomers(customersOf(await context.register()), address))
+    context.reportProgress(`Warning: ${address} belongs to a customer, and gets only that customer's postmaster mail`);
+  return { address, guid };
 }
 
 /** Null: never. undefined: these are no whole hours, which are what the register holds. */

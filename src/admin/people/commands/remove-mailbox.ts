@@ -4,6 +4,7 @@ import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { name } from '../../schemas.ts';
 import { findMailbox } from '../mailboxes.ts';
+import { bindPostmaster } from '../postmaster.ts';
 
 export const removeMailbox = declareCommand({
   name: 'Remove-Mailbox',
@@ -16,6 +17,7 @@ export const removeMailbox = declareCommand({
     }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
+  prepare: bindPostmaster,
   change: { asks: true, describe: ({ Identity: identity }) => `Remove mailbox ${identity}` },
   examples: [
     { line: 'Remove-Mailbox anna@example.test', what: 'Removes the mailbox after confirmation.' },

@@ -14,6 +14,7 @@ import { type FoundMailbox, findMailbox, lockAccount, setCredential, setLimits, 
 import { givenNames, nameParameters } from '../name-parameters.ts';
 import { warnOfPasskeys } from '../passkeys.ts';
 import { type Forwarding, renameMailbox } from '../people.ts';
+import { bindPostmaster } from '../postmaster.ts';
 
 export const setMailbox = declareCommand({
   name: 'Set-Mailbox',
@@ -54,6 +55,7 @@ export const setMailbox = declareCommand({
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   unboundOnly: ['RetainDeletedItemsFor', 'ExternalRecipientsPerHour', 'ExternalRecipientsPerDay', 'ExternalRedirect'],
+  prepare: bindPostmaster,
   change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of mailbox ${identity}` },
   examples: [
     {

@@ -1,8 +1,8 @@
 /**
  * Which domains belong to different customers. An administrator who is bound to domains can log in as any of their
- * users, by resetting a password. So what those users learn of other domains through shared folders, he learns too.
+ * users, by resetting a password. So whatever those users can read of other domains, he can read too.
  */
-import { domainOf } from '../../mail/transit/outgoing.ts';
+import { domainOf } from './transit/outgoing.ts';
 
 /** By name: the administrators who are bound to domains, which are canonical. */
 export type DomainAdministrators = Readonly<Record<string, { readonly domains: readonly string[] }>>;
@@ -12,4 +12,10 @@ export function areSeparated(administrators: DomainAdministrators, address: stri
   const [one, other] = [domainOf(address), domainOf(otherAddress)];
   if (one === other) return false;
   return Object.values(administrators).some(({ domains }) => domains.includes(one) !== domains.includes(other));
+}
+
+/** Whether an administrator is bound to the domain of this address. */
+export function isCustomers(administrators: DomainAdministrators, address: string): boolean {
+  const domain = domainOf(address);
+  return Object.values(administrators).some(({ domains }) => domains.includes(domain));
 }

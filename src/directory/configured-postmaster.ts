@@ -1,0 +1,75 @@
+/**
+ * The current address of the mailbox that an administrator has made postmaster. The register names it by GUID, because
+ * its address can change or pass to another user. The front ends' lists have only addresses, so the copies are asked
+ * for each such recipient: first the one that had the mailbox last. Concurrent lookups share one request.
+ */
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
+import { tryActive } from '../copy-api/try-active.ts';
+
+/** Without `guid`, below format level 8 or before the mailbox exists, the address counts. */
+export interface PostmasterSetting {
+  readonly address: string;
+  readonly guid?: string | undefined;
+}
+
+interface Located {
+  readonly guid: string;
+  /** Undefined: no storage group has the mailbox. */
+  readonly place: { readonly finder: CopyFinder; readonly address: string } | undefined;
+}
+
+export class ConfiguredPostmaster {
+  readonly #setting: () => PostmasterSetting | undefined;
+  readonly #finders: readonly CopyFinder[];
+  #last: Located | undefined;
+  #lookup: Promise<void> | undefined;
+
+  /** `finders` changes in place. */
+  constructor(setting: () => PostmasterSetting | undefined, finders: readonly CopyFinder[]) {
+    this.#setting = setting;
+    this.#finders = finders;
+  }
+
+  /** As of the last `refresh`. Undefined: none is configured, or the mailbox was removed. */
+  address(): string | undefined {
+    const { address, guid } = this.#setting() ?? {};
+    if (guid === undefined) return address;
+    return this.#last?.guid === guid ? this.#last.place?.address : undefined;
+  }
+
+  /** False: a storage group that may have it does not respond. Its last address may be another user's by now. */
+  async refresh(): Promise<boolean> {
+    const guid = this.#setting()?.guid;
+    if (guid === undefined) return true;
+    this.#lookup ??= this.#lookUp(guid).finally(() => {
+      this.#lookup = undefined;
+    });
+    await this.#lookup;
+    return this.#last?.guid === guid;
+  }
+
+  async #lookUp(guid: string): Promise<void> {
+    const ask = async (finder: CopyFinder, waitMs: number) => {
+      const mailboxes = await tryActive(finder, peopleMethods.namedMailboxes, { names: [guid] }, { waitMs });
+      const found = mailboxes?.find((each) => each.guid === guid);
+      return { isSilent: mailboxes === undefined, place: found && { finder, address: found.address } };
+    };
+    const last = this.#finders.filter((finder) => finder === this.#last?.place?.finder);
+    const rounds = [
+      [last, 0],
+      [this.#finders, 0],
+      // Waits for a failover.
+      [this.#finders, directoryLimits.postmasterWaitMs],
+    ] as const;
+    for (const [finders, waitMs] of rounds) {
+      const answers = await Promise.all(finders.map((finder) => ask(finder, waitMs)));
+      const place = answers.find((answer) => answer.place !== undefined)?.place;
+      if (place === undefined && (finders === last || answers.some(({ isSilent }) => isSilent))) continue;
+      this.#last = { guid, place };
+      return;
+    }
+    this.#last = undefined;
+  }
+}
