@@ -108,8 +108,8 @@ test('registry: every row that a command returns has exactly its columns', async
   cluster.copyAnswers['outgoing-queues'] = [{ ...queue, domain: 'a@example.test' }];
   const message = { id: '1', sender: '', acceptedMs: 0, sizeBytes: 1, recipients: [] };
   cluster.copyAnswers['outgoing-messages'] = [message];
-  const group = { guid: '2', address: 'a@example.test', displayName: '', createdMs: 0, otherAddresses: [], members: 1 };
-  cluster.copyAnswers['groups'] = [group];
+  const group = { guid: '2', address: 'g@example.test', displayName: '', createdMs: 0, members: 1 };
+  cluster.copyAnswers['groups'] = [{ ...group, otherAddresses: ['a@example.test'] }];
   cluster.copyAnswers['group-members'] = [{ guid: '1', address: 'a@example.test', displayName: '', isGroup: false }];
   const directory = {
     servers: ['ldaps://dc.example.test'],

@@ -69,6 +69,14 @@ export function noMailbox(wanted: string): never {
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${JSON.stringify(wanted)}: there is none here.`);
 }
 
+/** For a request about a mailbox that a command has found at `address` a moment ago. */
+export function changedMeanwhile(address: string): Problem {
+  return new Problem(
+    'MailboxNotFound',
+    `Cannot continue with ${address}: it was renamed, moved or removed while the command ran. Check it with Get-Mailbox, then run the command again.`,
+  );
+}
+
 /** Without what was left out. */
 export function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;

@@ -1,17 +1,35 @@
 /** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
 
 import { Problem } from '../base/problem.ts';
+import { type ChangeParts, changeMailbox } from '../copy-api/mailbox-change.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { parseAddress } from '../mail/address.ts';
+import { domainOf } from '../mail/transit/outgoing.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
-import { type CopyAnswer, type CopyStore, committed, given, mailboxAt, noMailbox } from './committed.ts';
+import type { MailboxChange } from '../store/people/plan-change.ts';
+import {
+  type CopyAnswer,
+  type CopyStore,
+  changedMeanwhile,
+  committed,
+  given,
+  mailboxAt,
+  noMailbox,
+} from './committed.ts';
 import { describeAnswer, shownNames, typeOf } from './listed-mailboxes.ts';
-import { admit, admitRenamed, domainUseAnswer, setLimitsWithin } from './within-room.ts';
+import { admit, changeWithin, domainUseAnswer } from './within-room.ts';
 
 export const peopleAnswers: readonly CopyAnswer[] = [
   describeAnswer,
   domainUseAnswer,
+  committed(changeMailbox, async (store, { guid, address, parts }) => {
+    const mailbox = store.people.withGuid(guid);
+    // The caller's rights and the domain's limits were checked for the domain of `address`.
+    if (mailbox === undefined || domainOf(mailbox.address) !== domainOf(address)) throw changedMeanwhile(address);
+    const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
+    await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
+  }),
   committed(peopleMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
     checkAddress(mailbox.address);
     return shownNames(await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox)));
@@ -25,9 +43,7 @@ export const peopleAnswers: readonly CopyAnswer[] = [
     await store.setCredential(mailboxAt(store, address).id, credential);
   }),
   committed(peopleMethods.renameMailbox, async (store, { address, change, room }) => {
-    const mailbox = mailboxAt(store, address);
-    const rename = () => store.people.rename(mailbox.id, given(change));
-    await admitRenamed(store, mailbox, { address: change.address ?? mailbox.address, room }, rename);
+    await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });
   }),
   committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }) => {
     await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere });
@@ -60,10 +76,34 @@ export const peopleAnswers: readonly CopyAnswer[] = [
   }),
   committed(peopleMethods.limits, (store, { address }) => store.settings.limits(idOrAll(store, address))),
   committed(peopleMethods.setLimits, async (store, { address, limits, room }) => {
-    if (address !== null && room !== undefined) await setLimitsWithin(store, address, room, given(limits));
+    if (address !== null && room !== undefined)
+      await changeWithin(store, mailboxAt(store, address), room, { limits: given(limits) });
     else await store.settings.setLimits(idOrAll(store, address), given(limits));
   }),
 ];
+
+function changeOf({
+  lock,
+  unlock,
+  type,
+  credential,
+  limits,
+  settings,
+  forwarding,
+  unbind,
+  names,
+}: ChangeParts): MailboxChange {
+  return {
+    isLocked: (lock ?? unlock)?.isLocked,
+    isShared: type?.isShared,
+    credential: credential?.credential,
+    limits: limits && given(limits.limits),
+    settings: settings && given(settings.settings),
+    forwarding: forwarding && given(forwarding),
+    unbinds: unbind && true,
+    names: names && given(names.change),
+  };
+}
 
 function checkAddress(address: string): void {
   if (parseAddress(address) === undefined)

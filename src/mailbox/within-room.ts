@@ -9,8 +9,8 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 import type { Mailbox } from '../store/mail-store.ts';
-import type { MailboxLimits } from '../store/mailbox-keeping.ts';
-import { type CopyStore, committed, mailboxAt } from './committed.ts';
+import type { MailboxChange } from '../store/people/plan-change.ts';
+import { type CopyStore, committed } from './committed.ts';
 
 export const domainUseAnswer = committed(domainUseMethod, useOf);
 
@@ -82,19 +82,28 @@ export function admitRenamed(
   return admit(store, { address, room, quotaBytes: store.settings.limits(mailbox.id).storageBytes }, rename);
 }
 
-/** A quota that is taken back becomes the domain's default. Problem('MailboxNotFound' | 'DomainFull') */
-export function setLimitsWithin(
+/**
+ * Changes a mailbox within the limits of the domain that it is in afterwards, which `room` describes. A quota that is
+ * taken back becomes that domain's default. Problem('DomainFull'), or that of the change.
+ */
+export function changeWithin(
   store: CopyStore,
-  address: string,
-  room: DomainRoom,
-  change: Partial<MailboxLimits>,
+  mailbox: Mailbox,
+  room: DomainRoom | undefined,
+  change: MailboxChange,
 ): Promise<void> {
-  return inTurn(store, room, async (use) => {
-    const { id } = mailboxAt(store, address);
-    const storageBytes = change.storageBytes ?? room.limits.defaultQuotaBytes ?? null;
+  const { id } = mailbox;
+  const address = change.names?.address ?? mailbox.address;
+  const isNewcomer = domainOf(address) !== domainOf(mailbox.address);
+  const takesRoom = isNewcomer || change.limits?.storageBytes !== undefined;
+  if (room === undefined || !takesRoom || store.people.isGroup(id)) return store.people.change(id, change);
+  return inTurn(store, room, (use) => {
+    const wanted = { ...store.settings.limits(id), ...change.limits };
+    const storageBytes = wanted.storageBytes ?? room.limits.defaultQuotaBytes ?? null;
     const afterBytes = storageBytes ?? UNLIMITED;
-    const spaceBytes = afterBytes === UNLIMITED ? UNLIMITED : afterBytes - spaceOf(store, id);
-    mustFit(`Cannot set the quota of ${address}`, room.domain, room.limits, use, { mailboxes: 0, spaceBytes });
-    await store.settings.setLimits(id, { ...change, storageBytes });
+    const spaceBytes = afterBytes === UNLIMITED ? UNLIMITED : afterBytes - (isNewcomer ? 0 : spaceOf(store, id));
+    const cannot = isNewcomer ? `Cannot use ${address}` : `Cannot set the quota of ${address}`;
+    mustFit(cannot, room.domain, room.limits, use, { mailboxes: Number(isNewcomer), spaceBytes });
+    return store.people.change(id, { ...change, limits: { ...change.limits, storageBytes } });
   });
 }

@@ -7,6 +7,7 @@ import type { Method } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { domainUseMethod } from '../../copy-api/domain-methods.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
@@ -129,11 +130,27 @@ const sharedRules: readonly Rule[] = [
   }),
 ];
 
+/** Each part passes the rule of its own method, which may refuse or rewrite it. Only then is the whole sent. */
+const changeRule = rule(changeMailbox, async (change, ask, view) => {
+  mustBeOwn(view, change.address);
+  const parts: Record<string, unknown> = {};
+  for (const { name, method, question } of requestsOf(change.parts)) {
+    const collect: Ask = async (asked, body) => {
+      if (asked !== method) return await ask(asked, body);
+      parts[name] = body;
+      return undefined as never;
+    };
+    await follow(copyRules.get(method), question, collect, view);
+  }
+  await ask(changeMailbox, { ...change, parts });
+});
+
 const { queues, queuesOfSenders, messages, change } = outgoingMethods;
 
-const copyRules = new Map<Method, Rule[1]>([
+const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ...listRules,
   ...sharedRules,
+  changeRule,
   ofOwn(people.createMailbox),
   ofOwn(people.createSharedMailbox),
   ofOwn(people.setCredential),

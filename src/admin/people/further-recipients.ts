@@ -104,10 +104,9 @@ export async function changeMembers(
   );
 }
 
-/** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
-export async function changeForwarding(context: AdminContext, found: FoundMailbox, change: Forwarding): Promise<void> {
+/** After `change` was made to `found`, which still shows the previous forwarding. Problem('MailLoop') */
+export async function confirmForwarding(context: AdminContext, found: FoundMailbox, change: Forwarding): Promise<void> {
   const before = found.mailbox.forwarding;
-  await forwardMail(context, found, change);
   await undoIfCircle(context, found, change.to ? [change.to] : [], () =>
     forwardMail(context, found, before ? { ...before, elsewhere: [before.to] } : { to: null }),
   );

@@ -4,7 +4,6 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { AnswerOf } from '../../base/wire/method.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
-import { accessMethods } from '../../copy-api/access-methods.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { aliasOf, foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
@@ -51,12 +50,6 @@ export async function createSharedMailbox(
   return await context.askActiveCopy(group.name, peopleMethods.createSharedMailbox, { ...names, ...within });
 }
 
-export async function setShared(context: AdminContext, found: FoundMailbox, isShared: boolean): Promise<void> {
-  const { address } = found.mailbox;
-  mustWriteLevel(await context.register(), neededLevel.mailboxAccess, `Cannot change the type of ${address}`);
-  await context.askActiveCopy(found.group.name, accessMethods.setShared, { address, isShared });
-}
-
 /** Whether the mailbox of this address has a password; undefined when there is no such mailbox here. */
 export async function mayLogIn(
   context: AdminContext,
@@ -86,22 +79,6 @@ export async function setLimits(
   const takesRoom = address !== null && limits.storageBytes !== undefined;
   const within = takesRoom ? (measured ?? (await roomFor(context, group, address))) : {};
   await context.askActiveCopy(group.name, peopleMethods.setLimits, { ...request, ...within });
-}
-
-/** `credential`: the hash of a password; null: it has none. */
-export async function setCredential(
-  context: AdminContext,
-  { group, mailbox }: FoundMailbox,
-  credential: string | null,
-): Promise<void> {
-  await context.askActiveCopy(group.name, peopleMethods.setCredential, { address: mailbox.address, credential });
-}
-
-export async function lockAccount(context: AdminContext, found: FoundMailbox, isLocked: boolean): Promise<void> {
-  const { group, mailbox } = found;
-  const cannot = `Cannot lock or unlock ${mailbox.address}`;
-  mustWriteLevel(await context.register(), neededLevel.accounts, cannot, 'Until then, give it a new password.');
-  await context.askActiveCopy(group.name, peopleMethods.lockAccount, { address: mailbox.address, isLocked });
 }
 
 export type ListedItem = AnswerOf<typeof messageMethods.deletedItems>[number];

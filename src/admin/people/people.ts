@@ -1,6 +1,7 @@
 /** The questions to an active copy about how mailboxes are called, and about those that were removed. */
 
 import { Problem } from '../../base/problem.ts';
+import type { ChangeParts } from '../../copy-api/mailbox-change.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -16,18 +17,18 @@ export interface MailboxChange extends AddressChange {
   readonly displayName?: string;
 }
 
-/** Problem('AddressTaken' | 'DomainNotAccepted' | …) */
-export async function renameMailbox(
+/** Checks what the mailbox's own copy cannot, and changes nothing. Problem('AddressTaken' | 'DomainNotAccepted' | …) */
+export async function namesPart(
   context: AdminContext,
   { group, mailbox }: FoundMailbox,
   change: MailboxChange,
-): Promise<void> {
+): Promise<ChangeParts['names']> {
   const { address, others = [], added = [] } = change;
   const known = new Set(addressesOf(mailbox));
   const wanted = [...(address === undefined ? [] : [address]), ...others, ...added].filter((each) => !known.has(each));
   await checkAddresses(context, group, wanted);
   const within = address === undefined ? {} : await roomFor(context, group, address);
-  await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address: mailbox.address, change, ...within });
+  return { address: mailbox.address, change, ...within };
 }
 
 /** What is left out stays; `to` null takes it back. */

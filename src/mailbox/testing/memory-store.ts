@@ -88,6 +88,7 @@ export class MemoryStore implements CopyStore {
       removePasskey: async () => undefined,
     },
     withGuid: () => undefined,
+    change: async () => undefined,
     addressesOf: () => [],
     expectsAny: () => false,
     onAddresses: (listener) => {

@@ -79,10 +79,11 @@ export function planCredential(
   present: Present,
   mailboxId: number,
   credential: string | null,
+  isShared = present.queries.access.isShared(mailboxId),
 ): FactOf<'CredentialSet'> {
   checkMailbox(present, mailboxId);
   checkTexts(credential ?? '');
-  if (credential !== null && present.queries.access.isShared(mailboxId))
+  if (credential !== null && isShared)
     throw new Problem('MailboxIsShared', 'Cannot set a password: the mailbox is shared. Make it a regular one first.');
   return { type: 'CredentialSet', mailboxId, credential };
 }

@@ -78,15 +78,7 @@ export class StoredAccess implements MailboxAccess {
   }
 
   setShared(mailboxId: number, isShared: boolean): Promise<void> {
-    return this.#change(mailboxId, (state) => {
-      if (this.isShared(mailboxId) === isShared) return [];
-      const type: Fact = { type: 'MailboxTypeSet', mailboxId, isShared };
-      if (!isShared) return [type];
-      const passwords = removalsOf(mailboxId, this.appPasswords(mailboxId));
-      const passkeys = passkeyRemovalsOf(mailboxId, this.passkeys(mailboxId));
-      const ended = planEndOfSessions(state, mailboxId);
-      return [type, { type: 'CredentialSet', mailboxId, credential: null }, ...passwords, ...passkeys, ...ended];
-    });
+    return this.#change(mailboxId, (state) => planType(state, mailboxId, isShared));
   }
 
   delegates(mailboxId: number): readonly string[] {
@@ -178,6 +170,18 @@ export class StoredAccess implements MailboxAccess {
       if (facts.length > 0) this.#port.record(facts);
     });
   }
+}
+
+/** Nothing if the mailbox already has this type. */
+export function planType(state: Present, mailboxId: number, isShared: boolean): readonly Fact[] {
+  const { access } = state.queries;
+  if (access.isShared(mailboxId) === isShared) return [];
+  const type: Fact = { type: 'MailboxTypeSet', mailboxId, isShared };
+  if (!isShared) return [type];
+  const passwords = removalsOf(mailboxId, access.appPasswordsOf(mailboxId));
+  const passkeys = passkeyRemovalsOf(mailboxId, access.passkeysOf(mailboxId));
+  const ended = planEndOfSessions(state, mailboxId);
+  return [type, { type: 'CredentialSet', mailboxId, credential: null }, ...passwords, ...passkeys, ...ended];
 }
 
 function removalsOf(mailboxId: number, passwords: readonly AppPassword[]): Fact[] {

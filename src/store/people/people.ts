@@ -19,7 +19,8 @@ import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
 import { MOVED_TO, peopleNote, sendersNote } from './people-notes.ts';
 import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
-import { planNames, planReturnOfMailbox } from './plan-people.ts';
+import { type MailboxChange, planChange } from './plan-change.ts';
+import { planReturnOfMailbox } from './plan-people.ts';
 import { planForwarding, planGroup, planMembers } from './plan-recipients.ts';
 
 /** What is left out stays. */
@@ -79,6 +80,8 @@ export interface People {
   addressesOf(mailboxId: number): readonly string[];
   /** Problem('MailboxNotFound' | 'AddressTaken' | 'FormatLevelTooLow' | …) */
   rename(mailboxId: number, change: NameChange): Promise<void>;
+  /** Applies all of it or, after a Problem, nothing. Of a group, only the names can be changed. */
+  change(mailboxId: number, change: MailboxChange): Promise<void>;
 
   account(mailboxId: number): Account;
   /** Another one after every change that may end a session, and under every epoch. */
@@ -163,9 +166,15 @@ export class StoredPeople implements People {
   }
 
   rename(mailboxId: number, change: NameChange): Promise<void> {
+    return this.change(mailboxId, { names: change });
+  }
+
+  change(mailboxId: number, change: MailboxChange): Promise<void> {
     return this.#port.change((state) => {
-      const fact = planNames(state, mailboxId, change);
-      if (fact !== undefined) this.#port.record([fact]);
+      const { names: _, ...others } = change;
+      if (Object.values(others).some((each) => each !== undefined)) mailboxOrProblem(state, mailboxId);
+      const facts = planChange(state, mailboxId, change);
+      if (facts.length > 0) this.#port.record(facts);
     });
   }
 

@@ -19,8 +19,9 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { hostMethods, storageMethods } from '../../host-methods.ts';
 import { findServer, findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
+import { applyChange } from '../../people/change-mailbox.ts';
 import { mailboxesAmong } from '../../people/mailbox-lists.ts';
-import { createMailbox, setCredential } from '../../people/mailboxes.ts';
+import { createMailbox } from '../../people/mailboxes.ts';
 import { flag, name } from '../../schemas.ts';
 import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
 import { checkMove, handOff } from '../move-server.ts';
@@ -122,7 +123,7 @@ async function prepareMailbox(
   const credential = await context.hashPassword(password);
   const mailbox = (await mailboxesAmong(context, group, [address])).find((each) => each.address === address);
   if (mailbox === undefined) await createMailbox(context, group, { address, displayName: 'Failover test', credential });
-  else await setCredential(context, { group, mailbox }, credential);
+  else await applyChange(context, { group, mailbox }, { credential: { address, credential } });
   return { address, password };
 }
 

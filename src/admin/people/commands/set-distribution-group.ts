@@ -3,9 +3,10 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
+import { applyChange } from '../change-mailbox.ts';
 import { findGroup } from '../groups.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
-import { renameMailbox } from '../people.ts';
+import { namesPart } from '../people.ts';
 
 export const setDistributionGroup = declareCommand({
   name: 'Set-DistributionGroup',
@@ -25,6 +26,7 @@ export const setDistributionGroup = declareCommand({
     const names = givenNames(given);
     if (names === undefined)
       throw new Problem('NothingToSet', 'Cannot change the group: nothing was given. Give a name or an address.');
-    await renameMailbox(context, await findGroup(context, identity), names);
+    const found = await findGroup(context, identity);
+    await applyChange(context, found, { names: await namesPart(context, found, names) });
   },
 });

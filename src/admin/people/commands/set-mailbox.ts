@@ -1,26 +1,30 @@
 /** Set-Mailbox: a mailbox's name and addresses, who gets its mail, what it may hold, and its password. */
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import type { ChangeParts } from '../../../copy-api/mailbox-change.ts';
+import { canonicalAddress } from '../../../mail/address.ts';
 import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { roomFor } from '../../hosting/domain-use.ts';
 import { flag, name, password } from '../../schemas.ts';
 import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
 import { warnOfAppPasswords } from '../app-passwords.ts';
-import { changeForwarding, recipientsNamed } from '../further-recipients.ts';
-import { unbindMailbox } from '../ldap-directory.ts';
-import { type FoundMailbox, findMailbox, lockAccount, setCredential, setLimits, setShared } from '../mailboxes.ts';
+import { applyChange } from '../change-mailbox.ts';
+import { confirmForwarding, recipientsNamed } from '../further-recipients.ts';
+import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
 import { warnOfPasskeys } from '../passkeys.ts';
-import { type Forwarding, renameMailbox } from '../people.ts';
+import { type Forwarding, type MailboxChange, namesPart } from '../people.ts';
 import { bindPostmaster } from '../postmaster.ts';
 
 export const setMailbox = declareCommand({
   name: 'Set-Mailbox',
   synopsis: "Sets a user's name, aliases, forwarding and quota; resets the password; locks the account.",
   description:
-    "Omitted settings are unchanged. Every address of the mailbox receives mail and works as a login. For quotas, default reverts to the storage group's setting (Set-MailboxDatabase). Over quota, incoming mail is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.",
+    "Omitted settings are unchanged. If one parameter is refused, nothing is changed. Every address of the mailbox receives mail and works as a login. For quotas, default reverts to the storage group's setting (Set-MailboxDatabase). Over quota, incoming mail is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.",
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
@@ -87,43 +91,93 @@ export const setMailbox = declareCommand({
     { line: 'Set-Mailbox anna@example.test -Password secret', what: "Resets Anna's password." },
   ],
   handler: async (context, { Identity: identity, ...given }) => {
-    const { Password: secret, RemovePassword: removesPassword } = given;
-    if (secret !== undefined && removesPassword)
+    if (given.Password !== undefined && given.RemovePassword)
       throw new Problem('ParameterInvalid', 'Cannot both set and remove a password: give one of the two.');
     const found = await findMailbox(context, identity);
-    const isShared = given.Type === undefined ? found.mailbox.isShared === true : given.Type === 'Shared';
-    if (secret !== undefined && isShared)
-      throw new Problem('MailboxIsShared', `Cannot set a password: ${identity} would be shared. Use -Type Regular.`);
+    const { RemovePassword: removesPassword, ResetDirectoryBinding: unbinds, ...values } = given;
+    if (!removesPassword && !unbinds && Object.values(values).every((value) => value === undefined))
+      throw new Problem('NothingToSet', `Cannot change ${identity}: nothing was given. See Get-Help Set-Mailbox.`);
+    // Nothing is changed before applyChange, and the active copy accepts or refuses that request as a whole.
+    const { address } = found.mailbox;
     const names = givenNames(given);
-    const limits = givenSettings(limitSettings, given);
-    const wished = givenSettings(mailboxSettings, given);
-    const settings = allowedSettings(await context.register(), mailboxSettings, wished, `Cannot change ${identity}`);
     const forwarding = await givenForwarding(context, found, given);
-    const { AccountDisabled: isLocked } = given;
-    const isOther =
-      removesPassword ||
-      Object.keys(wished).length > 0 ||
-      [secret, names, forwarding, isLocked, given.Type].some((each) => each !== undefined);
-    // Locked before the password changes and unlocked after it, so that the old one opens nothing in between.
-    if (isLocked === true) await lockAccount(context, found, true);
-    if (given.Type !== undefined) await setShared(context, found, isShared);
-    if (secret !== undefined) for (const warn of [warnOfAppPasswords, warnOfPasskeys]) await warn(context, found);
-    // The password first: a login by the new address then has it already.
-    if (secret !== undefined) await setCredential(context, found, await context.loginCredential(secret));
-    if (removesPassword) await setCredential(context, found, null);
-    if (isLocked === false) await lockAccount(context, found, false);
-    if (!(isOther || given.ResetDirectoryBinding) || Object.keys(limits).length > 0)
-      await setLimits(context, found.group, { address: found.mailbox.address, limits });
-    if (Object.keys(settings).length > 0)
-      await context.askActiveCopy(found.group.name, peopleMethods.setSettings, {
-        address: found.mailbox.address,
-        settings,
-      });
-    if (forwarding !== undefined) await changeForwarding(context, found, forwarding);
-    if (given.ResetDirectoryBinding) await unbindMailbox(context, found.group.name, found.mailbox.address);
-    if (names !== undefined) await renameMailbox(context, found, names);
+    refuseOwnAddress(forwarding, names);
+    const parts: ChangeParts = {
+      ...(await settingParts(context, found, given)),
+      forwarding: forwarding && { address, ...forwarding },
+      unbind: unbinds ? { address } : undefined,
+      names: names && (await namesPart(context, found, names)),
+      ...(await accountParts(context, found, given)),
+    };
+    const changed = await applyChange(context, found, parts);
+    if (forwarding !== undefined) await confirmForwarding(context, changed, forwarding);
+    if (given.Password !== undefined)
+      for (const warn of [warnOfAppPasswords, warnOfPasskeys]) await warn(context, changed);
   },
 });
+
+interface GivenAccount {
+  readonly AccountDisabled?: boolean | undefined;
+  readonly Type?: string | undefined;
+  readonly Password?: string | undefined;
+  readonly RemovePassword: boolean;
+}
+
+/** Problem('MailboxIsShared' | 'FormatLevelTooLow') */
+async function accountParts(
+  context: AdminContext,
+  { mailbox }: FoundMailbox,
+  given: GivenAccount,
+): Promise<ChangeParts> {
+  const { address } = mailbox;
+  const { AccountDisabled: isLocked, Type: type, Password: secret } = given;
+  const isShared = type === undefined ? mailbox.isShared === true : type === 'Shared';
+  if (secret !== undefined && isShared)
+    throw new Problem('MailboxIsShared', `Cannot set a password: ${address} would be shared. Use -Type Regular.`);
+  const document = await context.register();
+  if (isLocked !== undefined)
+    mustWriteLevel(
+      document,
+      neededLevel.accounts,
+      `Cannot lock or unlock ${address}`,
+      'Until then, give it a new password.',
+    );
+  if (type !== undefined) mustWriteLevel(document, neededLevel.mailboxAccess, `Cannot change the type of ${address}`);
+  const credential = secret === undefined ? null : await context.loginCredential(secret);
+  return {
+    ...(isLocked !== undefined && { [isLocked ? 'lock' : 'unlock']: { address, isLocked } }),
+    ...(type !== undefined && { type: { address, isShared } }),
+    ...((credential !== null || given.RemovePassword) && { credential: { address, credential } }),
+  };
+}
+
+/** Problem('FormatLevelTooLow') */
+async function settingParts(
+  context: AdminContext,
+  { group, mailbox }: FoundMailbox,
+  given: object,
+): Promise<ChangeParts> {
+  const { address } = mailbox;
+  const limits = givenSettings(limitSettings, given);
+  const wished = givenSettings(mailboxSettings, given);
+  const settings = allowedSettings(await context.register(), mailboxSettings, wished, `Cannot change ${address}`);
+  const within = limits.storageBytes === undefined ? {} : await roomFor(context, group, address);
+  return {
+    ...(Object.keys(limits).length > 0 && { limits: { address, limits, ...within } }),
+    ...(Object.keys(settings).length > 0 && { settings: { address, settings } }),
+  };
+}
+
+/** The loop check does not know the addresses that the same command adds. Problem('MailLoop') */
+function refuseOwnAddress(forwarding: Forwarding | undefined, names: MailboxChange | undefined): void {
+  const { address = [], others = [], added = [] } = names ?? {};
+  const to = forwarding?.to;
+  if (to && [address, others, added].flat().map(canonicalAddress).includes(canonicalAddress(to)))
+    throw new Problem(
+      'MailLoop',
+      `Cannot forward mail to ${to}: that would be the mailbox itself. Name another recipient.`,
+    );
+}
 
 /** Undefined when nothing of it is given. */
 async function givenForwarding(

@@ -1,0 +1,59 @@
+/**
+ * Several changes to one mailbox or group as a single request, which the active copy accepts or refuses as a whole.
+ * Each part is the request of a method that also exists alone. A part therefore has one schema and one confinement rule,
+ * and a copy of the previous release can be sent the parts one by one.
+ */
+import * as v from 'valibot';
+import { defineMethod, encodeBody, type Method, type QuestionOf } from '../base/wire/method.ts';
+import { mailAddress, text } from '../base/wire/schemas.ts';
+import { accessMethods } from './access-methods.ts';
+import { byCommands } from './copy-protocol.ts';
+import { peopleMethods } from './people-methods.ts';
+
+/**
+ * In the order in which they are sent one by one. The old password opens nothing between a lock and an unlock, and the
+ * names come last because the other parts use the old address.
+ */
+const partMethods = {
+  lock: peopleMethods.lockAccount,
+  type: accessMethods.setShared,
+  credential: peopleMethods.setCredential,
+  unlock: peopleMethods.lockAccount,
+  limits: peopleMethods.setLimits,
+  settings: peopleMethods.setSettings,
+  forwarding: peopleMethods.forwardMailbox,
+  unbind: peopleMethods.unbindMailbox,
+  names: peopleMethods.renameMailbox,
+};
+
+type PartName = keyof typeof partMethods;
+export type ChangeParts = { readonly [K in PartName]?: QuestionOf<(typeof partMethods)[K]> | undefined };
+
+const partSchemas = Object.entries(partMethods).map(([name, { question }]) => {
+  const decoded = v.transform((part: unknown) => question.decode(encodeBody(part)));
+  return [name, v.optional(v.pipe(v.unknown(), decoded))];
+});
+
+/** `guid` selects the mailbox. `address` is its primary address when the command found it. */
+export const changeMailbox = defineMethod('change-mailbox', {
+  ...byCommands,
+  level: 8,
+  question: v.strictObject({
+    guid: text(64),
+    address: mailAddress,
+    parts: v.strictObject(Object.fromEntries(partSchemas)) as v.GenericSchema<unknown, ChangeParts>,
+  }),
+});
+
+export interface PartRequest {
+  readonly name: string;
+  readonly method: Method;
+  readonly question: unknown;
+}
+
+/** The parts that are present, in order. */
+export function requestsOf(parts: ChangeParts): readonly PartRequest[] {
+  return Object.entries(partMethods)
+    .map(([name, method]) => ({ name, method, question: parts[name as PartName] }))
+    .filter(({ question }) => question !== undefined);
+}

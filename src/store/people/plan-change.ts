@@ -1,0 +1,49 @@
+/**
+ * Plans several changes to one mailbox before any is recorded, so that a refused one leaves the mailbox as it was.
+ * Every planner sees the state before the change. The places where two of them interact are commented.
+ */
+import type { Fact } from '../facts.ts';
+import { planLimits } from '../keeping/plan-keeping.ts';
+import { planMailboxSettings } from '../keeping/setting-rows.ts';
+import type { MailboxLimits } from '../mailbox-keeping.ts';
+import { type Present, planCredential } from '../messages/plan-folders.ts';
+import { planType } from './mailbox-access.ts';
+import type { ForwardingChange, NameChange } from './people.ts';
+import { planLock } from './plan-account.ts';
+import { planNames } from './plan-people.ts';
+import { planForwarding } from './plan-recipients.ts';
+
+/** An omitted property is unchanged. */
+export interface MailboxChange {
+  readonly isLocked?: boolean | undefined;
+  readonly isShared?: boolean | undefined;
+  /** Null removes the password. */
+  readonly credential?: string | null | undefined;
+  readonly limits?: Partial<MailboxLimits> | undefined;
+  readonly settings?: object | undefined;
+  readonly forwarding?: ForwardingChange | undefined;
+  /** Unlinks the mailbox from its directory entry. */
+  readonly unbinds?: boolean | undefined;
+  readonly names?: NameChange | undefined;
+}
+
+/** Throws the Problem of the first planner that refuses. */
+export function planChange(present: Present, mailboxId: number, change: MailboxChange): readonly Fact[] {
+  const { isLocked, isShared, credential, limits, settings, forwarding, names } = change;
+  const { queries, wallMs } = present;
+  const facts: Fact[] = [];
+  // A conversion records the account's old lock state, so it comes before the lock.
+  if (isShared !== undefined) facts.push(...planType(present, mailboxId, isShared));
+  // A failover may keep only the first records. The old password must not open the account in any such state.
+  if (isLocked === true) facts.push(...planLock(present, mailboxId, Math.floor(wallMs)));
+  if (credential !== undefined) facts.push(planCredential(present, mailboxId, credential, isShared));
+  if (isLocked === false) facts.push(...planLock(present, mailboxId, null));
+  if (limits !== undefined) facts.push(planLimits(present, mailboxId, limits));
+  if (settings !== undefined)
+    facts.push(...planMailboxSettings(present, mailboxId, { ...queries.settings.of(mailboxId), ...settings }));
+  if (forwarding !== undefined) facts.push(...planForwarding(present, mailboxId, forwarding));
+  if (change.unbinds && queries.identities.identityOf(mailboxId) !== undefined)
+    facts.push({ type: 'IdentityBound', mailboxId, identity: null });
+  const named = names && planNames(present, mailboxId, names);
+  return named === undefined ? facts : [...facts, named];
+}
