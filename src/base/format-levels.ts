@@ -111,6 +111,8 @@ export const neededLevel = {
   archiveBranches: 8,
   /** The configured postmaster is a mailbox, whatever its address. */
   postmasterGuid: 8,
+  /** A move carries sending counts and what scripts remember, and jobs name their mailbox by GUID. */
+  mailboxData: 8,
 };
 
 /** This version of the software writes at any level up to it. */

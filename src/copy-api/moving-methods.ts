@@ -5,59 +5,33 @@
 import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
-import { byCommands, byNodes, mailboxGuid } from './copy-protocol.ts';
+import { MOVED_FIELDS } from '../store/data/mailbox-data.ts';
+import type { MovedMailbox } from '../store/moving/moving-mailbox.ts';
+import { byCommands, byNodes } from './copy-protocol.ts';
 
 const text = v.string();
 const optionalCount = v.nullable(count);
 
-const annotations = v.array(v.strictObject({ owner: optionalCount, name: text, value: text }));
 const specialUse = v.nullable(v.picklist(['\\Drafts', '\\Sent', '\\Trash', '\\Junk', '\\Archive']));
 
 const place = { guid: text, id: count, name: text, uidValidity: optionalCount };
 
-const movedMailboxSchema = v.strictObject({
-  guid: mailboxGuid,
-  address: text,
-  otherAddresses: v.array(text),
-  displayName: text,
-  credential: v.nullable(text),
-  createdMs: count,
-  identity: v.optional(text),
-  limits: v.strictObject({
-    retentionMs: optionalCount,
-    warningBytes: optionalCount,
-    storageBytes: optionalCount,
-    messages: optionalCount,
-  }),
-  settings: v.optional(v.record(text, v.unknown())),
-  scripts: v.optional(v.array(v.strictObject({ name: text, text: v.string(), isActive: v.boolean() }))),
-  keepsCopy: v.boolean(),
-  lockedMs: v.optional(count),
-  access: v.optional(
-    v.strictObject({
-      isShared: v.boolean(),
-      delegates: v.array(mailboxGuid),
-      appPasswords: v.array(v.strictObject({ name: text, hash: text, createdMs: count })),
-      passkeys: v.array(v.strictObject({ id: text, name: text, site: text, publicKey: text, createdMs: count })),
-    }),
-  ),
-  ties: v.strictObject({ sendsOnTo: v.array(text), sharedFolders: count }),
-  subscriptions: v.array(text),
-  annotations,
-  folders: v.array(
-    v.strictObject({
-      id: count,
-      name: text,
-      uidValidity: optionalCount,
-      version: text,
-      modseq: count,
-      specialUse,
-      untoldFrom: count,
-      rights: text,
-      annotations,
-    }),
-  ),
+const movedFolderSchema = v.strictObject({
+  ...MOVED_FIELDS.folder,
+  id: count,
+  name: text,
+  uidValidity: optionalCount,
+  version: text,
+  modseq: count,
+  specialUse,
+  untoldFrom: count,
 });
+
+/** The declarations of store/data check their own fields' types. */
+const movedMailboxSchema = v.strictObject({
+  ...MOVED_FIELDS.mailbox,
+  folders: v.array(movedFolderSchema),
+}) as v.GenericSchema as v.GenericSchema<MovedMailbox>;
 
 const described = v.strictObject({ mailbox: movedMailboxSchema, digest: text, leftFor: v.nullable(text) });
 export const placeSchema = v.strictObject(place);

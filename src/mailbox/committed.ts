@@ -11,6 +11,7 @@ export type CopyStore = Pick<
   MailStore,
   | 'settled'
   | 'people'
+  | 'data'
   | 'scripts'
   | 'settings'
   | 'outbox'

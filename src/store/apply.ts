@@ -11,6 +11,7 @@ import { messageOf, Problem } from '../base/problem.ts';
 import { leaveAnnotations } from './annotated/leave-annotations.ts';
 import { ComingMessages } from './bodies/coming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
+import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
@@ -59,7 +60,7 @@ export class Applier {
     this.#handlers = {
       ...mailHandlers(folders, messages, retained, settings),
       ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
-      ...peopleHandlers(new PeopleWriter(database, queries)),
+      ...peopleHandlers(new PeopleWriter(database, queries, PURGED_ROWS)),
       ...accessHandlers((fact) => queries.access.apply(fact)),
       ...movingHandlers(new MovingWriter(database, queries, messages)),
       // What was begun in several records does not outlive its epoch.

@@ -198,5 +198,7 @@ export const MAX_DELIVERY_REPLIES = 100;
 export const MAX_REDIRECT_HOPS = 10;
 /** No mark of a script (rules/marks.ts) lasts so long. */
 export const MAX_MARK_MS = 61 * 24 * HOUR_MS;
+/** A move carries so many marks of a mailbox, those that last longest. */
+export const MAX_MOVED_MARKS = 20_000;
 /** Ended marks that one record clears away, beyond as many as it brings. */
 export const MARKS_PURGED_AT_ONCE = 8;

@@ -13,6 +13,7 @@ import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { UidSet } from '../mail/uid-set.ts';
+import type { MailboxData } from './data/mailbox-data.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
 import type { FolderAnswer, TextQuestion } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
@@ -138,6 +139,8 @@ export interface MailStore {
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
   readonly people: People;
+  /** Exports, restores and revokes a mailbox's data as it is declared. */
+  readonly data: MailboxData;
   readonly scripts: Scripts;
   readonly toldMessages: Pick<ToldMessages, 'begin' | 'untoldFrom' | 'note'>;
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;

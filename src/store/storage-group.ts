@@ -23,6 +23,7 @@ import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { createFolder, deleteFolder, renameFolder } from './changed-folders.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
+import { MailboxData } from './data/mailbox-data.ts';
 import type { ChangePort } from './database/change-port.ts';
 import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
@@ -117,6 +118,7 @@ export class StorageGroup implements MailStore {
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
   readonly people: People;
+  readonly data: MailboxData;
   readonly scripts: StoredScripts;
   readonly toldMessages: ToldMessages;
   readonly messageIdentities: MessageIdentities;
@@ -155,6 +157,7 @@ export class StorageGroup implements MailStore {
     this.deletedItems = new StoredDeletedItems(port, this.#keeping);
     this.settings = new StoredSettings(port);
     this.people = new StoredPeople(port, random);
+    this.data = new MailboxData(port);
     this.scripts = new StoredScripts(port);
     this.toldMessages = new ToldMessages(port);
     this.messageIdentities = new MessageIdentities(port, packs);

@@ -104,5 +104,8 @@ test('accounts: locked: mail comes, and the lock goes with the mailbox to anothe
   await other.migrate();
   await other.arriving.prepare(mailbox, 'first');
   await other.arriving.arrive(mailbox);
-  assert.equal(other.people.account(other.mailboxByAddress(ADDRESS)?.id ?? 0).lockedMs, mailbox.lockedMs);
+  assert.equal(
+    other.people.account(other.mailboxByAddress(ADDRESS)?.id ?? 0).lockedMs,
+    store.people.account(id).lockedMs,
+  );
 });

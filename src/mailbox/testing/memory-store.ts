@@ -124,6 +124,10 @@ export class MemoryStore implements CopyStore {
     throw noFolders();
   }
 
+  get data(): never {
+    throw noFolders();
+  }
+
   get arriving(): never {
     throw noFolders();
   }

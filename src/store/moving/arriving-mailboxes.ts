@@ -9,6 +9,7 @@ import { present as mustBe } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { UidSet } from '../../mail/uid-set.ts';
+import { planIdentity } from '../data/account-data.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
@@ -22,7 +23,7 @@ import { REMOVED_KEY } from '../people/mailbox-rows.ts';
 import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
 import { keywordColumn } from '../queries.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
-import { planArrivalOfFolders, planIdentity, planSettings } from './plan-arrival.ts';
+import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
 
 /** Where something belongs that is told. */
 export type MovedPlace = Pick<MovedFolder, 'id' | 'name' | 'uidValidity'> & {
@@ -132,23 +133,21 @@ export class ArrivingMailboxes {
       const keys = keysOf(mailbox).filter((key) => !state.queries.people.isExpected(key));
       if (keys.length > 0) this.#port.record([movingNote('expected', keys, mailboxId)]);
       // Nor that its person has no mailbox: he would get a new one.
-      for (const fact of planIdentity(state, mailboxId, mailbox)) this.#port.record([fact]);
+      for (const fact of planIdentity(state, mailboxId, mailbox.identity)) this.#port.record([fact]);
     });
   }
 
   /** It is in use here. Once it is, nothing happens. Problem('AddressTaken' | 'MoveNotPrepared') */
   arrive(mailbox: MovedMailbox): Promise<void> {
     return this.#port.change((state) => {
-      const { guid, address, displayName, otherAddresses } = mailbox;
-      if (state.queries.mailboxByGuid(guid)?.isRemoved === false) return;
+      const known = state.queries.mailboxByGuid(mailbox.guid);
+      if (known?.isRemoved === false) return;
       checkFree(state, mailbox);
-      const mailboxId = this.#idOf(guid);
+      const mailboxId = this.#idOf(mailbox.guid);
       const keys = keysOf(mailbox);
-      const named = (each: string) => ({ address: each, key: canonicalAddress(each) });
       const over = [ARRIVING, MOVED_TO, ...mailbox.folders.map(({ id }) => fromName(id))];
       this.#port.record([
-        ...planSettings(state, mailboxId, mailbox),
-        { type: 'MailboxNamed', mailboxId, displayName, address: named(address), others: otherAddresses.map(named) },
+        ...planArrival(state, mustBe(known, 'It is arriving').mailbox, mailbox),
         movingNote('expected', keys, null),
         movingNote('moved', keys, null),
         peopleNote(mailboxId, Object.fromEntries(over.map((name) => [name, null]))),

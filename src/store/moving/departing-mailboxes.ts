@@ -10,22 +10,19 @@ import { canonicalAddress } from '../../mail/address.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import type { Packs } from '../bodies/packs.ts';
+import { describeFolderData, describeMailboxData } from '../data/mailbox-data.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
-import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
-import { ANYONE, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { ToldMessages } from '../messages/told-messages.ts';
-import { MOVED_TO, movingNote, peopleNote, sendersNote } from '../people/people-notes.ts';
+import { MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
 import { planRecipientLeft } from '../people/plan-recipients.ts';
 import type { Queries } from '../queries.ts';
 import type {
   FolderOutline,
-  MailboxTies,
-  MovedAnnotation,
   MovedContents,
   MovedDeliveries,
   MovedFolder,
@@ -33,7 +30,6 @@ import type {
   MovedMessage,
   MovedMessages,
 } from './moving-mailbox.ts';
-import { ownersThatGoAlong } from './moving-notes.ts';
 
 /** A page ends before the message with which it would be longer. */
 const PAGE_BYTES = 1024 * 1024;
@@ -73,34 +69,11 @@ export class DepartingMailboxes {
   /** Problem('MailboxNotFound') */
   describe(guid: string): DescribedMailbox {
     const state = this.#port.present();
-    const { queries, keeping } = state;
-    const found = queries.mailboxByGuid(guid);
-    const leftFor = found && queries.people.moveOf(found.mailbox.id).storageGroup;
+    const found = state.queries.mailboxByGuid(guid);
+    const leftFor = found && state.queries.people.moveOf(found.mailbox.id).storageGroup;
     if (found === undefined || (found.isRemoved && leftFor === undefined)) throw notFound(guid);
-    const { lockedMs } = queries.accounts.of(found.mailbox.id);
-    const { id, address, displayName, credential, createdMs } = found.mailbox;
-    const identity = queries.identities.identityOf(id);
-    const settings = queries.settings.of(id);
-    const scripts = queries.rules.scriptsOf(id);
-    const mailbox: MovedMailbox = {
-      guid,
-      address,
-      otherAddresses: queries.people.addressesOf(id),
-      displayName,
-      credential,
-      createdMs,
-      ...(identity !== undefined && { identity }),
-      limits: keeping.limits(id),
-      ...(Object.keys(settings).length > 0 && { settings }),
-      ...(scripts.length > 0 && { scripts }),
-      keepsCopy: queries.people.recipientsOf(id)?.keepsCopy ?? false,
-      ...(lockedMs !== null && { lockedMs }),
-      ...accessOf(state, id),
-      ties: tiesOf(state, id),
-      subscriptions: queries.subscriptions(id),
-      annotations: [...annotationsOf(state, id, WHOLE_MAILBOX), ...sendersOf(state, id)],
-      folders: this.#folders(state, id),
-    };
+    const data = describeMailboxData(state, found.mailbox, found.isRemoved) as Omit<MovedMailbox, 'folders'>;
+    const mailbox = { ...data, folders: this.#folders(state, found.mailbox.id, found.isRemoved) };
     return { mailbox, digest: digestOf(mailbox), leftFor: found.isRemoved ? (leftFor ?? null) : null };
   }
 
@@ -184,24 +157,21 @@ export class DepartingMailboxes {
     });
   }
 
-  #folders(state: Present, mailboxId: number): MovedFolder[] {
+  #folders(state: Present, mailboxId: number, hasLeft: boolean): MovedFolder[] {
     const counts = state.keeping.itemCounts(mailboxId);
     const folders = state.queries.folders(mailboxId);
     const present = new Set(folders.map(({ id }) => id));
     const deleted = [...counts].filter(([id]) => !present.has(id));
     return [
-      ...folders.map((folder) => this.#folder(state, folder, counts.get(folder.id)?.count ?? 0)),
+      ...folders.map((folder) => this.#folder(folder, counts.get(folder.id)?.count ?? 0)),
       ...deleted.map(([id, { folderName, count }]) => deletedFolder(id, folderName, count)),
-    ];
+    ].map((folder) => ({ ...folder, ...describeFolderData(state, { id: folder.id, mailboxId }, hasLeft) }));
   }
 
-  #folder(state: Present, folder: Folder, itemCount: number): MovedFolder {
-    const { id, mailboxId, name, uidValidity, uidNext, highestModseq: modseq, specialUse } = folder;
-    const rights = state.keeping.rights(id).find(({ granteeId }) => granteeId === ANYONE)?.rights ?? '';
-    const untoldFrom = this.#told.untoldFrom(folder);
-    const annotations = annotationsOf(state, mailboxId, id);
+  #folder(folder: Folder, itemCount: number): MovedFolder {
+    const { id, name, uidValidity, uidNext, highestModseq: modseq, specialUse } = folder;
     const version = `${modseq}/${uidNext}/${itemCount}`;
-    return { id, name, uidValidity, version, modseq, specialUse, untoldFrom, rights, annotations };
+    return { id, name, uidValidity, version, modseq, specialUse, untoldFrom: this.#told.untoldFrom(folder) };
   }
 
   #contents(bodyId: number): MovedContents {
@@ -232,39 +202,7 @@ export function addressKeysOf(queries: Queries, { id, address }: Pick<Mailbox, '
 }
 
 function deletedFolder(id: number, name: string, itemCount: number): MovedFolder {
-  const nothing = { modseq: 0, specialUse: null, untoldFrom: 1, rights: '', annotations: [] };
-  return { id, name, uidValidity: null, version: `${itemCount}`, ...nothing };
-}
-
-function annotationsOf({ keeping }: Present, mailboxId: number, folderId: number): MovedAnnotation[] {
-  return ownersThatGoAlong(keeping, mailboxId, folderId).flatMap((owner) =>
-    keeping.annotations({ mailboxId, folderId, owner }).map(({ name, value }) => {
-      return { owner: owner === mailboxId ? null : owner, name, value: value.toString('base64') };
-    }),
-  );
-}
-
-/** Who may send as it goes along in the form of its record, which every version takes. */
-function sendersOf({ queries }: Present, mailboxId: number): MovedAnnotation[] {
-  const { ownerId: owner, values } = sendersNote(mailboxId, queries.people.sendersOf(mailboxId));
-  return values.flatMap(({ name, value }) => (value === null ? [] : { owner, name, value: value.toString('base64') }));
-}
-
-function accessOf({ queries: { access } }: Present, mailboxId: number): Pick<MovedMailbox, 'access'> {
-  const isShared = access.isShared(mailboxId);
-  const [delegates, appPasswords] = [access.delegatesOf(mailboxId), access.appPasswordsOf(mailboxId)];
-  const passkeys = access.passkeysOf(mailboxId);
-  return isShared || delegates.length + appPasswords.length + passkeys.length > 0
-    ? { access: { isShared, delegates, appPasswords, passkeys } }
-    : {};
-}
-
-function tiesOf({ queries, keeping }: Present, mailboxId: number): MailboxTies {
-  const { recipientIds, elsewhere } = queries.people.recipientsOf(mailboxId) ?? NO_RECIPIENTS;
-  return {
-    sendsOnTo: [...recipientIds.flatMap((id) => queries.mailboxById(id)?.address ?? []), ...elsewhere],
-    sharedFolders: keeping.foldersSharedBetween(mailboxId),
-  };
+  return { id, name, uidValidity: null, version: `${itemCount}`, modseq: 0, specialUse: null, untoldFrom: 1 };
 }
 
 /** At least one, and not much more than a page together. */

@@ -9,41 +9,14 @@ import { checkRows } from '../maintenance/check-database.ts';
 import { Queries } from '../queries.ts';
 import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
+import { copy, move, THERE } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
-import type { DescribedMailbox } from './departing-mailboxes.ts';
 import { findMoveRepairs, mailboxStates } from './torn-moves.ts';
 
 const ANNA = 'anna@example.test';
-const THERE = 'Second Storage Group';
 
 function worldOf(seed: number): World {
   return makeWorld({ seed, packBytes: 1_000_000, journal: new MemoryJournal({ epoch: seed, formatLevel: 3 }) });
-}
-
-/** As the host does that moves it; what was told is returned. */
-async function copy(from: StorageGroup, to: StorageGroup, guid: string): Promise<DescribedMailbox> {
-  const described = from.departing.describe(guid);
-  const { mailbox } = described;
-  const begins = new Map((await to.arriving.prepare(mailbox, 'First')).map(({ id, uidNext }) => [id, uidNext]));
-  for (const folder of mailbox.folders) {
-    const place = { ...folder, guid };
-    const newFrom = begins.get(folder.id) ?? 1;
-    for (let afterUid = 0; afterUid < MAX_UID; ) {
-      const page = from.departing.messages({ folderId: folder.id, afterUid, sinceModseq: 0, newFrom });
-      if (folder.uidValidity !== null) await to.arriving.takeMessages(place, page.messages);
-      afterUid = page.throughUid;
-    }
-    const missing = await to.arriving.takeOutline(place, from.departing.outline(folder.id));
-    await to.arriving.takeItems(place, from.departing.items(folder.id, missing).messages);
-  }
-  return described;
-}
-
-async function move(from: StorageGroup, to: StorageGroup, guid: string): Promise<void> {
-  const { mailbox, digest } = await copy(from, to, guid);
-  await to.arriving.expect(mailbox);
-  assert.equal(await from.departing.leave(guid, digest, THERE), true);
-  await to.arriving.arrive(mailbox);
 }
 
 /** Everything that a mail program can see, and what can be got back. */

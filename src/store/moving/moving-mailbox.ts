@@ -1,8 +1,5 @@
 /** A mailbox on its way to another storage group: what one store tells the other of it. */
-import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import type { MessageSource, SpecialUse } from '../mail-store.ts';
-import type { MailboxLimits } from '../mailbox-keeping.ts';
-import type { AppPassword, Passkey } from '../people/access-facts.ts';
 
 /** A place that goes on under the same UIDVALIDITY and UIDs; ids are those of the store that it leaves. */
 export interface MovedFolder {
@@ -16,34 +13,9 @@ export interface MovedFolder {
   readonly specialUse: SpecialUse | null;
   /** The first UID that nobody was told of as new. */
   readonly untoldFrom: number;
-  /** What anyone may do in it. */
-  readonly rights: string;
-  readonly annotations: readonly MovedAnnotation[];
 }
 
-export interface MovedAnnotation {
-  /** As in AnnotationPlace, but null for the mailbox itself: it has another id there. */
-  readonly owner: number | null;
-  readonly name: string;
-  /** Base64. */
-  readonly value: string;
-}
-
-export interface MailboxTies {
-  /** To whom it sends mail on. */
-  readonly sendsOnTo: readonly string[];
-  /** Folders in which this mailbox and another one share rights: that reaches within a storage group, and ends. */
-  readonly sharedFolders: number;
-}
-
-/** As of people/mailbox-access.ts. */
-export interface MovedAccess {
-  readonly isShared: boolean;
-  readonly delegates: readonly string[];
-  readonly appPasswords: readonly AppPassword[];
-  readonly passkeys: readonly Passkey[];
-}
-
+/** The fields that the move itself reads. data/ declares these and all others, also further ones of a folder. */
 export interface MovedMailbox {
   readonly guid: string;
   readonly address: string;
@@ -51,21 +23,10 @@ export interface MovedMailbox {
   readonly displayName: string;
   readonly credential: string | null;
   readonly createdMs: number;
-  /** Of its person in a directory. Absent without one: an earlier version does not know the field. */
+  /** Of its person in a directory. */
   readonly identity?: string | undefined;
-  readonly limits: MailboxLimits;
-  /** Absent without any: an earlier version does not know the field. */
-  readonly settings?: Readonly<Record<string, unknown>> | undefined;
-  /** Absent without any: an earlier version does not know the field. */
-  readonly scripts?: ScriptSet | undefined;
-  readonly keepsCopy: boolean;
-  /** Absent while its account is open: an earlier version does not know the field. */
-  readonly lockedMs?: number | undefined;
-  /** Absent where it has nothing of it, for the same reason. */
-  readonly access?: MovedAccess | undefined;
-  readonly ties: MailboxTies;
-  readonly subscriptions: readonly string[];
-  readonly annotations: readonly MovedAnnotation[];
+  /** `sharedFolders`: those in which it shares rights with another mailbox. That ends with the move. */
+  readonly ties: { readonly sharedFolders: number };
   readonly folders: readonly MovedFolder[];
 }
 

@@ -1,24 +1,15 @@
 /** The records about whose a mailbox is, as rows (people-rows.ts). Part of apply.ts, the only writer. */
-import type { StatementSync } from 'node:sqlite';
 import type { Database, Prepared } from '../database/database.ts';
-import { migratedTables, ownerOf } from '../database/migrations.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
-import { SCHEMA_VERSION_WITH_PEOPLE } from '../database/schema.ts';
+import { SCHEMA_VERSION_WITH_PEOPLE, type Table, tablesAt } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 import { REMOVED_KEY } from './mailbox-rows.ts';
 
-/** All ways in which something belongs to a mailbox that has no folders any more. */
-const LEFT_OF_MAILBOX = [
-  'mailbox WHERE id = ?',
-  'mailbox_usage WHERE mailbox = ?',
-  'mailbox_limit WHERE mailbox = ?',
-  'subscription WHERE mailbox = ?',
-  'annotation WHERE mailbox = ?',
-  'folder_right WHERE grantee = ?',
-];
+/** The rows of `table` whose `column` holds a mailbox's id (data/mailbox-data.ts). */
+type OwnRows = readonly { readonly table: Table; readonly column: string }[];
 
 const SQL = {
   name: 'UPDATE mailbox SET address = ?, address_key = ?, display_name = ? WHERE id = ?',
@@ -32,14 +23,13 @@ export class PeopleWriter {
   readonly #database: Database;
   readonly #sql: Prepared<typeof SQL>;
   readonly #queries: Queries;
-  readonly #purge: readonly StatementSync[];
+  readonly #purged: OwnRows;
 
-  constructor(database: Database, queries: Queries) {
-    const prepare = (sql: string) => database.prepare(sql);
+  constructor(database: Database, queries: Queries, purged: OwnRows) {
     this.#database = database;
     this.#queries = queries;
     this.#sql = database.prepareAll(SQL);
-    this.#purge = LEFT_OF_MAILBOX.map((rows) => prepare(`DELETE FROM ${rows}`));
+    this.#purged = purged;
   }
 
   named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): FolderEvent[] {
@@ -61,9 +51,9 @@ export class PeopleWriter {
   purged({ mailboxId }: FactOf<'MailboxPurged'>): FolderEvent[] {
     if (this.#folderIds(mailboxId).length > 0) throw impossible(`mailbox ${mailboxId} has folders`);
     this.#queries.people.forget(mailboxId);
-    for (const statement of this.#purge) statement.run(mailboxId);
-    for (const table of migratedTables(this.#database.schemaVersion))
-      if (ownerOf(table) === 'mailbox') this.#database.prepare(`DELETE FROM ${table} WHERE mailbox = ?`).run(mailboxId);
+    const present = tablesAt(this.#database.schemaVersion);
+    for (const { table, column } of this.#purged)
+      if (present.includes(table)) this.#database.prepare(`DELETE FROM ${table} WHERE ${column} = ?`).run(mailboxId);
     return [];
   }
 

@@ -41,6 +41,12 @@ export class RuleRows {
     return row && { mailboxId, key, untilMs: Number(row[2]), note: Number(row[3]) };
   }
 
+  marksOf(mailboxId: number): Mark[] {
+    return this.#marks.where('mailbox = ?', mailboxId).map(([, key, untilMs, note]) => {
+      return { mailboxId, key: Buffer.from(key as Uint8Array), untilMs: Number(untilMs), note: Number(note) };
+    });
+  }
+
   /** For apply.ts, the only writer. */
   scriptsChanged({ mailboxId, scripts, active }: FactOf<'ScriptsChanged'>): void {
     for (const { name, text } of scripts) {

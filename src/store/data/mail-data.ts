@@ -1,0 +1,146 @@
+/** The kinds of data that a mailbox's user sees in a mail program (data-kind.ts). */
+import * as v from 'valibot';
+import { count } from '../../base/wire/schemas.ts';
+import type { Fact } from '../facts.ts';
+import type { KeepingQueries } from '../keeping/keeping-queries.ts';
+import type { Mailbox } from '../mail-store.ts';
+import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { sendersNote } from '../people/people-notes.ts';
+import {
+  BY_MAILBOX,
+  type DataKind,
+  type DataSource,
+  type FolderPlace,
+  ONLY_MOVED,
+  part,
+  type Revocation,
+} from './data-kind.ts';
+
+const text = v.string();
+
+export const mail: DataKind = {
+  name: 'folders and messages',
+  tables: {
+    folder: { with: 'folder' },
+    tombstone: { with: 'folder' },
+    save_date: { with: 'folder' },
+    message: { with: 'message' },
+    body: { with: 'message' },
+    message_identity: { with: 'message' },
+    mailbox_usage: BY_MAILBOX,
+  },
+  move: 'streamed',
+  export: 'streamed',
+  restore: 'streamed',
+  revoke: null,
+};
+
+export const deletedItems: DataKind = {
+  name: 'deleted items',
+  tables: { retained: { with: 'message' } },
+  move: 'streamed',
+  ...ONLY_MOVED,
+};
+
+/** One row serves all recipients of a delivery. */
+export const deliveryIds: DataKind = {
+  name: 'ids of recent deliveries',
+  tables: { delivery: { with: 'time' } },
+  move: 'streamed',
+  ...ONLY_MOVED,
+};
+
+export const subscriptions: DataKind = {
+  name: 'subscriptions',
+  tables: { subscription: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: { subscriptions: v.array(text) },
+      read: ({ queries }, { id }: Mailbox) => ({ subscriptions: [...queries.subscriptions(id)] }),
+      // The folders with which an arriving mailbox was created are subscribed.
+      plan: ({ queries }, { id: mailboxId }, moved) => {
+        const [here, wanted] = [new Set(queries.subscriptions(mailboxId)), new Set(moved.subscriptions)];
+        return [...wanted.symmetricDifference(here)].map((name) => {
+          return { type: 'SubscriptionSet', mailboxId, name, subscribed: wanted.has(name) };
+        });
+      },
+    }),
+  },
+  export: 'streamed',
+  restore: 'streamed',
+  revoke: null,
+};
+
+/** Rights of single users hold within one storage group, so a move carries only those of `anyone`. */
+export const folderRights: DataKind = {
+  name: 'folder rights',
+  // The rights on the mailbox's own folders are deleted with those.
+  tables: { folder_right: { by: 'grantee' } },
+  move: {
+    folder: part({
+      fields: { rights: text },
+      read: ({ keeping }, { id }: FolderPlace) => ({
+        rights: keeping.rights(id).find(({ granteeId }) => granteeId === ANYONE)?.rights ?? '',
+      }),
+      plan: (_state, { id: folderId }, { rights }) =>
+        rights === '' ? [] : [{ type: 'RightsSet', folderId, granteeId: ANYONE, rights }],
+    }),
+  },
+  export: null,
+  restore: null,
+  revoke: ({ queries, keeping }, mailbox) =>
+    queries.folders(mailbox.id).flatMap(({ id: folderId, name }) =>
+      keeping.rights(folderId).map(({ granteeId }): Revocation => {
+        return { kind: 'FolderRight', name, facts: [{ type: 'RightsSet', folderId, granteeId, rights: '' }] };
+      }),
+    ),
+};
+
+/** `owner`: as in AnnotationPlace, but null for the mailbox itself, which gets another id. `value`: Base64. */
+const annotationList = v.array(v.strictObject({ owner: v.nullable(count), name: text, value: text }));
+type Annotations = v.InferOutput<typeof annotationList>;
+
+/** Send As travels in the form of its record, an annotation, which every version accepts. */
+export const annotations: DataKind = {
+  name: 'annotations and Send As',
+  tables: { annotation: BY_MAILBOX, send_as: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: { annotations: annotationList },
+      read: (source, { id }: Mailbox) => ({
+        annotations: [...annotationsOf(source.keeping, id, WHOLE_MAILBOX), ...sendersOf(source, id)],
+      }),
+      plan: (_state, { id }, moved) => planAnnotations(id, WHOLE_MAILBOX, moved.annotations),
+    }),
+    folder: part({
+      fields: { annotations: annotationList },
+      read: ({ keeping }, { id, mailboxId }: FolderPlace) => ({ annotations: annotationsOf(keeping, mailboxId, id) }),
+      plan: (_state, { id, mailboxId }, moved) => planAnnotations(mailboxId, id, moved.annotations),
+    }),
+  },
+  ...ONLY_MOVED,
+};
+
+/** The shared ones and the owner's own. What other users have noted for themselves ends with their rights. */
+function annotationsOf(keeping: KeepingQueries, mailboxId: number, folderId: number): Annotations {
+  const owners = keeping.annotationOwners(mailboxId, folderId);
+  return owners
+    .filter((owner) => owner === SHARED || owner === mailboxId)
+    .flatMap((owner) =>
+      keeping.annotations({ mailboxId, folderId, owner }).map(({ name, value }) => {
+        return { owner: owner === mailboxId ? null : owner, name, value: value.toString('base64') };
+      }),
+    );
+}
+
+function sendersOf({ queries }: DataSource, mailboxId: number): Annotations {
+  const { ownerId: owner, values } = sendersNote(mailboxId, queries.people.sendersOf(mailboxId));
+  return values.flatMap(({ name, value }) => (value === null ? [] : { owner, name, value: value.toString('base64') }));
+}
+
+function planAnnotations(mailboxId: number, folderId: number, moved: Annotations): Fact[] {
+  return [...Map.groupBy(moved, ({ owner }) => owner ?? mailboxId)].map(([ownerId, own]) => {
+    const values = own.map(({ name, value }) => ({ name, value: Buffer.from(value, 'base64') }));
+    return { type: 'AnnotationsSet', mailboxId, folderId, ownerId, values };
+  });
+}

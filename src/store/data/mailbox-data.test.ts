@@ -1,0 +1,205 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as v from 'valibot';
+import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
+import { FLAG_DELETED } from '../../mail/flags.ts';
+import { withActive, withScript } from '../../mail/sieve/script-set.ts';
+import { TABLES, type Table } from '../database/schema.ts';
+import { CHANGE_SLICE_MESSAGES, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
+import type { Mailbox } from '../mail-store.ts';
+import { ANYONE, SHARED } from '../mailbox-keeping.ts';
+import { MemoryJournal } from '../testing/memory-journal.ts';
+import { ANNA, BO, idOf, letter, outboxOf } from '../testing/rules-world.ts';
+import { move } from '../testing/store-moves.ts';
+import { makeMailbox, makeWorld, newMessage, type World } from '../testing/store-world.ts';
+import { MAILBOX_DATA, MOVED_FIELDS, PURGED_ROWS, STORAGE_GROUP_TABLES } from './mailbox-data.ts';
+
+const LIMITS = { recipientsPerHour: 10, recipientsPerDay: 10 };
+const SCRIPT = 'require "vacation"; vacation "I am away.";';
+const DECLARED = MAILBOX_DATA.flatMap(({ tables }) => Object.keys(tables) as Table[]);
+
+/** It has Bo, whose data no operation on Anna's mailbox may touch. */
+async function worldOf(epoch: number, formatLevel = HIGHEST_LEVEL): Promise<World> {
+  const world = makeWorld({ seed: epoch, packBytes: 1 << 24, journal: new MemoryJournal({ epoch, formatLevel }) });
+  const { store } = world;
+  await store.migrate();
+  await store.toldMessages.begin();
+  const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
+  await store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(connector)));
+  // The same mailbox gets another id in each storage group.
+  for (let count = 1; count < epoch; count++) await makeMailbox(store, `other${count}@example.test`);
+  const { mailbox } = await makeMailbox(store, BO);
+  await store.people.access.addAppPassword(mailbox.id, 'phone');
+  await store.scripts.change(mailbox.id, () => [{ name: 'main', text: 'keep;', isActive: true }]);
+  return world;
+}
+
+/** Anna gets data of every kind. A new kind adds its lines here. */
+async function fill(world: World): Promise<Mailbox> {
+  const { store } = world;
+  const { people, settings } = store;
+  const { mailbox, inbox } = await makeMailbox(store, ANNA);
+  const { id } = mailbox;
+  await people.identities.bind(ANNA, 'uid=anna');
+  await store.setCredential(id, '$hash');
+  await people.rename(id, { added: ['info@example.test'] });
+  await settings.setLimits(id, { messages: 1_000 });
+  await settings.set(id, { recipientsPerHour: 5 });
+  await people.access.setDelegate(id, 'a'.repeat(32), true);
+  await people.access.addAppPassword(id, 'phone');
+  await people.access.addPasskey(id, { id: 'a2V5', name: 'laptop', site: 'example.test', publicKey: 'cHVibGlj' });
+  await people.setSenders(id, ['b'.repeat(32)]);
+  await people.countSent(id, 5, LIMITS);
+  await store.scripts.change(id, (none) => withActive(withScript(none, 'away', SCRIPT), 'away'));
+  await store.deliver(letter(1));
+  await store.append(inbox.id, [newMessage('kept'), newMessage('deleted', { flags: FLAG_DELETED })]);
+  await store.expunge(inbox.id);
+  await store.setSubscribed(id, 'Junk', false);
+  await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
+  await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });
+  const values = [{ name: '/comment', value: Buffer.from('ours') }];
+  await settings.setAnnotations([{ place: { mailboxId: id, folderId: 0, owner: SHARED }, values }]);
+  await people.forward(id, { to: BO, keepsCopy: true });
+  await people.setLocked(id, true);
+  return mailbox;
+}
+
+/** Tables that a user's mailbox with forwarding to a neighbour does not use. Each has tests of its own. */
+const NOT_FILLED: readonly Table[] = [
+  'distribution_group',
+  'shared_mailbox',
+  'recipient_elsewhere',
+  'message_identity',
+];
+/** Columns and tables whose values hold within one storage group. */
+const LOCAL = ['checksum', 'mailbox.id', 'recipient.id', 'annotation.folder', 'folder_right'];
+
+function rowsOf({ database }: World, table: Table, condition = 'true'): Record<string, unknown>[] {
+  const select = database.connection.prepare(`SELECT * FROM ${table} WHERE ${condition}`);
+  select.setReturnArrays(false);
+  return select.all();
+}
+
+/** Straight from the tables, so that a declaration which forgets a column is noticed. */
+function ownRows(world: World, address: string): Record<string, string[]> {
+  const id = idOf(world, address);
+  const tables = PURGED_ROWS.filter(({ table }) => !LOCAL.includes(table)).map(({ table, column }) => {
+    const isCompared = (name: string) =>
+      name !== column && !LOCAL.includes(name) && !LOCAL.includes(`${table}.${name}`);
+    const rows = rowsOf(world, table, `${column} = ${id}${table === 'annotation' ? ` AND owner = ${SHARED}` : ''}`);
+    return [table, rows.map((row) => JSON.stringify(Object.entries(row).filter(([name]) => isCompared(name))))];
+  });
+  return Object.fromEntries(tables);
+}
+
+test('mailbox data: every table of the first schema and of the migrations has exactly one declaration', () => {
+  assert.deepEqual([...DECLARED, ...STORAGE_GROUP_TABLES].sort(), Object.keys(TABLES).sort());
+  for (const { table, column } of PURGED_ROWS) assert.ok(TABLES[table].columns.includes(column), table);
+  for (const table of STORAGE_GROUP_TABLES) assert.ok(!TABLES[table].columns.includes('mailbox'), table);
+});
+
+test('mailbox data: the mailbox of these tests has rows in every declared table', async () => {
+  const world = await worldOf(1);
+  const before = new Map(DECLARED.map((table) => [table, rowsOf(world, table).length]));
+  await fill(world);
+  const moved = MAILBOX_DATA.flatMap(({ move, tables }) => (move === 'stays' ? [] : (Object.keys(tables) as Table[])));
+  const empty = moved.filter((table) => rowsOf(world, table).length === before.get(table));
+  assert.deepEqual(empty.sort(), NOT_FILLED.toSorted());
+});
+
+test('mailbox data: moved: the target has the same rows, the sending limit still holds, and nobody is answered twice', async () => {
+  const [here, there] = [await worldOf(1), await worldOf(2)];
+  const { guid } = await fill(here);
+  const before = ownRows(here, ANNA);
+  await move(here.store, there.store, guid);
+  assert.deepEqual(ownRows(there, ANNA), before);
+  const id = idOf(there, ANNA);
+  await there.store.people.setLocked(id, false);
+  assert.equal(await there.store.people.countSent(id, 1, LIMITS), 'later');
+  await there.store.deliver(letter(2));
+  assert.equal(outboxOf(there).length, 0);
+  await there.store.deliver(letter(3, { sender: 'dora@elsewhere.test' }));
+  assert.equal(outboxOf(there).length, 1);
+});
+
+test('mailbox data: below its format level a move sends only the fields that the previous release accepts', async () => {
+  const world = await worldOf(1, neededLevel.mailboxData - 1);
+  const { guid } = await fill(world);
+  await world.store.departing.leave(guid, world.store.departing.describe(guid).digest, 'there');
+  const { folders, ...fields } = world.store.departing.describe(guid).mailbox;
+  const released = `access address annotations createdMs credential displayName guid identity keepsCopy limits lockedMs
+    otherAddresses scripts settings subscriptions ties`;
+  assert.deepEqual(Object.keys(fields).sort(), released.split(/\s+/));
+  const ofFolder = 'annotations id modseq name rights specialUse uidValidity untoldFrom version';
+  assert.deepEqual(Object.keys(folders[0] ?? {}).sort(), ofFolder.split(' '));
+  v.parse(v.strictObject(MOVED_FIELDS.mailbox), fields);
+});
+
+test('mailbox data: sending and automatic replies during a move do not keep the mailbox from leaving', async () => {
+  const world = await worldOf(1);
+  const { id, guid } = await fill(world);
+  const { digest } = world.store.departing.describe(guid);
+  world.clock.nowMs += 2 * 3_600_000;
+  assert.equal(await world.store.people.countSent(id, 1, LIMITS), 'allowed');
+  assert.equal(await world.store.departing.leave(guid, digest, 'there'), true);
+});
+
+test('mailbox data: removed and connected: it has the same rows; purged after a removal or a move: no row is left', async () => {
+  for (const isMoved of [false, true]) {
+    const world = await worldOf(1);
+    const { store } = world;
+    await store.deletedItems.timePassed(0);
+    // The automatic reply waits in the outbox, which has a folder and messages too.
+    const tables = DECLARED.filter((table) => !['delivery', 'body', 'message', 'folder'].includes(table));
+    const all = () => tables.map((table) => [table, rowsOf(world, table).filter((row) => row['mailbox'] !== 0)]);
+    const empty = all();
+    const { id, guid } = await fill(world);
+    const { account: _generation, ...before } = ownRows(world, ANNA);
+    await store.people.remove(id);
+    await store.people.bringBack(id, null);
+    assert.partialDeepStrictEqual(ownRows(world, ANNA), before);
+    if (isMoved) await move(store, (await worldOf(2)).store, guid);
+    else await store.people.remove(id);
+    await store.deletedItems.timePassed(86_400_000);
+    world.clock.nowMs += 2 * REMOVED_MAILBOX_RETENTION_MS;
+    await store.deletedItems.timePassed(2 * REMOVED_MAILBOX_RETENTION_MS);
+    while ((await store.deletedItems.purgeExpired()) > 0);
+    assert.deepEqual(all(), empty);
+    assert.deepEqual(store.folders(id), []);
+    assert.equal(rowsOf(world, 'message').length, outboxOf(world).length);
+  }
+});
+
+test('mailbox data: revoked: what the password can set up ends, scripts stay inactive, and the rest is untouched', async () => {
+  const world = await worldOf(1);
+  const { store } = world;
+  const { id } = await fill(world);
+  const [before, ofBo, { generation }] = [ownRows(world, ANNA), ownRows(world, BO), store.people.account(id)];
+  const ended = await store.data.revoke(id);
+  assert.partialDeepStrictEqual(
+    ended.map(({ kind, name }) => `${kind} ${name}`),
+    ['AppPassword phone', 'Passkey laptop', 'Sessions ', 'Script away', 'FolderRight INBOX'],
+  );
+  const after = ownRows(world, ANNA);
+  const changed = Object.keys(before).filter((table) => String(before[table]) !== String(after[table]));
+  assert.deepEqual(changed.sort(), ['account', 'app_password', 'passkey', 'sieve_script']);
+  assert.deepEqual([after['app_password'], after['passkey']], [[], []]);
+  assert.deepEqual(store.scripts.of(id), [{ name: 'away', text: SCRIPT, isActive: false }]);
+  assert.ok(store.people.account(id).generation > generation);
+  assert.deepEqual(store.settings.rights(store.folderByName(id, 'INBOX')?.id ?? 0), []);
+  assert.equal(store.settings.sharedFolders(id).length, 1, 'what Bo has granted to her stays');
+  assert.deepEqual(ownRows(world, BO), ofBo);
+});
+
+test('mailbox data: revoked with more folder rights than one step takes: all of them end', async () => {
+  const world = await worldOf(1);
+  const { store } = world;
+  const { mailbox, inbox } = await makeMailbox(store, ANNA);
+  for (const granteeId of [ANYONE, idOf(world, BO)])
+    await store.settings.setRights(inbox.id, { granteeId, rights: 'l' });
+  for (let count = 0; count < CHANGE_SLICE_MESSAGES / 2; count++)
+    await store.createFolder(mailbox.id, `INBOX/${count}`);
+  const ended = await store.data.revoke(mailbox.id);
+  assert.equal(ended.filter(({ kind }) => kind === 'FolderRight').length, CHANGE_SLICE_MESSAGES + 2);
+  assert.deepEqual(store.settings.sharedFolders(idOf(world, BO)), []);
+});

@@ -1,0 +1,92 @@
+/** A mailbox's Sieve scripts, and what they remember from one message to the next (data-kind.ts). */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem } from '../../base/problem.ts';
+import { count, matching } from '../../base/wire/schemas.ts';
+import { findScript, type ScriptSet, withActive, withScript } from '../../mail/sieve/script-set.ts';
+import { MAX_MOVED_MARKS } from '../limits.ts';
+import type { Mailbox } from '../mail-store.ts';
+import { MARK_KEY_BYTES } from '../rules/rule-facts.ts';
+import { planScripts } from '../rules/scripts.ts';
+import { BY_MAILBOX, type DataKind, ONLY_MOVED, part, type Restorer } from './data-kind.ts';
+
+/** A script comes back inactive: it may be the one that a thief had set up, or an outdated automatic reply. */
+const restore: Restorer<{ readonly scripts?: ScriptSet }> = {
+  merge(state, { id }, { scripts: saved = [] }) {
+    let merged = state.queries.rules.scriptsOf(id);
+    const notes: string[] = [];
+    for (const { name, text } of saved) {
+      if (merged.some((each) => each.text === text)) continue;
+      const freeName = findScript(merged, name) === undefined ? name : `${name} (restored)`;
+      try {
+        if (findScript(merged, freeName) === undefined) {
+          merged = withScript(merged, freeName, text);
+          notes.push(`The script "${freeName}" was restored and is not active.`);
+        } else notes.push(`The script "${name}" was not restored: the mailbox has another one called "${freeName}".`);
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        notes.push(`The script "${name}" was not restored. ${error.message}`);
+      }
+    }
+    return { facts: planScripts(state, id, merged), notes };
+  },
+};
+
+export const scripts: DataKind = {
+  name: 'scripts',
+  tables: { sieve_script: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: {
+        scripts: v.optional(v.array(v.strictObject({ name: v.string(), text: v.string(), isActive: v.boolean() }))),
+      },
+      read: ({ queries }, { id }: Mailbox) => {
+        const own = queries.rules.scriptsOf(id);
+        return own.length === 0 ? {} : { scripts: [...own] };
+      },
+      plan: (state, { id }, moved) => planScripts(state, id, moved.scripts ?? []),
+    }),
+  },
+  export: ({ queries }, { id }) =>
+    queries.rules.scriptsOf(id).map(({ name, text }) => ({ path: ['sieve', `${name}.sieve`], text })),
+  restore,
+  // The text stays, so that an administrator can see what it did.
+  revoke: (state, { id }) => {
+    const own = state.queries.rules.scriptsOf(id);
+    const facts = planScripts(state, id, withActive(own, undefined));
+    return own.filter(({ isActive }) => isActive).map(({ name }) => ({ kind: 'Script', name, facts }));
+  },
+};
+
+/** Without them a move would make every correspondent get the automatic reply again. */
+export const scriptMarks: DataKind = {
+  name: 'senders answered and ids seen by scripts',
+  tables: { sieve_mark: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: {
+        marks: v.optional(
+          v.array(
+            v.strictObject({
+              key: matching(new RegExp(`^[0-9a-f]{${2 * MARK_KEY_BYTES}}$`)),
+              untilMs: count,
+              note: count,
+            }),
+          ),
+        ),
+      },
+      level: neededLevel.mailboxData,
+      isSentLast: true,
+      read: ({ queries }, { id }: Mailbox) => {
+        const longest = queries.rules.marksOf(id).sort((one, other) => other.untilMs - one.untilMs);
+        const marks = longest.slice(0, MAX_MOVED_MARKS);
+        return { marks: marks.map(({ key, untilMs, note }) => ({ key: key.toString('hex'), untilMs, note })) };
+      },
+      plan: ({ wallMs }, { id: mailboxId }, moved) => {
+        const marks = (moved.marks ?? []).map((mark) => ({ ...mark, mailboxId, key: Buffer.from(mark.key, 'hex') }));
+        return marks.length === 0 ? [] : [{ type: 'MarksSet', nowMs: Math.floor(wallMs), marks }];
+      },
+    }),
+  },
+  ...ONLY_MOVED,
+};
