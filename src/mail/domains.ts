@@ -1,7 +1,14 @@
 /** Whether an address is somebody's business, who may be bound to some domains. */
+import { canonicalDomain } from './address.ts';
 import { domainOf } from './transit/outgoing.ts';
 
 /** `domains`: canonical; undefined: all. The null sender is in none, and a subdomain is not in its parent. */
 export function isInDomains(domains: readonly string[] | undefined, address: string): boolean {
   return domains === undefined || (address.includes('@') && domains.includes(domainOf(address)));
+}
+
+/** Whether `domain` is one of `domains`, or a parent or subdomain of one. DMARC and readers treat those alike. */
+export function isRelatedDomain(domains: readonly string[], domain: string): boolean {
+  const one = `.${canonicalDomain(domain)}`;
+  return domains.map((each) => `.${canonicalDomain(each)}`).some((other) => one.endsWith(other) || other.endsWith(one));
 }

@@ -127,6 +127,7 @@ function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
         maySendAs: (sender, login) => core.maySendAs(sender, login),
         wayBack: (recipient) => core.wayBack(recipient),
         mayRedirect: () => core.knowsOrigins,
+        acceptedDomains: options.acceptedDomains,
         clientAt,
         accept,
       }),

@@ -93,6 +93,11 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'submission: blind copies are taken out',
   ],
   [
+    'A redirected message with a local author',
+    'src/transport/reception/origin.test.ts',
+    'submission: Redirect with a local author',
+  ],
+  [
     'A forged Authentication-Results',
     'src/mail/transit/authentication-results.test.ts',
     'authentication results: forged',

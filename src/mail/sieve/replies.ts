@@ -10,6 +10,7 @@ import { parseAddressList } from '../message/address-list.ts';
 import { asEncodedWords, encodeWords } from '../message/encoded-word.ts';
 import { findHeaderEnd, headerText, parseHeader } from '../message/header.ts';
 import { cutText } from '../message/raw-text.ts';
+import { lookingLikeAddresses } from '../transit/authors.ts';
 import type { Vacation } from './actions.ts';
 import { singleAddressOf } from './check-arguments.ts';
 import type { Fields } from './tested-message.ts';
@@ -72,7 +73,10 @@ export function printVacation(answered: Answered, answerer: Answerer, vacation: 
   const own = new Map(answerer.addresses.map((address) => [canonicalAddress(address), address]));
   const address = own.get(wished.find((each) => own.has(each)) ?? '') ?? answerer.addresses[0];
   const subject = vacation.subject ?? (answered.subject === '' ? 'Automated reply' : `Auto: ${answered.subject}`);
-  const head = replyHeader(answered, { name: given?.name ?? answerer.displayName, address }, subject, stamp);
+  // Many mail clients show only the name, so it must not contain another person's address.
+  const isHonest = lookingLikeAddresses(oneLine(given?.name ?? '')).every((each) => own.has(canonicalAddress(each)));
+  const name = (isHonest ? given?.name : undefined) ?? answerer.displayName;
+  const head = replyHeader(answered, { name, address }, subject, stamp);
   const entity = vacation.isMime ? mimeEntity(vacation.reason) : textEntity(vacation.reason);
   return Buffer.from([...head, ...entity].join(CRLF));
 }

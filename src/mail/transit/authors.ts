@@ -75,7 +75,7 @@ const BETWEEN_WORDS = /[\s\p{Cc}<>()[\],;:"“”„«»]+/u;
 const ADDRESS_IN_WORD = /^['‘’`]*([^@]+@[\p{L}\p{M}\p{N}-]+(?:\.[\p{L}\p{M}\p{N}-]+)+)/u;
 
 /** NFKC makes an @ of its wide and small forms. */
-function lookingLikeAddresses(text: string): readonly string[] {
+export function lookingLikeAddresses(text: string): readonly string[] {
   const words = decodeEncodedWords(text).normalize('NFKC').replace(UNSEEN, '').split(BETWEEN_WORDS);
   return words.flatMap((word) => {
     const parts = word.split('@');

@@ -1,6 +1,7 @@
 /**
  * What submission changes of a message, before anybody gets it: blind copies stay blind (RFC 5322 3.6.3), and what
- * scanners and scripts leave out is added in front (RFC 6409 8). All other bytes stay.
+ * scanners and scripts leave out is added in front (RFC 6409 8). A redirected message with a local author gets a Sender
+ * field (RFC 6409 8.1). All other bytes stay.
  */
 import type { Steps } from '../../base/turns.ts';
 import { FieldNames } from '../message/field-names.ts';
@@ -9,6 +10,7 @@ import { type MessageIdentity, missingFields } from './missing-fields.ts';
 import { printTraceHeader } from './trace-header.ts';
 
 const BLIND = new FieldNames(['bcc', 'resent-bcc']);
+const BLIND_AND_SENDER = new FieldNames(['bcc', 'resent-bcc', 'sender']);
 
 export interface SubmittedMessage {
   readonly bytes: Buffer;
@@ -16,10 +18,12 @@ export interface SubmittedMessage {
   readonly addedBytes: number;
 }
 
-/** `message`: has all of the header. */
-export function* asSubmitted(message: Buffer, identity: MessageIdentity): Steps<SubmittedMessage> {
-  const kept = withoutFields(message, yield* findFieldsInSteps(message, BLIND));
-  const missing = yield* missingFields(identity, kept);
+/** `message`: has all of the header. `sender`: an address that replaces the message's Sender fields. */
+export function* asSubmitted(message: Buffer, identity: MessageIdentity, sender?: string): Steps<SubmittedMessage> {
+  const removed = yield* findFieldsInSteps(message, sender === undefined ? BLIND : BLIND_AND_SENDER);
+  const kept = withoutFields(message, removed);
+  const named = sender === undefined ? [] : [{ name: 'Sender', value: `<${sender}>` }];
+  const missing = [...named, ...(yield* missingFields(identity, kept))];
   if (missing.length === 0) return { bytes: kept, addedBytes: 0 };
   const added = printTraceHeader(missing, kept);
   return { bytes: Buffer.concat([added, kept]), addedBytes: added.length };

@@ -136,8 +136,10 @@ class ActionPlan {
     const note = noteOfDelivery(this.#surroundings.delivery.deliveryId);
     for (const { id, seconds } of seen) this.#marks.push(this.#mark(['seen', id], seconds * 1_000, note));
     const wanted = this.#filed(actions);
-    const redirects = this.#redirects(actions.redirects);
-    const filed = redirects === undefined && wanted.length === 0 ? unruledFate(this.#landing.folder).filed : wanted;
+    const allowed = this.#despiteLock(actions.redirects);
+    const redirects = this.#redirects(allowed);
+    const isWithheld = redirects === undefined || allowed.length < actions.redirects.length;
+    const filed = isWithheld && wanted.length === 0 ? unruledFate(this.#landing.folder).filed : wanted;
     const reply = rejection === undefined ? vacation && this.#vacation(vacation) : this.#rejection(rejection);
     return { filed, redirects: redirects ?? [], marks: this.#marks, reply, rejection, notes: this.#notes };
   }
@@ -170,6 +172,14 @@ class ActionPlan {
     );
   }
 
+  /** A lock withholds the user's redirects if one of them is external. The organisation's continue. */
+  #despiteLock(addresses: readonly string[]): readonly string[] {
+    if (!addresses.some((address) => this.#isOwners(address) && !this.#isOurs(address)) || !this.#isLocked())
+      return addresses;
+    this.#notes.push(`not redirected: ${LOCKED}`);
+    return addresses.filter((address) => !this.#isOwners(address));
+  }
+
   /**
    * Undefined: they are withheld, and the message must stay. A mailbox redirects a message once. When it comes again
    * after as many hops, that is another attempt of the same delivery; after more, it has gone round.
@@ -181,28 +191,24 @@ class ActionPlan {
     const hopsBefore = noteOfMark(this.#present, this.#mailboxId, name);
     if (hopsBefore === hops) return [];
     const outside = addresses.filter((address) => !this.#isOurs(address));
-    const why = hopsBefore === undefined ? this.#whyWithheld(addresses, outside) : LOOP;
+    const why = hopsBefore === undefined ? this.#whyWithheld(addresses) : LOOP;
     if (why !== undefined) return this.#leftOut(`not redirected: ${why}`);
     for (const address of outside) this.#checkWayOut(address);
     this.#marks.push(this.#mark(name, DELIVERY_MEMORY_MS, hops));
     return addresses;
   }
 
-  #whyWithheld(addresses: readonly string[], outside: readonly string[]): string | undefined {
+  #whyWithheld(addresses: readonly string[]): string | undefined {
     const { isJunk, hops, room, sizeBytes } = this.#landing;
     if (isJunk) return SPAM;
     const own = new Set(this.#answerer().addresses.map(canonicalAddress));
     const wasHere = this.#verdict.about.fields.written('delivered-to').some((each) => own.has(canonicalAddress(each)));
     if (wasHere || hops >= MAX_REDIRECT_HOPS) return LOOP;
-    if (outside.length > 0 && this.#present.queries.accounts.of(this.#mailboxId).lockedMs !== null)
-      return 'the account is locked';
     return addresses.length > room.redirects || whyNotOut(this.#present, sizeBytes) ? NO_ROOM : undefined;
   }
 
   #checkWayOut(address: string): void {
-    const { organisation } = this.#verdict;
-    const isOwners = typeof organisation === 'string' || !organisation.redirects.includes(address);
-    if (isOwners && !this.#surroundings.scripts.redirectsOutside(this.#mailboxId))
+    if (this.#isOwners(address) && !this.#surroundings.scripts.redirectsOutside(this.#mailboxId))
       throw new ScriptError(`an administrator has forbidden redirects to other domains, such as ${shown(address)}`);
     if (!this.#isReachable(address)) throw new ScriptError(`no send connector takes mail for ${shown(address)}`);
   }
@@ -230,6 +236,7 @@ class ActionPlan {
 
   #whyNoReply(): string | undefined {
     if (this.#landing.isJunk) return SPAM;
+    if (this.#isLocked()) return LOCKED;
     if (!this.#isReachable(this.#verdict.about.sender)) return 'no send connector takes mail for its sender';
     return this.#landing.room.replies <= 0 || whyNotOut(this.#present, 0) ? NO_ROOM : undefined;
   }
@@ -250,6 +257,16 @@ class ActionPlan {
     return { displayName: mailbox.displayName, addresses, namedAs };
   }
 
+  /** Whether the redirect is the user's, not the organisation's. */
+  #isOwners(address: string): boolean {
+    const { organisation } = this.#verdict;
+    return typeof organisation === 'string' || !organisation.redirects.includes(address);
+  }
+
+  #isLocked(): boolean {
+    return this.#present.queries.accounts.of(this.#mailboxId).lockedMs !== null;
+  }
+
   #isOurs(address: string): boolean {
     return isInSite(address, this.#landing.mailbox.address, this.#surroundings.site);
   }
@@ -268,6 +285,7 @@ class ActionPlan {
 }
 
 const SPAM = 'it was taken for spam';
+const LOCKED = 'the account is locked';
 const LOOP = 'it has been here before, or has been redirected too often';
 const NO_ROOM = 'too much mail is waiting to leave';
 

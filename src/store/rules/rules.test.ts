@@ -152,6 +152,40 @@ test('rules: spam, mail that came round, and a locked account: nothing is redire
   assert.deepEqual(outboxOf(world), []);
 });
 
+test("rules: a locked account: sends no reply or notice until it is unlocked; the organisation's redirect continues", async () => {
+  const world = await rulesWorld({
+    '': 'if header :is "subject" "letter 2" { redirect :copy "archive@far.test"; }',
+    [ANNA]: 'vacation "Away."; if header :is "subject" "letter 2" { redirect "thief@far.test"; }',
+    [BO]: 'reject "Nö.";',
+  });
+  for (const address of [ANNA, BO]) await world.store.people.setLocked(idOf(world, address), true);
+  assert.deepEqual(await notesOf(world, letter(1)), ['no automatic reply: the account is locked']);
+  await world.store.deliver(letter(2));
+  const [result] = await world.store.deliver(letter(3, { recipients: [BO] }));
+  assert.equal(result?.outcome, 'refused');
+  assert.deepEqual(mailOf(world, ANNA), ['INBOX: letter 1', 'INBOX: letter 2']);
+  await world.store.people.setLocked(idOf(world, ANNA), false);
+  await world.store.deliver(letter(4));
+  assert.deepEqual(
+    outboxOf(world).map(({ to }) => to),
+    [['archive@far.test'], [STRANGER]],
+  );
+});
+
+test("rules: vacation :from with another person's address: neither the address nor the name shows it", async () => {
+  for (const [from, name] of [
+    [BO, 'anna'],
+    [`\\"Bo <${BO}>\\" <${ANNA}>`, 'anna'],
+    [`\\"bo\uff20example.test\\" <${BO}>`, 'anna'],
+    [`Anna B <${BO}>`, 'Anna B'],
+  ]) {
+    const world = await rulesWorld({ [ANNA]: `vacation :from "${from}" "Away.";` });
+    await world.store.people.rename(idOf(world, ANNA), { displayName: 'anna' });
+    await world.store.deliver(letter(1));
+    assert.deepEqual((await PostalMime.parse(outboxOf(world)[0]?.bytes ?? '')).from, { name, address: ANNA });
+  }
+});
+
 test('rules: redirects to other domains are forbidden: but for the organisation, and whom it allows', async () => {
   const script = 'redirect "a@far.test";';
   const world = await rulesWorld({ '': 'redirect :copy "archive@far.test";', [ANNA]: script, [BO]: script });

@@ -68,6 +68,57 @@ test('submission: Redirect: allowed where the newest Resent-From is hers, and kn
   assert.match(await send(header), /^550 .*Set-ClusterVersion/);
 });
 
+test('submission: Redirect with a local author: the only Sender is the user who logged in', async (t) => {
+  const { story, client, send } = await talking(t, 'submission');
+  const senders = () =>
+    story
+      .bodies()
+      .at(-1)
+      ?.match(/^Sender\b.*/gim);
+  for (const from of [
+    BOSS,
+    'BOSS@Example.COM.',
+    'boss@hr.example.com',
+    'boss@customer.test',
+    'boss@mail.customer.test',
+    'boss@xn--bcher-kva.test',
+    'boss@example\u3002com',
+    'boss@exam\u200bple.com',
+    '<boss @ (x) example . com>',
+    '<@outside.test:boss@example.com>',
+    'Boss <boss>',
+    `bo@outside.test, ${BOSS}`,
+    `${ANNA}, ${BOSS}`,
+    `Board: ${BOSS};`,
+    `"${BOSS}" <bo@outside.test>`,
+    `=?utf-8?Q?boss=EF=BC=A0example.com?= <bo@outside.test>`,
+    `bo@outside.test\r\nSender: ${BOSS}`,
+    `${BOSS}\r\nSender: bo@outside.test\r\nSENDER : ${BOSS}`,
+    `${BOSS}\r\nResent-Sender: sales@example.com`,
+  ]) {
+    const header = Buffer.from(`Resent-From: ${ANNA}\r\nFrom: ${from}`).toString('latin1');
+    assert.match(await send(header), /^250 /, from);
+    assert.deepEqual(senders(), [`Sender: <${ANNA}>`], from);
+  }
+  await sendMessage(client, `Resent-From: sales@example.com\r\nFrom: ${BOSS}\r\n\r\nx`, ['bernd@example.com'], '');
+  assert.deepEqual(senders(), [`Sender: <${ANNA}>`], 'with Send As and the null sender');
+  assert.match(await send(`Resent-From: ${ANNA}\r\nFrom: bo@outside.test\r\nFrom: ${BOSS}`), /^5/);
+});
+
+test('submission: Redirect of external mail, or of mail that she may send herself: stays unchanged', async (t) => {
+  const { story, send } = await talking(t, 'submission');
+  for (const from of [
+    'Bo <bo@outside.test>\r\nSender: list@outside.test',
+    'bo@notexample.com',
+    `${ANNA}\r\nSender: list@outside.test`,
+    'sales@example.com',
+  ]) {
+    const header = `Resent-From: ${ANNA}\r\nDate: today\r\nMessage-ID: <1@x>\r\nFrom: ${from}`;
+    assert.match(await send(header), /^250 /, from);
+    assert.equal(story.bodies().at(-1), `${header}\r\n\r\nx\r\n`);
+  }
+});
+
 test('submission: blind copies are taken out, a date and an id are added: nothing else changes', async (t) => {
   const { story, send } = await talking(t, 'submission');
   await send(`BCC : a@x.test,\r\n b@x.test\r\nFrom: ${ANNA}\r\nResent-Bcc: c@x.test\r\nbcc:\r\n\r\nBcc: text`);

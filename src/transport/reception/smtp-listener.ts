@@ -28,11 +28,10 @@ import type { ConnectionRoom } from '../../base/wire/connection-room.ts';
 import type { RecipientAnswer } from '../../directory/recipients.ts';
 import { authorsOf } from '../../mail/transit/authors.ts';
 import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
-import type { Origin } from '../../mail/transit/origin.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { isCatchAll } from '../../mail/transit/recipient-names.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
-import { asSubmitted, type SubmittedMessage } from '../../mail/transit/submitted-message.ts';
+import { asSubmitted } from '../../mail/transit/submitted-message.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
@@ -46,7 +45,7 @@ import type { CheckedMessage, ReceivedMessage, SenderChecks } from './sender-che
 import { declaredBytes, type Login, loginOf, senderOf } from './session-facts.ts';
 import { combine, type RefusedCommand, type SessionHost, SmtpSession } from './smtp-session.ts';
 import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
-import { originOfSubmitted } from './submitted-authors.ts';
+import { type Authorship, originOfSubmitted } from './submitted-authors.ts';
 import { maySendAs, refusalOfSender } from './submitted-sender.ts';
 import { traceOf } from './trace.ts';
 import { wasDeliveredToAll } from './was-delivered.ts';
@@ -67,6 +66,8 @@ export interface ReceptionPorts {
   wayBack(recipient: string): Promise<AcceptedRecipient | Exclude<WayOut, 'open'> | undefined>;
   /** As of AuthorRules. */
   mayRedirect(): boolean;
+  /** Changes in place. */
+  readonly acceptedDomains: readonly string[];
   clientAt(address: string): KnownClient;
   accept(message: IncomingMessage): Promise<Verdict>;
   /** Absent: nobody looks who a message is really from. */
@@ -355,8 +356,9 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const refusal = hasLostAccount ? replies.accountChanged : await this.#refusalOfSender(senderOf(session), session);
     if (refusal !== undefined) return { verdict: toAll(refusal) };
     const login = loginOf(session);
-    const origin = this.#refusal(message, session) ?? (await this.#originOf(message.bytes, session));
-    if (typeof origin === 'object') return { verdict: toAll(origin) };
+    const authorship = this.#refusal(message, session) ?? (await this.#originOf(message.bytes, session));
+    if ('code' in authorship) return { verdict: toAll(authorship) };
+    const { origin, needsSender = false } = authorship;
     const sender = senderOf(session);
     const [{ bytes, results }, judged] = this.#isOwnLmtp(session)
       ? [{ bytes: message.bytes, results: undefined }, NOT_JUDGED]
@@ -364,7 +366,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (judged.kind === 'stopped')
       return { verdict: toAll(judged.reply), results, spam: 'stopped by the filter', isDiscarded: true };
     const spam = judged.kind === 'judged' ? judged.status : undefined;
-    const content = login === undefined ? { bytes } : await this.#submitted(bytes, login, session);
+    const content = login === undefined ? { bytes } : await this.#submitted(bytes, login, session, needsSender);
     const acceptedMs = this.clock.wallMs();
     const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
     const facts = { login: login?.address, origin, hostName: this.#ports.hostName, mailboxes, results, spam };
@@ -419,19 +421,20 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   /** Or why a submitted message is refused. */
-  async #originOf(message: Buffer, session: SMTPServerSession): Promise<Origin | Reply> {
+  async #originOf(message: Buffer, session: SMTPServerSession): Promise<Authorship | Reply> {
     const login = loginOf(session);
-    if (login === undefined) return this.#ports.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside';
+    const { clientAt, mayRedirect, acceptedDomains } = this.#ports;
+    if (login === undefined) return { origin: clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
     const authors = await inTurns(authorsOf(message), () => sleep(this.clock, 0));
     const mayUse = (author: string) => this.#mayBeAuthor(login, author);
-    return originOfSubmitted(authors, { mayUse, mayRedirect: this.#ports.mayRedirect() });
+    return originOfSubmitted(authors, { mayUse, mayRedirect: mayRedirect(), acceptedDomains });
   }
 
-  #submitted(message: Buffer, login: Login, session: SMTPServerSession): Promise<SubmittedMessage> {
+  #submitted(message: Buffer, login: Login, session: SMTPServerSession, needsSender: boolean) {
     const acceptedMs = this.clock.wallMs();
     const id = `${acceptedMs.toString(36)}.${session.id}.${session.transaction}`;
     const identity = { id, sender: senderOf(session) || login.address, acceptedMs };
-    return inTurns(asSubmitted(message, identity), () => sleep(this.clock, 0));
+    return inTurns(asSubmitted(message, identity, needsSender ? login.address : undefined), () => sleep(this.clock, 0));
   }
 
   #stateOf(session: SMTPServerSession): SessionState {

@@ -1,6 +1,9 @@
 /** Whether somebody who has logged in may send a message with the authors that it names (mail/transit/authors.ts). */
 import type { SendAsAnswer } from '../../directory/send-as.ts';
+import { isRelatedDomain } from '../../mail/domains.ts';
 import type { Authors } from '../../mail/transit/authors.ts';
+import type { Origin } from '../../mail/transit/origin.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import { type Reply, replies } from '../replies.ts';
 
 export interface AuthorRules {
@@ -8,22 +11,37 @@ export interface AuthorRules {
   readonly mayUse: (author: string) => Promise<SendAsAnswer>;
   /** False while a hub of an earlier version may send the message: it would sign it as its author's. */
   readonly mayRedirect: boolean;
+  readonly acceptedDomains: readonly string[];
+}
+
+export interface Authorship {
+  readonly origin: Origin;
+  /** The Sender field must name the user who logged in: mail clients show that field, and hide Resent-From. */
+  readonly needsSender?: boolean;
 }
 
 /** Or why it is refused. */
 export async function originOfSubmitted(
   authors: Authors | 'not-one-from' | 'too-many',
-  { mayUse, mayRedirect }: AuthorRules,
-): Promise<'login' | 'redirect' | Reply> {
+  { mayUse, mayRedirect, acceptedDomains }: AuthorRules,
+): Promise<Authorship | Reply> {
   if (authors === 'not-one-from') return replies.notOneFrom;
   if (authors === 'too-many') return replies.tooManyAuthors;
   const resent = await firstRefusal(authors.resent ?? [], mayUse);
   const answer = resent ?? (await firstRefusal(authors.written, mayUse));
-  if (answer === undefined) return 'login';
+  if (answer === undefined) return { origin: 'login' };
   if (answer === 'undecided') return replies.sendAs.undecided;
   if (resent !== undefined || authors.resent === undefined) return replies.authorNotLogin;
-  return mayRedirect ? 'redirect' : replies.noRedirectYet;
+  if (!mayRedirect) return replies.noRedirectYet;
+  // External mail stays unchanged, because its DKIM signature may cover the Sender field.
+  const isExternal = (author: string): boolean =>
+    PLAIN_DOMAIN.test(author) && !isRelatedDomain(acceptedDomains, domainOf(author));
+  const local = authors.written.filter((author) => !isExternal(author));
+  return { origin: 'redirect', needsSender: (await firstRefusal(local, mayUse)) !== undefined };
 }
+
+/** Any other spelling, and a name without a domain, may be shown to the reader as one of our addresses. */
+const PLAIN_DOMAIN = /@[\p{L}\p{M}\p{N}-]+(?:\.[\p{L}\p{M}\p{N}-]+)+$/u;
 
 async function firstRefusal(
   authors: readonly string[],

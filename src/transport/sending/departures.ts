@@ -6,6 +6,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { inTurns } from '../../base/turns.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
+import { isRelatedDomain } from '../../mail/domains.ts';
 import { authorDomainsOf } from '../../mail/transit/authors.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { type Departure, departureOf, namedDomain } from '../../mail/transit/departure.ts';
@@ -83,9 +84,7 @@ export class Departures {
   /** Or one above or below it, which DMARC lets count as well. */
   async #namesOurDomain(message: Buffer): Promise<boolean> {
     const named = await inTurns(authorDomainsOf(message), () => sleep(this.#options.clock, 0));
-    const ours = this.#domains().map((domain) => `.${domain}`);
-    const theirs = named?.map((domain) => `.${canonicalDomain(domain)}`);
-    return theirs?.some((one) => ours.some((other) => one.endsWith(other) || other.endsWith(one))) ?? true;
+    return named?.some((domain) => isRelatedDomain(this.#options.acceptedDomains, domain)) ?? true;
   }
 
   #domains(): readonly string[] {

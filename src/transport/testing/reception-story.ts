@@ -68,6 +68,7 @@ export class ReceptionStory {
       wayBack: async (recipient) =>
         recipient.startsWith('SRS0=') ? { ...KNOWN, address: 'bo@outside.test', isOutgoing: true } : undefined,
       mayRedirect: () => this.mayRedirect,
+      acceptedDomains: ['example.com', 'mail.customer.test', 'bücher.test'],
       clientAt: () => this.known,
       accept: (message) => this.#accept(message),
       spamFilter: { judge: async () => this.spam },
