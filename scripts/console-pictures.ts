@@ -79,8 +79,9 @@ function addUsers(cluster: FakeCluster): void {
     const address = `${displayName.toLowerCase().replace(' ', '.')}@example.test`;
     cluster.mailboxes.push({ guid: `${index}`, address, displayName, createdMs: NOW_MS, quota });
   }
-  cluster.answers['last-logins'] = names.map((_, index) => ({
-    atMs: Date.now() - index * 97 * MINUTE_MS,
+  cluster.answers['last-logins'] = [...names, ...names].map((_, index) => ({
+    // Each mailbox is looked up twice: by its GUID and by its address.
+    atMs: Date.now() - Math.floor(index / 2) * 97 * MINUTE_MS,
     from: '192.0.2.7',
   }));
   cluster.copyAnswers['senders'] = { found: { guid: '0', senders: [] } };

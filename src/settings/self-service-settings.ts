@@ -19,6 +19,13 @@ export const selfServiceSettings = {
     byDefault: '',
     description: 'The web page on which users of an LDAP directory change their password; none shows no link.',
   },
+  confirmsPassword: {
+    name: 'RequirePasswordConfirmation',
+    kind: 'truth',
+    level: neededLevel.passwordConfirmation,
+    byDefault: false,
+    description: 'true: users enter their password again to add an app password or a passkey, or to forward mail.',
+  },
 } as const satisfies Settings;
 
 export type SelfServiceSettings = ValuesOf<typeof selfServiceSettings>;

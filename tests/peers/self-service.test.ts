@@ -212,6 +212,27 @@ story('a new password and a passkey both log in, and typing survives the end of 
   assert.equal(await field('Message').inputValue(), 'Half a sentence');
 });
 
+story('with password confirmation, each form that gives access asks for the password', async () => {
+  await demo.cmdlet('Set-SelfServiceSettings', { RequirePasswordConfirmation: true });
+  await page.reload();
+  for (const [view, label, value, button, done] of [
+    ['App passwords', 'Device', 'Tablet', 'Create', 'It is shown only once'],
+    ['Forwarding', 'To', BO, 'Save', `New mail is forwarded to ${BO}`],
+    ['Password', 'Passkey name', 'Key', 'Add a passkey', undefined],
+  ] as const) {
+    await open(view);
+    if (view === 'Forwarding') await field('Forward my mail').check();
+    await field(label).fill(value);
+    await field('Your password').fill('wrong');
+    await press(button);
+    await look('the password is wrong');
+    if (done === undefined) continue; // The virtual authenticator has her passkey already.
+    await field('Your password').fill(NEW_PASSWORD);
+    await press(button);
+    await sees(done);
+  }
+});
+
 story('deleted mail comes back while the active node dies', async () => {
   const client = await imapOf(ANNA, NEW_PASSWORD);
   for (const command of ['SELECT "<i>Bills"', 'STORE 1 +FLAGS (\\Deleted)', 'EXPUNGE']) await client.ok(command);

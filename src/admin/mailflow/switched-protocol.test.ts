@@ -51,7 +51,21 @@ test('self-service settings: the link for passwords is one of the web, or none',
   for (const url of ['javascript:alert(1)', 'id.example.test', 'https://a b', 'https://['])
     await assert.rejects(set(url), { code: 'ParameterInvalid' });
   await set('https://id.example.test/password?next=1');
-  assert.deepEqual(await shown(), { Enabled: false, ChangePasswordUrl: 'https://id.example.test/password?next=1' });
+  assert.deepEqual(await shown(), {
+    Enabled: false,
+    ChangePasswordUrl: 'https://id.example.test/password?next=1',
+    RequirePasswordConfirmation: false,
+  });
   await set('none');
   assert.equal((await shown())?.['ChangePasswordUrl'], null);
+});
+
+test('self-service settings: password confirmation: needs format level 8, because earlier hosts would ignore it', async () => {
+  const cluster = new FakeCluster();
+  const set = () => run(cluster, 'Set-SelfServiceSettings', { RequirePasswordConfirmation: true });
+  cluster.formatLevel = 7;
+  await assert.rejects(set(), { code: 'FormatLevelTooLow' });
+  cluster.formatLevel = 8;
+  await set();
+  assert.equal((await run(cluster, 'Get-SelfServiceSettings')).rows[0]?.['RequirePasswordConfirmation'], true);
 });

@@ -32,6 +32,8 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
       `${cannot}: nothing was given. Get-Help ${commands[protocol]} lists what there is.`,
     );
   mustWriteLevel(await context.register(), neededLevel.switchedProtocols, cannot);
+  if ('confirmsPassword' in settings)
+    mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);
   await context.changeRegister((document) => setSwitched(document, protocol, settings));
   await untilSettingsHold(context);
   for (const { host, doors: frontEnds } of await context.hostConditions()) {

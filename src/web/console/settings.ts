@@ -80,7 +80,10 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     chosenBy,
     columns: ['AutoDatabaseMountDial', 'ForcedDatabaseMountAfter', 'Failback', 'Postmaster'],
   },
-  'Set-SelfServiceSettings': { command: 'Get-SelfServiceSettings', columns: ['Enabled', 'ChangePasswordUrl'] },
+  'Set-SelfServiceSettings': {
+    command: 'Get-SelfServiceSettings',
+    columns: ['Enabled', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
+  },
   'Set-SendConnector': {
     command: 'Get-SendConnector',
     chosenBy,

@@ -6,6 +6,7 @@ import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import { BusyButton } from '../parts/focus.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
+import type { Mailbox } from './server.ts';
 import type { Asked, Change } from './state.ts';
 
 interface FieldProps<T> {
@@ -95,6 +96,31 @@ export function useFields<T extends object>(first: T) {
     onChange: (value: T[K]) => setValues((now) => ({ ...now, [key]: value })),
   });
   return { values, field, reset: () => setValues(first) };
+}
+
+/** The field for the user's password, if the administrator requires it. `take` returns the input and clears it. */
+export function useConfirmation({ confirmsPassword, address }: Mailbox) {
+  const [password, setPassword] = useState('');
+  const field = confirmsPassword && (
+    <>
+      {/* It tells a password manager which entry to fill in. */}
+      <input hidden readOnly autoComplete="username" value={address} />
+      <TextField
+        label="Your password"
+        help="Confirm that it is you."
+        type="password"
+        autoComplete="current-password"
+        required
+        value={password}
+        onChange={setPassword}
+      />
+    </>
+  );
+  const take = (): { password?: string } => {
+    setPassword('');
+    return password === '' ? {} : { password };
+  };
+  return { field, take };
 }
 
 interface FormProps {

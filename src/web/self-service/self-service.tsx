@@ -54,8 +54,8 @@ function SelfService() {
       {!isLoggedIn && <LoginView before={mailbox?.address} />}
       {isLoggedIn && !isCurrent && <main class="login">{fault === '' ? <Loading /> : <Fault text={fault} />}</main>}
       {mailbox !== undefined && (
-        // The key discards what one person has seen and typed when another logs in.
-        <div key={mailbox.address} hidden={!isCurrent}>
+        // The key discards what one person has seen and typed when another logs in, even at the same address.
+        <div key={mailbox.guid} hidden={!isCurrent}>
           <Shell mailbox={mailbox} />
         </div>
       )}

@@ -19,6 +19,10 @@ export const setSelfServiceSettings = declareCommand({
       line: 'Set-SelfServiceSettings -ChangePasswordUrl https://id.example.test/password',
       what: 'Sends LDAP users there to change their password.',
     },
+    {
+      line: 'Set-SelfServiceSettings -RequirePasswordConfirmation:true',
+      what: 'Asks users for their password before they add a credential or forward mail.',
+    },
   ],
   handler: (context, parameters) => changeSwitched(context, 'selfService', parameters),
 });

@@ -145,8 +145,16 @@ function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: Use
       Test
     </FormLink>
   );
+  const page = useRows('Get-SelfServiceSettings')?.[0];
+  const isConfirmed = page && (page['Enabled'] !== true || page['RequirePasswordConfirmation'] === true);
+  const confirm = (
+    <FormLink command="Set-SelfServiceSettings" typed={{ RequirePasswordConfirmation: 'true' }}>
+      Turn on
+    </FormLink>
+  );
   return [
     ['Create an administrator login', hasAny(useRows('Get-ExchangeAdministrator')), start(newAdministrator())],
+    ['Require password confirmation on the self-service page', isConfirmed, confirm],
     ['Add a second machine with a copy of the mail', isRedundant, null],
     ['Test a failover', isTested, test],
     ['Enable the archive, or take a backup', hasArchive || (copies && unsaved === undefined), backup],

@@ -3,21 +3,22 @@ import { useState } from 'preact/hooks';
 import { CopyButton } from '../../parts/copy.tsx';
 import { useLostFocus } from '../../parts/focus.tsx';
 import { PageHead, Panel } from '../../parts/layout.tsx';
-import { Form, Outcome, TextField } from '../forms.tsx';
-import { ask, type OutputOf } from '../server.ts';
+import { Form, Outcome, TextField, useConfirmation } from '../forms.tsx';
+import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
 import { KeyList } from './key-list.tsx';
 
 type Made = OutputOf<'add-app-password'>;
 
-export function AppPasswordsView() {
+export function AppPasswordsView({ mailbox }: { mailbox: Mailbox }) {
   const asked = useAnswer('app-passwords');
   const [adding, removing] = [useChange(asked.reload), useChange(asked.reload)];
   const [name, setName] = useState('');
   const [made, setMade] = useState<Made>();
+  const confirmation = useConfirmation(mailbox);
   const add = async (): Promise<string> => {
     removing.clear();
-    setMade(await ask('add-app-password', { name }));
+    setMade(await ask('add-app-password', { name, ...confirmation.take() }));
     setName('');
     return '';
   };
@@ -44,6 +45,7 @@ export function AppPasswordsView() {
               value={name}
               onChange={setName}
             />
+            {confirmation.field}
           </Form>
         ) : (
           <ShownOnce made={made} onDone={() => setMade(undefined)} />

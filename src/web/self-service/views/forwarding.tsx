@@ -1,11 +1,12 @@
 /** Forwarding of all new mail. The server decides which addresses are allowed; the page only says it beforehand. */
 import { PageHead } from '../../parts/layout.tsx';
-import { Answered, CheckField, Form, TextField, useFields } from '../forms.tsx';
+import { Answered, CheckField, Form, TextField, useConfirmation, useFields } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
 import { OtherScriptNote } from './other-script.tsx';
 
-export function ForwardingView({ mailbox: { forwardedTo } }: { mailbox: Mailbox }) {
+export function ForwardingView({ mailbox }: { mailbox: Mailbox }) {
+  const { forwardedTo } = mailbox;
   const asked = useAnswer('rules');
   return (
     <>
@@ -13,17 +14,19 @@ export function ForwardingView({ mailbox: { forwardedTo } }: { mailbox: Mailbox 
       {forwardedTo !== null && (
         <p class="notice weak">Your administrator forwards your mail to {forwardedTo}. You cannot change that here.</p>
       )}
-      <Answered asked={asked}>{(answer) => <ForwardingForm answer={answer} />}</Answered>
+      <Answered asked={asked}>{(answer) => <ForwardingForm mailbox={mailbox} answer={answer} />}</Answered>
     </>
   );
 }
 
-function ForwardingForm({ answer: { rules, redirectsOutside, other } }: { answer: OutputOf<'rules'> }) {
+function ForwardingForm({ mailbox, answer }: { mailbox: Mailbox; answer: OutputOf<'rules'> }) {
+  const { rules, redirectsOutside, other } = answer;
+  const confirmation = useConfirmation(mailbox);
   const { values, field } = useFields({ ...rules.forwarding, to: rules.forwarding.to.join(', ') });
   const change = useChange();
   const save = async (): Promise<string> => {
     const to = [...new Set(values.to.split(/[\s,;]+/).filter(Boolean))];
-    await ask('set-forwarding', { ...values, to });
+    await ask('set-forwarding', { ...values, to, ...confirmation.take() });
     return values.isOn ? `Saved. New mail is forwarded to ${to.join(', ')}.` : 'Saved. Forwarding is off.';
   };
   const allowed = redirectsOutside ? '' : ' Your administrator allows only addresses within your organisation.';
@@ -41,6 +44,7 @@ function ForwardingForm({ answer: { rules, redirectsOutside, other } }: { answer
             {...field('to')}
           />
           <CheckField label="Keep a copy in my mailbox" {...field('keepsCopy')} />
+          {values.isOn && confirmation.field}
         </Form>
       </div>
     </>

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { hasKeys, makeKey } from '../../parts/keys.ts';
 import { PageHead, Panel } from '../../parts/layout.tsx';
 import { Refusal } from '../../parts/request.ts';
-import { Form, Outcome, TextField, useFields } from '../forms.tsx';
+import { Form, Outcome, TextField, useConfirmation, useFields } from '../forms.tsx';
 import { ask, keepSession, type Mailbox } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
 import { KeyList } from './key-list.tsx';
@@ -16,7 +16,7 @@ export function PasswordView({ mailbox }: { mailbox: Mailbox }) {
         {mailbox.hasOwnPassword ? <PasswordForm mailbox={mailbox} /> : <Elsewhere url={mailbox.passwordUrl} />}
       </Panel>
       <Panel title="Passkeys">
-        <Passkeys />
+        <Passkeys mailbox={mailbox} />
       </Panel>
     </>
   );
@@ -64,13 +64,14 @@ function Elsewhere({ url }: { url: string }) {
   );
 }
 
-function Passkeys() {
+function Passkeys({ mailbox }: { mailbox: Mailbox }) {
   const asked = useAnswer('passkeys');
   const [adding, removing] = [useChange(asked.reload), useChange(asked.reload)];
   const [name, setName] = useState('');
+  const confirmation = useConfirmation(mailbox);
   const add = async (): Promise<string> => {
     removing.clear();
-    const { ticket, options } = await ask('offer-passkey', {});
+    const { ticket, options } = await ask('offer-passkey', confirmation.take());
     await ask('add-passkey', { ticket, name, response: { ...(await makeKey(options)) } });
     setName('');
     return 'The passkey is added. Use it the next time you log in here.';
@@ -100,6 +101,7 @@ function Passkeys() {
             value={name}
             onChange={setName}
           />
+          {confirmation.field}
         </Form>
       ) : (
         <p class="inset quiet">To add one, open this page by the name of the server in a current browser.</p>

@@ -54,6 +54,13 @@ const typed = text(4_096);
 const name = text(200);
 const keyAnswer = { ticket: text(64), response: v.record(v.string(), v.unknown()) };
 
+/** Input of the actions that give lasting access to the mailbox. It is ignored while the setting is off. */
+const confirmation = { password: v.optional(typed) };
+
+async function confirm(visit: Visit, password: string | undefined): Promise<void> {
+  if (visit.settings().confirmsPassword) await visit.logins.confirm(visit, password, visit.place);
+}
+
 /** These need no session. */
 export const entrances = {
   'log-in': entrance({ name: typed, password: typed }, ({ logins, place }, given) => logins.byPassword(given, place)),
@@ -67,6 +74,7 @@ const mailActions = {
     const { usedBytes = 0, usedMessages = 0, storageBytes = UNLIMITED, retentionMs = 0 } = quota ?? {};
     const { imap, imaps, submission, submissions, pop3s, sieve } = publicPorts(site.settings(), site.ports);
     return {
+      guid: mailbox.owner.guid,
       address,
       displayName,
       otherAddresses,
@@ -79,6 +87,7 @@ const mailActions = {
       hasOwnPassword: mailbox.owner.phc !== null,
       leastPasswordCharacters: limits.leastPasswordCharacters,
       passwordUrl: settings().passwordUrl,
+      confirmsPassword: settings().confirmsPassword,
       /** '': the cluster has no public name. */
       server: site.settings().fqdn,
       ports: { imap, imaps, submission, submissions, pop3s, sieve },
@@ -94,10 +103,15 @@ const mailActions = {
     await mailbox.change(methods.setSimpleRules, { absence });
     log('automatic replies were set', { isOn: absence.isOn });
   }),
-  'set-forwarding': action(simpleRulesSchema.entries.forwarding.entries, async ({ mailbox, log }, forwarding) => {
-    await mailbox.change(methods.setSimpleRules, { forwarding });
-    log('forwarding was set', { ...forwarding, to: forwarding.to.join(', ') });
-  }),
+  'set-forwarding': action(
+    { ...simpleRulesSchema.entries.forwarding.entries, ...confirmation },
+    async (visit, given) => {
+      const { password, ...forwarding } = given;
+      if (forwarding.isOn) await confirm(visit, password);
+      await visit.mailbox.change(methods.setSimpleRules, { forwarding });
+      visit.log('forwarding was set', { ...forwarding, to: forwarding.to.join(', ') });
+    },
+  ),
   'set-rules': action({ rules: simpleRulesSchema.entries.rules }, async ({ mailbox, log }, { rules }) => {
     await mailbox.change(methods.setSimpleRules, { rules });
     log('rules were set', { rules: rules.length });
@@ -131,9 +145,10 @@ const accountActions = {
   }),
 
   'app-passwords': action({}, ({ mailbox }) => mailbox.read(methods.appPasswords, {})),
-  'add-app-password': action({ name }, async ({ mailbox, log }, given) => {
-    const made = await mailbox.change(methods.addAppPassword, given);
-    log('an app password was created', { device: made.name });
+  'add-app-password': action({ name, ...confirmation }, async (visit, { password, ...given }) => {
+    await confirm(visit, password);
+    const made = await visit.mailbox.change(methods.addAppPassword, given);
+    visit.log('an app password was created', { device: made.name });
     return made;
   }),
   'remove-app-password': action({ name }, async ({ mailbox, log }, given) => {
@@ -144,7 +159,10 @@ const accountActions = {
   passkeys: action({}, async ({ mailbox }) =>
     (await mailbox.read(methods.passkeys, {})).map((each) => ({ name: each.name, createdMs: each.createdMs })),
   ),
-  'offer-passkey': action({}, async ({ mailbox, keys, place }) => {
+  // The password is checked before the device creates a key. Only the ticket of this response can add one.
+  'offer-passkey': action(confirmation, async (visit, { password }) => {
+    const { mailbox, keys, place } = visit;
+    await confirm(visit, password);
     const { address, guid } = await mailbox.read(methods.mailbox, {});
     const present = await mailbox.read(methods.passkeys, {});
     return await keys.offer(

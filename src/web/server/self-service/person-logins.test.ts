@@ -9,9 +9,9 @@ type World = Awaited<ReturnType<typeof pageWorld>>;
 
 const CARA = { id: 'cara', identity: 'cara-guid', displayName: 'Cara', addresses: ['cara@example.test'] };
 
-async function addPasskey({ ask }: World, session: string, name = 'Phone') {
+async function addPasskey({ ask }: World, session: string, name = 'Phone', confirmation = {}) {
   const key = softwarePasskey(`https://${HOST}`, 'example.test');
-  const offer = await ask(session, 'offer-passkey');
+  const offer = await ask(session, 'offer-passkey', confirmation);
   await ask(session, 'add-passkey', { ticket: offer.ticket, name, response: key.make(offer.options) });
   return async (how?: Parameters<typeof key.sign>[1]): Promise<string> => {
     const { ticket, options } = await ask('', 'ask-passkey');
@@ -145,4 +145,43 @@ test("self-service: passkey: an answer counts once, and nobody's question serves
   await assert.rejects(ask('', 'answer-passkey', answer), /403/);
   for (const response of [{}, { response: 7 }, { response: { userHandle: [] } }])
     await assert.rejects(ask('', 'answer-passkey', { ticket: (await ask('', 'ask-passkey')).ticket, response }), /403/);
+});
+
+test("self-service: password confirmation: a credential or a forwarding needs the owner's own password", async () => {
+  const { ask, post, enter, isOpen, pageSettings, first, anna, clock, logged } = await pageWorld();
+  const session = await enter(ANNA);
+  const app = await ask(session, 'add-app-password', { name: 'Phone', password: 'ignored while it is off' });
+  pageSettings.confirmsPassword = true;
+  const forwarding = { isOn: true, to: [BO], keepsCopy: true };
+  const guarded = { 'add-app-password': { name: 'Tablet' }, 'offer-passkey': {}, 'set-forwarding': forwarding };
+  const records = first.journal.records.length;
+  let delayMs = 0;
+  for (const [name, input] of Object.entries(guarded)) {
+    assert.match((await post(session, name, input)).body, /PasswordNeeded/);
+    assert.match((await post(session, name, { ...input, password: app.password })).body, /PasswordRefused/);
+    const beganMs = clock.monotonicMs();
+    assert.match((await post(session, name, { ...input, password: 'guess' })).body, /PasswordRefused/);
+    delayMs = clock.monotonicMs() - beganMs;
+  }
+  assert.ok(delayMs >= 400, 'the third wrong password from this address');
+  assert.deepEqual([first.journal.records.length, await isOpen(session)], [records, true]);
+  await first.store.people.rename(anna.id, { address: 'berg@example.test', removed: [ANNA] });
+  for (const [name, input] of Object.entries(guarded))
+    assert.equal((await post(session, name, { ...input, password: PASSWORD })).statusCode, 200);
+  await ask(session, 'set-forwarding', { ...forwarding, isOn: false });
+  await ask(session, 'remove-app-password', { name: 'Tablet' });
+  assert.doesNotMatch(JSON.stringify(logged), new RegExp(`${PASSWORD}|guess`));
+});
+
+test('self-service: password confirmation: works for a user of a directory, and after a login with a passkey', async () => {
+  const world = await pageWorld();
+  const { ask, enter, directory, pageSettings } = world;
+  directory.people.push(CARA);
+  pageSettings.confirmsPassword = true;
+  for (const user of ['cara', ANNA]) {
+    const byKey = await addPasskey(world, await enter(user), 'Phone', { password: PASSWORD });
+    const session = await byKey();
+    await assert.rejects(ask(session, 'add-app-password', { name: 'Phone', password: 'guess' }), /password is wrong/);
+    await ask(session, 'add-app-password', { name: 'Phone', password: PASSWORD });
+  }
 });

@@ -56,7 +56,7 @@ export class PersonLogins {
     if (login.outcome === 'ok' && login.delegate !== undefined)
       throw refused('this page is for your own mailbox only. Use your own address');
     this.#options.onLogin(login, { from: remoteAddress });
-    return this.#begin(login, 'the address or the password is wrong');
+    return this.#begin(login, 'the address or the password is wrong', { name: given.name });
   }
 
   askPasskey(place: BrowserPlace): Promise<KeyQuestion> {
@@ -69,7 +69,7 @@ export class PersonLogins {
     const proved = await this.#checkPasskey(given, place);
     const login = await (proved === undefined ? authenticator.refuse(from) : authenticator.admit(proved, from));
     onLogin(login, { from, passkey: proved?.passkey.name });
-    return this.#begin(login, 'this passkey is not accepted. Use your password', proved?.passkey.id);
+    return this.#begin(login, 'this passkey is not accepted. Use your password', { passkey: proved?.passkey.id });
   }
 
   /** Undefined: no passkey of the mailbox that it names has signed it. */
@@ -90,24 +90,47 @@ export class PersonLogins {
 
   /** All sessions end with the old password, also this one. Problem('PasswordRefused') */
   async changePassword(
-    { mailbox }: Person,
+    person: Person,
     { current, next }: { current: string; next: string },
-    { remoteAddress }: BrowserPlace,
+    place: BrowserPlace,
   ): Promise<void> {
-    const { authenticator, credentialOf } = this.#options;
+    const { mailbox } = person;
+    const { credentialOf } = this.#options;
     const fault = mailbox.owner.phc === null ? 'it is kept in your directory. Change it there' : passwordFault(next);
     if (fault !== undefined) throw notChanged(fault);
-    const { address } = await mailbox.read(ownerMethods.mailbox, {});
-    const login = await authenticator.verify({ user: address, password: current, remoteAddress });
-    if (login.outcome === 'unavailable') throw unavailable();
-    const [held] = login.outcome === 'ok' && login.appPassword === undefined ? authenticator.heldBy(login) : [];
-    if (held?.guid !== mailbox.owner.guid) throw notChanged('the current password is wrong. Type it again');
+    if (!(await this.#isOwnPassword(person, current, place)))
+      throw notChanged('the current password is wrong. Type it again');
     const made = await this.#hashes.run(mailbox.owner.guid, async () => ({ credential: await credentialOf(next) }));
     if (made === undefined) throw unavailable();
     await mailbox.change(ownerMethods.setCredential, made);
   }
 
-  #begin(login: LoginResult, whyNot: string, passkey?: string): Entered {
+  /** Proves that the user at the keyboard owns the session. Problem('PasswordNeeded' | 'PasswordRefused') */
+  async confirm(person: Person, password: string | undefined, place: BrowserPlace): Promise<void> {
+    if (password === undefined || password === '') {
+      const next = 'Enter it. If the form has no field for it, reload the page.';
+      throw new Problem('PasswordNeeded', `Cannot make this change: it needs your password. ${next}`);
+    }
+    if (!(await this.#isOwnPassword(person, password, place)))
+      throw new Problem('PasswordRefused', 'Cannot make this change: the password is wrong. Type it again.');
+  }
+
+  /** An app password does not count. A wrong password is delayed like a failed login. */
+  async #isOwnPassword({ mailbox, directoryName }: Person, password: string, { remoteAddress }: BrowserPlace) {
+    const { authenticator } = this.#options;
+    // A directory may accept only the user name, and the address of the login may be another user's by now.
+    const user = directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;
+    const login = await authenticator.verify({ user, password, remoteAddress });
+    if (login.outcome === 'unavailable') throw unavailable();
+    const [held] = login.outcome === 'ok' && login.appPassword === undefined ? authenticator.heldBy(login) : [];
+    return held?.guid === mailbox.owner.guid;
+  }
+
+  #begin(
+    login: LoginResult,
+    whyNot: string,
+    { name, passkey }: { name?: string; passkey?: string | undefined },
+  ): Entered {
     const { authenticator, finders } = this.#options;
     if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unavailable();
     const { guid, phc = null } = authenticator.heldBy(login)[0] ?? {};
@@ -115,7 +138,12 @@ export class PersonLogins {
     const owner: Owner = { guid, phc, passkey };
     const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));
     const watch = (end: () => void) => authenticator.watch(login, end);
-    return { session: this.#sessions.begin({ address: login.address, mailbox }, watch) };
+    return {
+      session: this.#sessions.begin(
+        { address: login.address, mailbox, directoryName: phc === null ? name : undefined },
+        watch,
+      ),
+    };
   }
 }
 

@@ -14,6 +14,8 @@ export interface Person {
   /** As at the login. It is for the log: the mailbox is not found by it. */
   readonly address: string;
   readonly mailbox: OwnMailbox;
+  /** The name by which a directory has accepted the user. Absent: the password is stored here. */
+  readonly directoryName?: string | undefined;
 }
 
 interface Session {

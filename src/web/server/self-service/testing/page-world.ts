@@ -25,6 +25,7 @@ export async function pageWorld() {
   const ports = { smtp: 25, submission: 587, imap: 143, imaps: 993, api: 80, selfService: 444 };
   const settings = () => ({ ...defaultInternetSettings, fqdn: 'mail.example.test' });
   const site = { settings, acceptedDomains, ports, isServing: async () => true };
+  const pageSettings = { isEnabled: true, passwordUrl: 'https://id.example.test/password', confirmsPassword: false };
   const app = createSelfService(
     {
       authenticator,
@@ -34,7 +35,7 @@ export async function pageWorld() {
       onLogin: () => undefined,
       recentLogins: async () => hostLogins,
       site,
-      settings: () => ({ isEnabled: true, passwordUrl: 'https://id.example.test/password' }),
+      settings: () => pageSettings,
       files: { script: '', style: '' },
       clock,
       random,
@@ -54,5 +55,5 @@ export async function pageWorld() {
   };
   const enter = async (name: string, password = PASSWORD) => (await ask('', 'log-in', { name, password })).session;
   const isOpen = async (session: string) => (await post(session, 'mailbox')).statusCode === 200;
-  return { ...world, app, site, anna, bo, logged, hostLogins, post, ask, enter, isOpen };
+  return { ...world, app, site, pageSettings, anna, bo, logged, hostLogins, post, ask, enter, isOpen };
 }
