@@ -70,6 +70,8 @@ export interface Command {
   /** Other names of a parameter, for those who know them from Exchange. */
   readonly aliases: Readonly<Record<string, string>>;
   readonly permission: Permission;
+  /** Names the use that these parameters ask for, if only a Server Administrator may do that. */
+  readonly serverOnlyUse?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
   /** Absent: it is closed to administrators who are bound to domains. */
   readonly confinedTo?: Confinement;
   /** Optional parameters that are closed to them all the same. */
@@ -116,6 +118,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
   readonly positional?: readonly (keyof Shape & string)[];
   readonly aliases?: Readonly<Record<string, keyof Shape & string>>;
   readonly permission: Permission;
+  readonly serverOnlyUse?: NonNullable<Command['serverOnlyUse']>;
   readonly confinedTo?: Confinement;
   readonly unboundOnly?: readonly string[];
   readonly prepare?: NonNullable<Command['prepare']>;

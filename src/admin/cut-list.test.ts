@@ -25,6 +25,8 @@ function clusterWithThreeOfEach(): FakeCluster {
   cluster.copyAnswers['groups'] = people.map((each) => ({ ...each, otherAddresses: [], members: 0 }));
   cluster.copyAnswers['deleted-items'] = [1, 2, 3].map((uid) => ({ ...item, uid }));
   cluster.copyAnswers['outgoing-messages'] = ['1', '2', '3'].map((id) => ({ ...message, id }));
+  const entries = people.map(({ address }) => ({ type: 'Forwarding', mailbox: address, name: 'x@far.test' }));
+  cluster.copyAnswers['external-forwardings'] = { entries, next: null };
   const events = ['1', '2', '3'].map((id) => ({ id, atMs: 0, kind: 'SEND', sender: '', recipients: [] }));
   const origin = { host: 'hub1', caller: 'ada', source: 'Shell', address: null, parameters: {}, object: null };
   cluster.answers['search-audit-log'] = events.map(({ id, atMs }) => ({ ...origin, id, atMs, command: 'Set-Cluster' }));

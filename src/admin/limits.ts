@@ -77,6 +77,8 @@ export const adminLimits = {
   commandBytes: 16 * 1024 * 1024,
   /** Further ones are lines of progress only. */
   warningsInAnswer: 100,
+  /** Targets, users or devices that one warning names. */
+  namesInWarning: 25,
   /** Command-line words that are looked at. */
   maxArguments: 200,
   httpRequestTimeoutMs: 30_000,

@@ -103,6 +103,8 @@ test('registry: every row that a command returns has exactly its columns', async
     'sieve-scripts': [{ name: 'a@example.test', text: 'keep;', isActive: true }],
     'sieve-config': { redirectsOutside: true },
   });
+  const entries = [{ type: 'Forwarding', mailbox: 'a@example.test', name: 'x@far.test' }];
+  cluster.copyAnswers['external-forwardings'] = { entries, next: null };
   cluster.copyAnswers['senders'] = { found: { guid: '1', senders: ['1'] } };
   const queue = { messages: 1, isHeld: false, nextAttemptMs: null, lastReply: '' };
   cluster.copyAnswers['outgoing-queues'] = [{ ...queue, domain: 'a@example.test' }];

@@ -102,12 +102,11 @@ export async function execute(whole: AdminContext, request: unknown, held: Permi
   const { name, values } = readRequest(request);
   const command = registry.find(name);
   const context = contextFor(whole, command, Object.keys(values));
-  if (!isAllowed(command.permission, held)) {
-    const state = `it needs the role ${command.permission}, and you have ${held}`;
-    throw new Problem('PermissionDenied', `Cannot run ${command.name}: ${state}`);
-  }
+  mustHaveRole(command.permission, held, `Cannot run ${command.name}`);
   const { whatIf, ...given } = takeWhatIf(command, values);
   const parameters = validate(command, given.values);
+  const serverOnlyUse = command.serverOnlyUse?.(parameters);
+  if (serverOnlyUse !== undefined) mustHaveRole('Server Administrator', held, `Cannot ${serverOnlyUse}`);
   if (whatIf) return { rows: [], whatIf: await whatWouldBeDone(context, command, parameters) };
   try {
     await command.prepare?.(whole);
@@ -115,6 +114,11 @@ export async function execute(whole: AdminContext, request: unknown, held: Permi
   } catch (error) {
     throw isUnanswered(error) ? withNextStep(error, command.change !== undefined) : error;
   }
+}
+
+function mustHaveRole(needed: Permission, held: Permission, cannot: string): void {
+  if (!isAllowed(needed, held))
+    throw new Problem('PermissionDenied', `${cannot}: it needs the role ${needed}, and you have ${held}`);
 }
 
 async function whatWouldBeDone(

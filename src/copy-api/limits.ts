@@ -57,6 +57,13 @@ export const directoryLimits = {
   namesATurn: 256,
   /** The same with their sizes alone. */
   sizesATurn: 2_000,
+  /** Mailboxes whose scripts a copy parses in one turn, and mailboxes that one page of forwardings covers. */
+  scriptOwnersATurn: 8,
+  scriptOwnersAPage: 2_000,
+  /** Redirects that are listed for one mailbox, folders that are named for one right, and entries in one response. */
+  listedRedirects: 100,
+  listedFolders: 10,
+  accessEntriesAPage: 10_000,
   /** Storage groups that were chosen for new addresses: in one question, kept at most, and for how long. */
   claimsAtOnce: 100,
   maxPlaceClaims: 50_000,

@@ -23,6 +23,7 @@ import type { MailSite } from '../mail/transit/site.ts';
 import { noTracking, type Track } from '../mail/transit/tracking.ts';
 import type { Destination } from '../store/delivery/plan-delivery.ts';
 import { accessAnswers } from './access-answers.ts';
+import { reviewAnswers } from './access-review.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
 import { deletedItemAnswers } from './deleted-item-answers.ts';
 import { groupAnswers } from './group-answers.ts';
@@ -62,6 +63,7 @@ export const copyAnswers: readonly CopyAnswer[] = [
   ...groupAnswers,
   ...sendAsAnswers,
   ...accessAnswers,
+  ...reviewAnswers,
   ...ruleAnswers,
   ...deletedItemAnswers,
   ownerAnswer([...peopleAnswers, ...accessAnswers, ...ruleAnswers, ...deletedItemAnswers]),

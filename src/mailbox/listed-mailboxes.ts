@@ -76,7 +76,7 @@ function briefly(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   return { ...shownNames(mailbox), otherAddresses: store.people.addressesOf(mailbox.id) };
 }
 
-function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
+export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   const { lockedMs } = store.people.account(mailbox.id);
   const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.people.recipients(mailbox.id) ?? {};
   const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];

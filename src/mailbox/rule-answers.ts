@@ -48,7 +48,11 @@ export const ruleAnswers: readonly CopyAnswer[] = [
 ];
 
 function activated(scripts: ScriptSet, name: string, isActive: boolean): ScriptSet {
-  if (scriptCalled(scripts, name).isActive === isActive) return scripts;
+  const script = scriptCalled(scripts, name);
+  const { rules, other } = readSimpleRules(scripts);
+  // The script of the automatic replies has taken this one's place and includes it, so it runs although it is inactive.
+  if (!isActive && !script.isActive && other === script) return withSimpleRules(withActive(scripts, undefined), rules);
+  if (script.isActive === isActive) return scripts;
   return withActive(scripts, isActive ? name : undefined);
 }
 

@@ -73,6 +73,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
     read: parts.read,
     lastLogins: (addresses) => parts.lastLogins.of(addresses),
     recentLogins: (account) => parts.lastLogins.recent(account),
+    openSessions: (guid) => parts.sessions.of(guid),
     onSettings: async () => {
       watch.lookNow();
       await Promise.all([api.followSettings(), ...switched.map((front) => front.follow())]);

@@ -139,6 +139,7 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleDuti
     read: parts.read,
     lastLogins: (addresses) => lastLogins.of(addresses),
     recentLogins: (account) => lastLogins.recent(account),
+    openSessions: (guid) => parts.sessions.of(guid),
     probe: () => queues.probe(),
   });
 }

@@ -28,6 +28,7 @@ import { countedLogins } from '../node/roles/counted-logins.ts';
 import { readDerivedKey } from '../node/roles/heartbeat-key.ts';
 import { LastLogins } from '../node/roles/last-logins.ts';
 import { endOnInternalError, type RoleDuties, type RoleReport } from '../node/roles/lifeline.ts';
+import { OpenSessions } from '../node/roles/open-sessions.ts';
 import { notedSettings } from '../node/roles/register-notes.ts';
 import { RoleTraffic } from '../node/roles/role-traffic.ts';
 import { belongsTo } from '../node/service/host-callers.ts';
@@ -58,6 +59,7 @@ export interface RoleParts {
   /** Tells of each later one, from now on. */
   readonly watchCertificate: (onRenewed: (identity: Identity) => void) => ReturnType<typeof watchClientCertificate>;
   readonly lastLogins: LastLogins;
+  readonly sessions: OpenSessions;
   readonly internet: () => InternetSettings;
   /** For every port that clients come to. */
   readonly proxied: ProxiedConnections;
@@ -125,7 +127,8 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
 
 function loginParts(authenticator: Authenticator, path: string, logger: Logger) {
   const lastLogins = new LastLogins({ path, clock: machineClock, logger });
-  const counts = { authenticator, traffic: new RoleTraffic(), lastLogins };
+  const sessions = new OpenSessions(authenticator, machineClock);
+  const counts = { authenticator, traffic: new RoleTraffic(), lastLogins, sessions };
   return { ...counts, loginsBy: (protocol: string) => countedLogins(counts, protocol) };
 }
 

@@ -195,7 +195,15 @@ test('console: a user and a group by keyboard: from New to Delete and Restore', 
     const reply = `Set-MailboxAutoReplyConfiguration -Identity ${bo} -InternalMessage '${note}'`;
     await run(/^Edit automatic replies/, { Text: note }, reply, 'Automatic replies saved.');
     assert.equal((await one('Get-MailboxAutoReplyConfiguration', { Identity: bo }))['InternalMessage'], note);
+    const Script = 'redirect "thief@far.test";';
+    await demo.cmdlet('Set-SieveScript', { Identity: 'mine', Mailbox: bo, Script, Active: true });
     await run(/^Add alias/, { 'Alias address': 'b@example.test' }, `${set} -AddEmailAddress b@example.test`, 'added.');
+    const forwarding = page.getByRole('region', { name: 'Forwarding' });
+    await forwarding.getByText('thief@far.test').waitFor();
+    assert.equal(await forwarding.getByText('Not set').count(), 0);
+    await page.getByRole('row', { name: /^Redirect by a rule thief@far.test External/ }).waitFor();
+    await run(/^Revoke access/, {}, `Revoke-MailboxAccess -Identity ${bo}`, 'Access revoked.');
+    await forwarding.getByText('Not set').waitFor();
     await run(/^Remove alias/, {}, `${set} -RemoveEmailAddress b@example.test`, 'Alias removed.');
     await run(/^Add sender/, { User: 'user1' }, `Add-ADPermission -Identity ${bo} -User user1`, 'granted.');
     await run(/^Remove sender/, {}, `Remove-ADPermission -Identity ${bo} -User user1@example.test`, 'revoked.');

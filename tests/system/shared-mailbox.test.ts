@@ -78,6 +78,12 @@ test('shared mailbox: in another storage group, then in hers: she opens it until
   const last = async (Identity: string) => (await demo.cmdlet('Get-MailboxStatistics', { Identity }))[0] ?? {};
   assert.equal((await last(INFO))['LastLoggedOnUserAccount'], ANNA);
   assert.equal((await last(ANNA))['LastLogonAppPassword'], 'Phone');
+  const sessions = async (Identity: string) =>
+    (await demo.cmdlet('Get-MailboxAccess', { Identity })).filter((row) => row['Type'] === 'Session');
+  assert.match(
+    JSON.stringify(await sessions(INFO)),
+    /IMAP from [^}]*user1@example.test in info@example.test, app password Phone/,
+  );
 
   const TargetMachine = otherNode(active);
   await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine, MoveComment: 'test' });
@@ -97,4 +103,6 @@ test('shared mailbox: in another storage group, then in hers: she opens it until
   await ended(again);
   assert.doesNotMatch(await said(own, 'LIST "" *'), /Other Users/);
   assert.equal(await sendsAsInfo(demo, `\0${ANNA}\0demo`), false);
+  assert.match(JSON.stringify(await demo.cmdlet('Revoke-MailboxAccess', { Identity: ANNA })), /IMAP from/);
+  await ended(own);
 });

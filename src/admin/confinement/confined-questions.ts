@@ -2,6 +2,7 @@
  * Every question that a command may ask a copy or a host for an administrator who is bound to domains, each with what
  * keeps it to them (confinement.ts). One that is not listed is refused.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
@@ -12,12 +13,14 @@ import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
+import { reviewMethods } from '../../copy-api/review-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { hostMethods } from '../host-methods.ts';
 import { type DomainView, notForDomains, ownAmong, ownGuids, withoutOthers } from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
+import { openSessionsMethod } from '../people/access/session-methods.ts';
 import { lastLoginsMethod } from '../people/login-methods.ts';
 import { auditMethods } from '../security/audit-methods.ts';
 
@@ -124,6 +127,11 @@ const sharedRules: readonly Rule[] = [
     const next = [...before.filter((guid) => !own.includes(guid)), ...senders.filter((guid) => own.includes(guid))];
     await ask(people.setSenders, { address, senders: next });
   }),
+  rule(reviewMethods.access, async (question, ask, view) => {
+    const found = await ask(reviewMethods.access, { ...question, domains: view.domains });
+    const own = await ownGuids(view, [...new Set(found.entries.flatMap(({ guid }) => guid ?? []))]);
+    return { ...found, entries: found.entries.filter(({ guid }) => guid === undefined || own.includes(guid)) };
+  }),
   rule(accessMethods.delegates, async (question, ask, view) => {
     mustBeOwn(view, question.address);
     return await ownGuids(view, await ask(accessMethods.delegates, question));
@@ -175,6 +183,10 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ofOwner(ruleMethods.setScript),
   ofOwner(ruleMethods.removeScript),
   withDomains(people.forwardMailbox),
+  withDomains(reviewMethods.grants),
+  withDomains(reviewMethods.revoke),
+  withDomains(reviewMethods.externalForwardings),
+  withDomains(reviewMethods.redirectTargets),
   withDomains(people.createGroup),
   withDomains(people.changeMembers),
   rule(queues, (_, ask, { domains }) => ask(queuesOfSenders, domains)),
@@ -197,6 +209,11 @@ const hostRules = new Map<Method, Rule[1]>([
     mustBeOwn(view, ...question.addresses);
     return ask(hostMethods.cachedAddresses, question);
   }),
+  rule(openSessionsMethod, async (question, ask, { domains }) =>
+    (await ask(openSessionsMethod, question)).filter(({ user, mailbox }) =>
+      [user, mailbox].every((address) => isInDomains(domains, address)),
+    ),
+  ),
   rule(lastLoginsMethod, async (names, ask, view) => {
     mustBeOwn(view, ...names.filter((name) => name.includes('@')));
     const isOwn = (address = '') => isInDomains(view.domains, address);

@@ -27,11 +27,3 @@ export async function appPasswordsOf(context: AdminContext, { group, mailbox }: 
   if (formatLevelOf(await context.register()) < neededLevel.mailboxAccess) return [];
   return await context.askActiveCopy(group.name, accessMethods.appPasswords, { address: mailbox.address });
 }
-
-/** Whoever resets a stolen password must know that the thief may have made himself another. */
-export async function warnOfAppPasswords(context: AdminContext, found: FoundMailbox): Promise<void> {
-  const names = (await appPasswordsOf(context, found)).map((each) => each.name).join(', ');
-  if (names === '') return;
-  const { address } = found.mailbox;
-  context.reportProgress(`Warning: the app passwords of ${address} stay valid (${names}). See Remove-AppPassword`);
-}

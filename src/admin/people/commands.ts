@@ -10,6 +10,7 @@ export { getDistributionGroup } from './commands/get-distribution-group.ts';
 export { getDistributionGroupMember } from './commands/get-distribution-group-member.ts';
 export { getLdapDirectory } from './commands/get-ldap-directory.ts';
 export { getMailbox } from './commands/get-mailbox.ts';
+export { getMailboxAccess } from './commands/get-mailbox-access.ts';
 export { getMailboxPermission } from './commands/get-mailbox-permission.ts';
 export { getMailboxStatistics } from './commands/get-mailbox-statistics.ts';
 export { getPasskey } from './commands/get-passkey.ts';
@@ -30,6 +31,7 @@ export { removeMailboxPermission } from './commands/remove-mailbox-permission.ts
 export { removePasskey } from './commands/remove-passkey.ts';
 export { restoreMailbox } from './commands/restore-mailbox.ts';
 export { restoreRecoverableItems } from './commands/restore-recoverable-items.ts';
+export { revokeMailboxAccess } from './commands/revoke-mailbox-access.ts';
 export { setDistributionGroup } from './commands/set-distribution-group.ts';
 export { setLdapDirectory } from './commands/set-ldap-directory.ts';
 export { setMailbox } from './commands/set-mailbox.ts';

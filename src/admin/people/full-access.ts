@@ -68,7 +68,10 @@ export async function grantAccess(context: AdminContext, change: Change): Promis
 }
 
 /** Problem('PermissionNotFound' | 'ParameterInvalid') */
-export async function revokeAccess(context: AdminContext, change: Change): Promise<void> {
+export async function revokeAccess(
+  context: AdminContext,
+  change: Change,
+): Promise<{ opened: FoundMailbox; guid: string }> {
   const opened = await findOpened(context, change);
   const { address } = opened.mailbox;
   const [delegates, senders] = [await delegatesOf(context, opened), await sendersOf(context, opened)];
@@ -84,6 +87,7 @@ export async function revokeAccess(context: AdminContext, change: Change): Promi
   await setDelegate(context, opened, guid, false);
   if (others.length < senders.length && !change.SendAs)
     context.reportProgress(`Warning: ${change.User} may still send as ${address}. Remove-ADPermission ends that`);
+  return { opened, guid };
 }
 
 /** Send As for a person's address is left to the role that has Add-ADPermission. */

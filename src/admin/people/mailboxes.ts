@@ -204,7 +204,7 @@ export const mailboxColumns: readonly Column[] = [
     description: 'Whether it is locked: logins are refused, mail is still received.',
   },
   { name: 'WhenAccountDisabled', type: 'time', description: 'When it was locked; null if it is not.' },
-  { name: 'ForwardingAddress', type: 'text', description: 'Where its mail is forwarded.' },
+  { name: 'ForwardingAddress', type: 'text', description: 'Where an administrator has forwarded its mail.' },
   {
     name: 'DeliverToMailboxAndForward',
     type: 'boolean',

@@ -12,10 +12,3 @@ export async function passkeysOf(context: AdminContext, { group, mailbox }: Foun
   if (formatLevelOf(await context.register()) < neededLevel.selfService) return [];
   return await context.askActiveCopy(group.name, accessMethods.passkeys, { address: mailbox.address });
 }
-
-/** Whoever resets a stolen password must know that the thief may have added one. */
-export async function warnOfPasskeys(context: AdminContext, found: FoundMailbox): Promise<void> {
-  const names = (await passkeysOf(context, found)).map((each) => each.name).join(', ');
-  if (names === '') return;
-  context.reportProgress(`Warning: the passkeys of ${found.mailbox.address} stay valid (${names}). See Remove-Passkey`);
-}

@@ -7,6 +7,7 @@ import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import type { AdminContext } from '../context.ts';
 import { notForDomains } from '../hosting/domain-view.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
+import { accessAfter, warnOfRemainingAccess } from '../people/access/remaining-access.ts';
 import { findMailbox } from '../people/mailboxes.ts';
 import { name } from '../schemas.ts';
 
@@ -17,6 +18,18 @@ export const scriptOwner = name(
 
 export function ownerText(mailbox: string | undefined): string {
   return mailbox ?? 'the organisation';
+}
+
+/** The help desk may turn a user's scripts on and off, and remove them. */
+export function serverOnlyScriptUse(parameters: Readonly<Record<string, unknown>>): string | undefined {
+  if (parameters['Mailbox'] === undefined) return "change the organisation's scripts";
+  return parameters['Script'] === undefined ? undefined : 'upload a script';
+}
+
+/** A script that is turned off still runs if another one includes it, and another one may redirect too. */
+export async function warnOfRemainingRules(context: AdminContext, identity: string | undefined): Promise<void> {
+  if (identity === undefined) return;
+  await warnOfRemainingAccess(context, await findMailbox(context, identity), accessAfter.ruleChange);
 }
 
 export async function scriptsOf(context: AdminContext, identity: string | undefined): Promise<ScriptSet> {

@@ -7,6 +7,11 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'app-passwords': [],
   'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
   passkeys: [],
+  'mailbox-access': { entries: [], hasPassword: true, isLocked: false, isShared: false },
+  'mailbox-grants': [],
+  'revoke-mailbox-access': [],
+  'redirect-targets': [],
+  'external-forwardings': { entries: [], next: null },
   'removed-mailboxes': [],
   'outgoing-queues': [],
   'people-settings': { settings: null },
@@ -16,6 +21,7 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
 /** Of a host, about its copy's files. */
 export const filesAnswers: Readonly<Record<string, unknown>> = {
   'last-logins': [],
+  'open-sessions': [],
   'lock-storage': { isHeld: true },
   'return-quarantined': 1,
   'compare-copy': [

@@ -119,6 +119,11 @@ export function withSimpleRules(scripts: ScriptSet, rules: SimpleRules): ScriptS
   return withActive(written, isAnyOn ? name : alsoRuns);
 }
 
+/** Returns the name of the script that the form has written, if there is one. */
+export function simpleScriptName(scripts: ScriptSet): string | undefined {
+  return findOurs(scripts)?.script.name;
+}
+
 function freeName(scripts: ScriptSet, number = 1): string {
   const name = number === 1 ? NAME : `${NAME}-${number}`;
   return findScript(scripts, name) === undefined ? name : freeName(scripts, number + 1);

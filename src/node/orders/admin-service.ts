@@ -15,6 +15,7 @@ import {
   transferMethods,
 } from '../../admin/host-methods.ts';
 import { adminLimits } from '../../admin/limits.ts';
+import { openSessionsMethod } from '../../admin/people/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/people/login-methods.ts';
 import { type AdminAnswer, execute, isAllowed } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
@@ -478,6 +479,7 @@ export class AdminService {
 function loginAnswers(frontEnds: AdminServiceOptions['frontEnds']): readonly HostAnswer[] {
   return [
     answering(lastLoginsMethod, (addresses) => frontEnds.lastLogins(addresses)),
+    answering(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
     answering(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
   ];
 }

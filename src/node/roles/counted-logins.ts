@@ -2,12 +2,14 @@
 import type { Authenticator, LoginRequest, LoginResult, Logins } from '../../directory/login/authentication.ts';
 import type { LoginExchange, LoginStep } from '../../directory/login/scram-logins.ts';
 import type { LastLogins } from './last-logins.ts';
+import type { OpenSessions } from './open-sessions.ts';
 import type { RoleTraffic } from './role-traffic.ts';
 
 export interface LoginCounts {
   readonly authenticator: Authenticator;
   readonly traffic: RoleTraffic;
   readonly lastLogins: LastLogins;
+  readonly sessions: OpenSessions;
 }
 
 interface LoginWay {
@@ -19,6 +21,7 @@ interface LoginWay {
 
 export function countLogin(counts: LoginCounts, result: LoginResult, { from, ...way }: LoginWay): void {
   const { authenticator, traffic, lastLogins } = counts;
+  counts.sessions.noteLogin(result, { from, ...way });
   traffic.loggedIn(result.outcome);
   if (result.outcome !== 'ok') return;
   const { address, delegate, appPassword } = result;
@@ -44,6 +47,6 @@ export function countedLogins(counts: LoginCounts, protocol: string): Logins {
   return Object.assign(verify, {
     addresses: (login: LoginResult) => authenticator.addresses(login),
     scram: { isOffered: () => scram.isOffered(), begin },
-    watch: authenticator.watch.bind(authenticator),
+    watch: counts.sessions.watch.bind(counts.sessions),
   });
 }

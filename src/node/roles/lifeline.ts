@@ -1,7 +1,9 @@
 /**
  * What every role process shares: it ends with the service that started it, and never goes on with an error of ours.
  */
+
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
+import type { OpenSession } from '../../admin/people/access/session-methods.ts';
 import type { LastLogin, LoginAccount } from '../../admin/people/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -58,6 +60,7 @@ export interface RoleQuestions {
   readonly probe: () => Promise<void>;
   readonly lastLogins: (addresses: readonly string[]) => readonly (LastLogin | null)[];
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
+  readonly openSessions: (guid: string) => readonly OpenSession[];
   /** What the service has noted (register-notes.ts) holds from the answer on. */
   readonly rereadSettings: () => Promise<void>;
 }
@@ -65,7 +68,7 @@ export interface RoleQuestions {
 /** Only a hub has a disk that somebody waits for, and only access shows the cluster. */
 export interface RoleDuties
   extends Omit<RoleNotices, 'onClusterNews'>,
-    Pick<RoleQuestions, 'report' | 'read' | 'lastLogins' | 'recentLogins'>,
+    Pick<RoleQuestions, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
     Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe'>> {
   /** After the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
@@ -108,6 +111,7 @@ function answerService(duties: RoleDuties): void {
       read,
       lastLogins,
       recentLogins,
+      openSessions: duties.openSessions,
       rereadSettings: async () => {
         rereadSettings();
         await duties.onSettings();

@@ -36,6 +36,7 @@ export function selfServiceParts(
     keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
     credentialOf: (password) => loginCredential(password, imap().offersScram, machineRandom),
     onLogin: (result, way) => countLogin(parts, result, { ...way, protocol: 'Web' }),
+    watch: (login, end) => parts.sessions.watch(login, end),
     recentLogins: (account) => {
       const hosts = config.hosts.filter(({ roles }) => roles.includes('hub') || roles.includes('access'));
       return Promise.all(hosts.map(({ name }) => unlessSilent(links.ask(name, recentLoginsMethod, account))));

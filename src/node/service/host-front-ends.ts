@@ -4,7 +4,9 @@
  * of the processor counts. And after the first look at the register: a hub that was away would refuse the mail of a new
  * domain or storage group for good.
  */
+
 import type { FrontEndProbe } from '../../admin/context.ts';
+import type { OpenSession } from '../../admin/people/access/session-methods.ts';
 import { LAST_LOGINS_MS, type LastLogin, type LoginAccount, latestLogin } from '../../admin/people/login-methods.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -98,6 +100,13 @@ export class HostFrontEnds {
     const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.recentLogins(account, LAST_LOGINS_MS)));
     if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
     return answers.flatMap((logins) => logins ?? []);
+  }
+
+  /** Problem('TimedOut') */
+  async openSessions(guid: string): Promise<readonly OpenSession[]> {
+    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS)));
+    if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
+    return answers.flatMap((sessions) => sessions ?? []);
   }
 
   /** Whether each of them runs and says something within `limitMs`. */

@@ -83,6 +83,11 @@ export class AnnotatedPeople extends PeopleRows {
     return parsed<string[]>(this.senders.get(id, SEND_AS)) ?? [];
   }
 
+  sendableBy(guid: string): number[] {
+    const rows = this.senders.all(SEND_AS);
+    return rows.filter(({ value }) => parsed<string[]>(value)?.includes(guid)).map((row) => row.mailboxId);
+  }
+
   moveOf(mailboxId: number): Move {
     const storageGroup = this.people.get(mailboxId, MOVED_TO)?.toString();
     return { storageGroup, isArriving: this.people.get(mailboxId, ARRIVING) !== undefined };

@@ -33,6 +33,7 @@ const SQL = {
   deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
   deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
   rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
+  rightsHeld: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE grantee = ? ORDER BY folder`,
   shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
         WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
   sharedBetween: `SELECT count(*) FROM (SELECT folder FROM folder_right WHERE grantee = ?1 AND grantee <> 0
@@ -92,6 +93,11 @@ export class KeepingQueries {
   rights(folderId: number): FolderRights[] {
     const rows = this.#rows.all('folder_right', this.#sql.rights, folderId);
     return rows.map(([, granteeId, rights]) => ({ granteeId: Number(granteeId), rights: String(rights) }));
+  }
+
+  rightsHeldBy(granteeId: number): { folderId: number; rights: string }[] {
+    const rows = this.#rows.all('folder_right', this.#sql.rightsHeld, granteeId);
+    return rows.map(([folderId, , rights]) => ({ folderId: Number(folderId), rights: String(rights) }));
   }
 
   /** In which this mailbox has rights of another one's, or another one has some of this one's. */

@@ -32,6 +32,12 @@ export interface MailboxAccess {
   /** Nothing happens where it is so already. Problem('OwnerHasAllRights' | 'TooManyDelegates') */
   setDelegate(mailboxId: number, userGuid: string, isGranted: boolean): Promise<void>;
 
+  /** The ids of the mailboxes that the user may open, and of those and the groups that the user may send as. */
+  openTo(userGuid: string): readonly number[];
+  sendableBy(userGuid: string): readonly number[];
+  /** The rights that were granted to this mailbox on folders of others, without those of `anyone`. */
+  folderRightsOf(granteeId: number): readonly { mailboxId: number; folder: string; rights: string }[];
+
   appPasswords(mailboxId: number): readonly AppPassword[];
   /**
    * Nobody can tell `password` a second time.
@@ -97,6 +103,22 @@ export class StoredAccess implements MailboxAccess {
       if (isGranted && this.delegates(mailboxId).length >= MAX_DELEGATES)
         throw new Problem('TooManyDelegates', `${cannot}: ${MAX_DELEGATES} users have it already. Remove one first.`);
       return [{ type: 'FullAccessSet', mailboxId, userGuid, isGranted }];
+    });
+  }
+
+  openTo(userGuid: string): readonly number[] {
+    return this.#rows.openTo(userGuid);
+  }
+
+  sendableBy(userGuid: string): readonly number[] {
+    return this.#port.present().queries.people.sendableBy(userGuid);
+  }
+
+  folderRightsOf(granteeId: number): ReturnType<MailboxAccess['folderRightsOf']> {
+    const { keeping, queries } = this.#port.present();
+    return keeping.rightsHeldBy(granteeId).flatMap(({ folderId, rights }) => {
+      const folder = queries.folderById(folderId);
+      return folder === undefined ? [] : { mailboxId: folder.mailboxId, folder: folder.name, rights };
     });
   }
 

@@ -35,6 +35,8 @@ export abstract class PeopleRows {
   abstract whoSendOnTo(id: number): number[];
   /** GUIDs of those who may send as it: names change, and ids mean nothing in another storage group. */
   abstract sendersOf(id: number): readonly string[];
+  /** Ids of the mailboxes and groups that the user with this GUID may send as. */
+  abstract sendableBy(guid: string): number[];
   abstract moveOf(mailboxId: number): Move;
   /** Where an arriving mailbox has the items of a folder that was deleted in the storage group that it leaves. */
   abstract arrivingFolder(mailboxId: number, sourceFolderId: number): number | undefined;

@@ -84,6 +84,10 @@ export class PeopleTables extends PeopleRows {
     return listOf<string>(this.#senders, id);
   }
 
+  sendableBy(guid: string): number[] {
+    return this.#senders.where('guid = ?', guid).map(([mailboxId]) => Number(mailboxId));
+  }
+
   moveOf(mailboxId: number): Move {
     const [row] = this.#moves.where(ITS, mailboxId);
     return { storageGroup: (row?.[1] ?? undefined) as string | undefined, isArriving: row?.[2] === 1 };

@@ -79,6 +79,7 @@ const labels: Readonly<Record<string, string>> = {
   TargetDatabase: 'Target storage group',
   Timestamp: 'Time',
   TotalItemSize: 'Size',
+  UserForwardingAddresses: 'Forwarded by the user to',
   UserIds: 'Administrators',
   WhenCreated: 'Created',
   WhenSoftDeleted: 'Deleted',

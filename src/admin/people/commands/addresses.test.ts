@@ -59,7 +59,8 @@ test('postmaster: nobody reads its mail: the health check says so, until somebod
   cluster.withoutPassword.add('postmaster@example.test');
   assert.match(String(await fault()), /^nobody can read/, 'the mailbox of that name comes first');
   await run(cluster, 'Set-Mailbox', { Identity: 'postmaster', Password: 'secret' });
-  assert.deepEqual(cluster.asked.at(-1)?.body, { address: 'postmaster@example.test', credential: '$hash$secret' });
+  const { body } = cluster.asked.findLast(({ method }) => method === 'set-credential') ?? {};
+  assert.deepEqual(body, { address: 'postmaster@example.test', credential: '$hash$secret' });
   cluster.withoutPassword.clear();
   assert.equal(await fault(), null);
   await run(cluster, 'Set-MailboxServer', { Identity: 'mbx01', Postmaster: 'none' });

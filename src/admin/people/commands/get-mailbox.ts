@@ -1,13 +1,14 @@
 /** Get-Mailbox: the mailboxes of the storage groups, asked of their active copies. */
 
 import { z } from 'zod';
-import { declareCommand } from '../../command.ts';
+import { type Column, declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { flag, name, storageGroupIdentity } from '../../schemas.ts';
+import { redirectTargets } from '../access/external-forwardings.ts';
 import { firstMailboxes } from '../mailbox-lists.ts';
 import {
   type FoundMailbox,
@@ -18,6 +19,12 @@ import {
   selectNamed,
 } from '../mailboxes.ts';
 import { removedMailboxesIn } from '../people.ts';
+
+const userForwarding: Column = {
+  name: 'UserForwardingAddresses',
+  type: 'list',
+  description: "Where the user's own forwarding and rules can send its mail. Get-MailboxAccess has the details.",
+};
 
 export const getMailbox = declareCommand({
   name: 'Get-Mailbox',
@@ -40,7 +47,9 @@ export const getMailbox = declareCommand({
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
   unboundOnly: ['Server', 'StorageGroup'],
-  columns: mailboxColumns,
+  columns: mailboxColumns.flatMap((column) =>
+    column.name === 'ForwardingAddress' ? [userForwarding, column] : column,
+  ),
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
   examples: [
     { line: 'Get-Mailbox', what: 'Lists the mailboxes.' },
@@ -56,7 +65,11 @@ export const getMailbox = declareCommand({
       identity === undefined && !isRemoved
         ? await firstInUse(context, groups, limit)
         : firstOf(context, await named(context, groups, identity, isRemoved), { what: 'mailboxes', limit });
-    return found.map(({ group, mailbox }) => mailboxRow(group, mailbox));
+    const targets = await redirectTargets(context, isRemoved ? [] : found);
+    return found.map(({ group, mailbox }) => ({
+      ...mailboxRow(group, mailbox),
+      UserForwardingAddresses: targets.get(mailbox.guid) ?? null,
+    }));
   },
 });
 

@@ -93,9 +93,7 @@ test('forwarding: Set-Mailbox and Get-Mailbox: to whom, with or without a copy, 
   cluster.copyAnswers['groups'] = [];
   const forward = async (parameters: Record<string, unknown>) => {
     await run(cluster, 'Set-Mailbox', { Identity: 'Anna', ...parameters });
-    const { method, body } = cluster.asked.at(-1) ?? {};
-    assert.equal(method, 'forward-mailbox');
-    return body;
+    return cluster.asked.findLast(({ method }) => method === 'forward-mailbox')?.body;
   };
   const address = 'anna@example.test';
   assert.deepEqual(await forward({ ForwardingAddress: 'bo@example.test', DeliverToMailboxAndForward: true }), {

@@ -1,9 +1,11 @@
 /** Remove-AppPassword: takes the password of one device back, or those of all. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { flag, name } from '../../schemas.ts';
+import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { appPasswordOwner } from '../app-passwords.ts';
 import { findMailbox } from '../mailboxes.ts';
 
@@ -35,5 +37,6 @@ export const removeAppPassword = declareCommand({
     const { group, mailbox } = await findMailbox(context, identity);
     const question = { address: mailbox.address, name: device };
     await context.askActiveCopy(group.name, accessMethods.removeAppPassword, question);
+    if (isAll) await warnOfRemainingAccess(context, { group, mailbox }, accessAfter.credentialRemoval);
   },
 });

@@ -1,7 +1,9 @@
 /** Remove-MailboxPermission: somebody may open another mailbox no longer. */
+
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag } from '../../schemas.ts';
+import { warnOfFormerDelegate } from '../access/remaining-access.ts';
 import { accessParameters, revokeAccess } from '../full-access.ts';
 
 export const removeMailboxPermission = declareCommand({
@@ -24,5 +26,8 @@ export const removeMailboxPermission = declareCommand({
       what: 'Anna can neither open info@example.test nor send from it.',
     },
   ],
-  handler: (context, given) => revokeAccess(context, given),
+  handler: async (context, given) => {
+    const { opened, guid } = await revokeAccess(context, given);
+    await warnOfFormerDelegate(context, opened, guid);
+  },
 });

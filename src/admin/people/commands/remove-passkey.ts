@@ -1,9 +1,11 @@
 /** Remove-Passkey: takes one of a user's passkeys back, or all of them. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { flag, name } from '../../schemas.ts';
+import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 export const removePasskey = declareCommand({
@@ -33,5 +35,6 @@ export const removePasskey = declareCommand({
       throw new Problem('ParameterInvalid', 'Cannot tell which passkey to remove: give either -Name or -All.');
     const { group, mailbox } = await findMailbox(context, identity);
     await context.askActiveCopy(group.name, accessMethods.removePasskey, { address: mailbox.address, name: passkey });
+    if (isAll) await warnOfRemainingAccess(context, { group, mailbox }, accessAfter.credentialRemoval);
   },
 });

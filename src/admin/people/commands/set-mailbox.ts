@@ -11,12 +11,11 @@ import type { AdminContext } from '../../context.ts';
 import { roomFor } from '../../hosting/domain-use.ts';
 import { flag, name, password } from '../../schemas.ts';
 import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
-import { warnOfAppPasswords } from '../app-passwords.ts';
+import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { applyChange } from '../change-mailbox.ts';
 import { confirmForwarding, recipientsNamed } from '../further-recipients.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
-import { warnOfPasskeys } from '../passkeys.ts';
 import { type Forwarding, type MailboxChange, namesPart } from '../people.ts';
 import { bindPostmaster } from '../postmaster.ts';
 
@@ -102,17 +101,18 @@ export const setMailbox = declareCommand({
     const names = givenNames(given);
     const forwarding = await givenForwarding(context, found, given);
     refuseOwnAddress(forwarding, names);
+    const account = await accountParts(context, found, given);
     const parts: ChangeParts = {
       ...(await settingParts(context, found, given)),
       forwarding: forwarding && { address, ...forwarding },
       unbind: unbinds ? { address } : undefined,
       names: names && (await namesPart(context, found, names)),
-      ...(await accountParts(context, found, given)),
+      ...account,
     };
     const changed = await applyChange(context, found, parts);
     if (forwarding !== undefined) await confirmForwarding(context, changed, forwarding);
-    if (given.Password !== undefined)
-      for (const warn of [warnOfAppPasswords, warnOfPasskeys]) await warn(context, changed);
+    if (Object.keys(account).length > 0) await warnOfRemainingAccess(context, changed, accessAfter.accountChange);
+    else if (forwarding?.to === null) await warnOfRemainingAccess(context, changed, accessAfter.forwardingRemoval);
   },
 });
 

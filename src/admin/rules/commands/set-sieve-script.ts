@@ -4,13 +4,20 @@ import { Problem } from '../../../base/problem.ts';
 import { ruleMethods } from '../../../copy-api/rule-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { fileText } from '../../schemas.ts';
-import { changeScript, ownerText, scriptName, scriptOwner } from '../script-owners.ts';
+import {
+  changeScript,
+  ownerText,
+  scriptName,
+  scriptOwner,
+  serverOnlyScriptUse,
+  warnOfRemainingRules,
+} from '../script-owners.ts';
 
 export const setSieveScript = declareCommand({
   name: 'Set-SieveScript',
   synopsis: 'Uploads, activates or deactivates a mail rule (Sieve script).',
   description:
-    "A script with a mistake is refused with its line. A mailbox has one active script. The organisation's active script runs before it for every mailbox, and its other scripts can be included with include :global.",
+    "A script with a mistake is refused with its line. A mailbox has one active script. The organisation's active script runs before it for every mailbox, and its other scripts can be included with include :global. Uploading a script, and changing the organisation's, need the role Server Administrator.",
   parameters: () =>
     z.strictObject({
       Identity: scriptName,
@@ -18,7 +25,8 @@ export const setSieveScript = declareCommand({
       Script: fileText('The script. It replaces one of the same name.').optional(),
       Active: z.boolean().describe('true makes it the active script; false deactivates it.').optional(),
     }),
-  permission: 'Server Administrator',
+  permission: 'Recipient Administrator',
+  serverOnlyUse: serverOnlyScriptUse,
   confinedTo: 'domains',
   change: {
     asks: false,
@@ -32,5 +40,6 @@ export const setSieveScript = declareCommand({
     if (text === undefined && isActive === undefined)
       throw new Problem('ParameterInvalid', 'Cannot change the script: nothing is given. Give -Script or -Active.');
     await changeScript(context, mailbox, ruleMethods.setScript, (owner) => ({ owner, name, text, isActive }));
+    if (isActive === false) await warnOfRemainingRules(context, mailbox);
   },
 });

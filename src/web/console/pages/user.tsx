@@ -23,13 +23,13 @@ import {
   deleteUser,
   editAutoReply,
   editLimits,
-  forwardMail,
   lockUser,
   recoverMail,
   renameUser,
   resetPassword,
 } from '../tasks/users.ts';
 import { Addresses, Memberships, Senders } from './recipient.tsx';
+import { Access, Forwarding } from './user-access.tsx';
 import { lastLogin, Usage, UserStatus } from './users.tsx';
 
 export function UserPage({ detail }: PageProps) {
@@ -50,22 +50,25 @@ export function UserPage({ detail }: PageProps) {
       </PageHead>
       <Loaded query={query}>
         {(user) => (
-          <div class="columns">
-            <div>
-              <Account user={user} />
-              <Addresses command="Set-Mailbox" page="mailboxes" row={user} />
-              <SettingsPanel title="Forwarding" task={forwardMail(user)} />
-              <AutoReply user={user} />
-              {!isShared(user) && <AppPasswords user={user} />}
+          <>
+            <div class="columns">
+              <div>
+                <Account user={user} />
+                <Addresses command="Set-Mailbox" page="mailboxes" row={user} />
+                <Forwarding user={user} />
+                <AutoReply user={user} />
+                {!isShared(user) && <AppPasswords user={user} />}
+              </div>
+              <div>
+                <SettingsPanel title="Limits" task={editLimits(user)} />
+                <Memberships member={user} />
+                <Delegates mailbox={user} />
+                <Senders recipient={user} />
+                <Related user={user} />
+              </div>
             </div>
-            <div>
-              <SettingsPanel title="Limits" task={editLimits(user)} />
-              <Memberships member={user} />
-              <Delegates mailbox={user} />
-              <Senders recipient={user} />
-              <Related user={user} />
-            </div>
-          </div>
+            <Access user={user} />
+          </>
         )}
       </Loaded>
       <CommandLine line={commandLine(query.command, query.parameters)} />

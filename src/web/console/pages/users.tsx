@@ -3,6 +3,7 @@ import type { Row } from '../../../admin/command.ts';
 import { PageHead } from '../../parts/layout.tsx';
 import { binarySize } from '../../parts/sizes.ts';
 import { shownValue, textOf } from '../labels.ts';
+import { FormLink } from '../parts/advice.tsx';
 import { List, ServerList } from '../parts/list.tsx';
 import { type PageProps, RefreshButton, TaskButton } from '../parts/page.tsx';
 import { Badge } from '../parts/status.tsx';
@@ -25,6 +26,9 @@ export function UsersPage(props: PageProps) {
         <a class="button" href="#deleted">
           Deleted users
         </a>
+        <FormLink command="Get-MailboxAccess" typed={{}}>
+          External forwarding
+        </FormLink>
         <RefreshButton />
       </PageHead>
       <ServerList

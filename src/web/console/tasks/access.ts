@@ -87,3 +87,14 @@ export const revokeAppPassword = (appPassword: Row): Task => ({
   isDestructive: true,
   done: 'App password removed.',
 });
+
+export const revokeUserAccess = (user: Row): Task => ({
+  label: 'Revoke access',
+  intro:
+    "Removes app passwords, passkeys and folder rights, closes sessions, and turns off the user's own forwarding, rules and automatic replies. Scripts are kept. The password and what administrators have granted stay.",
+  command: 'Revoke-MailboxAccess',
+  ...onObject(user),
+  submit: 'Revoke',
+  isDestructive: true,
+  done: 'Access revoked.',
+});

@@ -27,6 +27,7 @@ export interface PersonLoginsOptions {
   readonly credentialOf: (password: string) => Promise<string>;
   /** Hears of each attempt. `passkey`: its name. */
   readonly onLogin: (result: LoginResult, way: { from: string; passkey?: string | undefined }) => void;
+  readonly watch: Authenticator['watch'];
 }
 
 export interface Entered {
@@ -137,7 +138,7 @@ export class PersonLogins {
     if (guid === undefined) throw unavailable(); // Its copy has not yet heard of the format level.
     const owner: Owner = { guid, phc, passkey };
     const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));
-    const watch = (end: () => void) => authenticator.watch(login, end);
+    const watch = (end: () => void) => this.#options.watch(login, end);
     return {
       session: this.#sessions.begin(
         { address: login.address, mailbox, directoryName: phc === null ? name : undefined },

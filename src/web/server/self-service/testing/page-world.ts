@@ -33,6 +33,7 @@ export async function pageWorld() {
       keys: new SecurityKeys({ acceptedDomains, clock, random }),
       credentialOf: (password) => loginCredential(password, false, random),
       onLogin: () => undefined,
+      watch: (login, end) => authenticator.watch(login, end),
       recentLogins: async () => hostLogins,
       site,
       settings: () => pageSettings,

@@ -1,0 +1,87 @@
+/** How each way into or out of a mailbox is shown, and which command ends it. */
+import type { AccessEntry, AccessType } from '../../../copy-api/review-methods.ts';
+import type { Column, Row } from '../../command.ts';
+import { isoTime } from '../../objects.ts';
+
+/** `mailbox` is the one that the entry belongs to, `user` the one that was asked about. All are quoted for a shell. */
+type Ending = (words: { readonly mailbox: string; readonly user: string; readonly name: string }) => string;
+
+const revoke: Ending = ({ mailbox }) => `Revoke-MailboxAccess ${mailbox}`;
+
+/** In the order of the listing. */
+const endings: Readonly<Record<AccessType, Ending>> = {
+  Password: ({ mailbox }) => `Set-Mailbox ${mailbox} -AccountDisabled:true`,
+  AppPassword: revoke,
+  Passkey: revoke,
+  Session: revoke,
+  FullAccess: ({ mailbox, name }) => `Remove-MailboxPermission ${mailbox} -User ${name}`,
+  FolderRight: revoke,
+  SendAs: ({ mailbox, name }) => `Remove-ADPermission ${mailbox} -User ${name}`,
+  Forwarding: ({ mailbox }) => `Set-Mailbox ${mailbox} -ForwardingAddress none`,
+  UserForwarding: revoke,
+  Redirect: revoke,
+  AutoReply: revoke,
+  Script: revoke,
+  OrganizationRedirect: () => 'Set-SieveScript',
+  CanOpen: ({ mailbox, user }) => `Remove-MailboxPermission ${mailbox} -User ${user}`,
+  CanOpenFolder: revoke,
+  CanSendAs: ({ mailbox, user }) => `Remove-ADPermission ${mailbox} -User ${user}`,
+  DelegatedRule: revoke,
+  MemberOf: ({ mailbox, user }) => `Remove-DistributionGroupMember ${mailbox} -Member ${user}`,
+};
+const types = Object.keys(endings);
+
+export const accessEntryColumns: readonly Column[] = [
+  { name: 'Identity', type: 'text', description: "The mailbox; null for the organisation's script." },
+  { name: 'Type', type: 'text', description: `${types.slice(0, -1).join(', ')} or ${types.at(-1)}.` },
+  { name: 'Name', type: 'text', description: 'The device, user, target, script, other mailbox or group.' },
+  { name: 'Details', type: 'text', description: 'For example the folders and their rights, or the script.' },
+  {
+    name: 'External',
+    type: 'boolean',
+    description: 'Whether the target can be outside your accepted domains; null if no mail is forwarded.',
+  },
+  {
+    name: 'SuspendedBy',
+    type: 'text',
+    description: 'Why it has no effect at present: AccountDisabled or ExternalRedirect. Otherwise null.',
+  },
+  { name: 'Since', type: 'time', description: 'When the credential was created or the session began.' },
+  { name: 'EndWith', type: 'text', description: 'The command that ends it.' },
+];
+
+const settingNames = { lock: 'AccountDisabled', policy: 'ExternalRedirect' };
+
+/** `user`: the address of the mailbox that was asked about. */
+export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {
+  return {
+    Identity: user || null,
+    Type: entry.type,
+    Name: printable(entry.name),
+    Details: printable(entry.details ?? ''),
+    External: entry.isExternal ?? null,
+    SuspendedBy: entry.suspendedBy === undefined ? null : settingNames[entry.suspendedBy],
+    Since: isoTime(entry.sinceMs ?? null),
+    EndWith: endingOf(entry, user),
+  };
+}
+
+export function endingOf({ type, mailbox, name, includedScript }: AccessEntry, user: string): string {
+  const words = { mailbox: shellWord(mailbox), user: shellWord(user), name: shellWord(name) };
+  if (includedScript === undefined) return endings[type](words);
+  return `Remove-SieveScript ${shellWord(includedScript)} -Mailbox ${words.mailbox}`;
+}
+
+export function inListingOrder(entries: readonly AccessEntry[]): readonly AccessEntry[] {
+  return entries.toSorted((one, other) => types.indexOf(one.type) - types.indexOf(other.type));
+}
+
+/** An attacker chooses these names, and must not be able to reorder or hide text in a terminal. */
+export function printable(text: string): string {
+  return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, '?');
+}
+
+/** Administrators paste these commands into a shell. */
+function shellWord(text: string): string {
+  return /^[\w@.+-]+$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`;
+}

@@ -1,0 +1,99 @@
+/** Collects the ways into and out of a mailbox from the storage groups and front ends. Silent ones are named. */
+import { neededLevel } from '../../../base/format-levels.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
+import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';
+import { canonicalDomain } from '../../../mail/address.ts';
+import type { AdminContext } from '../../context.ts';
+import { askEachHost, reachableWith } from '../../each-host.ts';
+import { askEach, listAll } from '../../each-storage-group.ts';
+import { storageGroupsOf } from '../../objects.ts';
+import { groupsWith } from '../groups.ts';
+import { directorySettings } from '../ldap-directory.ts';
+import { addressesOf, type FoundMailbox, mailboxesCalled } from '../mailboxes.ts';
+import { type OpenSession, openSessionsMethod } from './session-methods.ts';
+
+export function scopeOf({ acceptedDomains }: AdminContext) {
+  return { ownDomains: acceptedDomains.map(canonicalDomain) };
+}
+
+/** Returns everything that is stored: in the mailbox, and as the user's rights on other mailboxes. */
+export async function storedAccess(context: AdminContext, { group, mailbox }: FoundMailbox) {
+  const request = { guid: mailbox.guid, ...scopeOf(context) };
+  const { entries, ...account } = await context.askActiveCopy(group.name, reviewMethods.access, request);
+  const groups = storageGroupsOf(await context.register());
+  const { answers, silent } = await askEach(groups, ({ name }) =>
+    context.askActiveCopy(name, reviewMethods.grants, request),
+  );
+  for (const { group: other, problem } of silent)
+    context.reportProgress(`Not shown: the rights of ${mailbox.address} in ${other.identity}. ${problem.message}`);
+  const all = [...(await withUserNames(context, entries)), ...answers.flat()];
+  return { ...account, entries: account.isLocked ? all.map(underLock) : all };
+}
+
+const NEEDS_LOGIN = /^(Password|AppPassword|Passkey|CanOpen|CanOpenFolder|CanSendAs)$/;
+
+function underLock(entry: AccessEntry): AccessEntry {
+  return NEEDS_LOGIN.test(entry.type) ? { ...entry, suspendedBy: 'lock' } : entry;
+}
+
+/** A right of a removed user keeps its GUID as its name, by which it can be revoked. */
+async function withUserNames(context: AdminContext, entries: readonly AccessEntry[]): Promise<readonly AccessEntry[]> {
+  const guids = [...new Set(entries.flatMap(({ guid }) => guid ?? []))];
+  if (guids.length === 0) return entries;
+  const users = await listAll(context, mailboxesCalled(guids));
+  const addresses = new Map(users.map(({ mailbox }) => [mailbox.guid, mailbox.address]));
+  return entries.map((entry) => ({ ...entry, name: addresses.get(entry.guid ?? '') ?? entry.name }));
+}
+
+export async function allAccess(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
+  const { entries, hasPassword, isShared, isLocked } = await storedAccess(context, found);
+  const usesDirectory = !hasPassword && !isShared && (await directorySettings(context)) !== null;
+  const password = { type: 'Password', mailbox: found.mailbox.address, name: hasPassword ? 'Local' : 'LDAP' } as const;
+  return [
+    ...(hasPassword || usesDirectory ? [isLocked ? underLock(password) : password] : []),
+    ...entries,
+    ...(await sessionEntries(context, found)),
+    ...(await memberships(context, found)),
+  ];
+}
+
+async function memberships(context: AdminContext, { mailbox }: FoundMailbox): Promise<readonly AccessEntry[]> {
+  const groups = await listAll(context, async (_, [group]) =>
+    group === undefined ? [] : await groupsWith(context, group, addressesOf(mailbox)),
+  );
+  return groups.map(({ mailbox: { address } }) => ({ type: 'MemberOf', mailbox: address, name: address }));
+}
+
+/** An entry's `mailbox` and `guid` are those of the user who logged in, because a revocation there ends the session. */
+export async function sessionEntries(
+  context: AdminContext,
+  { mailbox }: FoundMailbox,
+): Promise<readonly AccessEntry[]> {
+  if (formatLevelOf(await context.register()) < neededLevel.accounts) {
+    context.reportProgress(`Not shown: sessions, because they need format level ${neededLevel.accounts}.`);
+    return [];
+  }
+  const hosts = await reachableWith(context, ['hub', 'access'], 'the sessions');
+  const byHost = await askEachHost(context, hosts, openSessionsMethod, { guid: mailbox.guid });
+  return [...byHost].flatMap(([host, sessions]) =>
+    sessions.map((session) => ({
+      type: 'Session',
+      mailbox: session.userGuid === mailbox.guid ? mailbox.address : session.user,
+      guid: session.userGuid,
+      name: `${session.protocol} from ${session.from}`,
+      details: sessionDetails(host, session),
+      sinceMs: session.sinceMs,
+    })),
+  );
+}
+
+function sessionDetails(host: string, { user, mailbox, appPassword, passkey, connections }: OpenSession): string {
+  return [
+    user !== mailbox && `${user} in ${mailbox}`,
+    appPassword !== undefined && `app password ${appPassword}`,
+    passkey !== undefined && `passkey ${passkey}`,
+    `${connections > 1 ? `${connections} connections ` : ''}on ${host}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}

@@ -1,0 +1,122 @@
+/**
+ * Warns of what stays in effect after a command has taken some access away. An administrator who locks an account or
+ * resets a password assumes that the attacker is out, so each warning names the targets and the command that ends them.
+ * The warnings describe the state after the change, and never make the command fail.
+ */
+import { isProblem } from '../../../base/problem.ts';
+import type { AccessEntry, AccessType } from '../../../copy-api/review-methods.ts';
+import type { AdminContext } from '../../context.ts';
+import { unlessSilent } from '../../each-storage-group.ts';
+import { adminLimits } from '../../limits.ts';
+import { appPasswordsOf } from '../app-passwords.ts';
+import type { FoundMailbox } from '../mailboxes.ts';
+import { passkeysOf } from '../passkeys.ts';
+import { endingOf, inListingOrder, printable } from './access-rows.ts';
+import { storedAccess } from './find-access.ts';
+
+/** Every type in `accessAfter` has one. */
+const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: string) => string>>> = {
+  Password: (mailbox) => `whoever knows the password of ${mailbox} can still log in, until it is reset`,
+  AppPassword: (mailbox, names) => `the app passwords of ${mailbox} stay valid (${names})`,
+  Passkey: (mailbox, names) => `the passkeys of ${mailbox} stay valid (${names})`,
+  FullAccess: (mailbox, names) => `${names} can still open ${mailbox}`,
+  FolderRight: (mailbox, names) => `folders of ${mailbox} stay shared with ${names}`,
+  SendAs: (mailbox, names) => `${names} can still send as ${mailbox}`,
+  Forwarding: (mailbox, names) => `an administrator's forwarding still sends mail for ${mailbox} to ${names}`,
+  UserForwarding: (mailbox, names) => `the user's own forwarding still sends mail for ${mailbox} to ${names}`,
+  Redirect: (mailbox, names) => `rules of ${mailbox} still redirect mail to ${names}`,
+  AutoReply: (mailbox) => `the automatic replies of ${mailbox} stay on`,
+  Script: (mailbox, names) => `the rules of ${mailbox} still run (script ${names})`,
+  DelegatedRule: (mailbox, names) => `the user could change the rules of ${mailbox}, which still send mail (${names})`,
+};
+
+const suspensions = {
+  lock: ', except while the account is locked',
+  policy: ', except while external redirects are forbidden',
+};
+
+const credentials: readonly AccessType[] = ['AppPassword', 'Passkey'];
+const userForwardings: readonly AccessType[] = ['UserForwarding', 'Redirect'];
+const rules: readonly AccessType[] = [...userForwardings, 'AutoReply'];
+const setByUser: readonly AccessType[] = [...credentials, 'FolderRight', ...rules, 'Script', 'DelegatedRule'];
+const everything: readonly AccessType[] = [...setByUser, 'FullAccess', 'SendAs', 'Forwarding'];
+
+/** The types that an administrator may wrongly believe to have ended, for each kind of change. */
+export const accessAfter = {
+  accountChange: everything,
+  revocation: [...everything, 'Password'],
+  credentialRemoval: setByUser,
+  forwardingRemoval: userForwardings,
+  ruleChange: rules,
+} satisfies Record<string, readonly AccessType[]>;
+
+export async function warnOfRemainingAccess(
+  context: AdminContext,
+  found: FoundMailbox,
+  types: readonly AccessType[],
+): Promise<void> {
+  warn(
+    context,
+    found,
+    (await remaining(context, found)).filter(({ type }) => types.includes(type)),
+  );
+}
+
+/** A delegate can have changed the mailbox's rules, and can hold folder rights besides full access. */
+export async function warnOfFormerDelegate(
+  context: AdminContext,
+  opened: FoundMailbox,
+  userGuid: string,
+): Promise<void> {
+  const isHeld = ({ type, name, granteeGuid }: AccessEntry) =>
+    type === 'FolderRight' && (name === 'anyone' || granteeGuid === userGuid);
+  warn(
+    context,
+    opened,
+    (await remaining(context, opened)).filter((entry) => rules.includes(entry.type) || isHeld(entry)),
+  );
+}
+
+function warn(context: AdminContext, { mailbox: { address } }: FoundMailbox, entries: readonly AccessEntry[]): void {
+  const alike = Map.groupBy(inListingOrder(entries), ({ type, mailbox, suspendedBy, includedScript }) =>
+    JSON.stringify([type, mailbox, suspendedBy, includedScript]),
+  );
+  for (const group of alike.values()) {
+    const [first] = group;
+    if (first === undefined) continue;
+    const state = sentences[first.type]?.(first.mailbox, namesOf(group));
+    const suspension = first.suspendedBy === undefined ? '' : suspensions[first.suspendedBy];
+    const ending = endingOf(group.length > 1 ? { ...first, name: 'USER' } : first, address);
+    context.reportProgress(printable(`Warning: ${state}${suspension}. To end that, run ${ending}`));
+  }
+}
+
+function namesOf(entries: readonly AccessEntry[]): string {
+  const names = new Set(
+    entries.map(({ type, name, details }) => (type === 'FolderRight' ? `${name} [${details}]` : name)),
+  );
+  const shown = [...names].slice(0, adminLimits.namesInWarning);
+  const more = names.size > shown.length ? ` and ${names.size - shown.length} more (see Get-MailboxAccess)` : '';
+  return `${shown.join(', ')}${more}`;
+}
+
+async function remaining(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
+  const { address: mailbox } = found.mailbox;
+  try {
+    const { entries, isLocked, isShared } = await storedAccess(context, found);
+    return isLocked || isShared ? entries : [...entries, { type: 'Password', mailbox, name: '' }];
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(`Warning: forwardings and rights of ${mailbox} may stay in effect. ${error.message}`);
+    return (await unlessSilent(credentialsOnOlderHost(context, found))) ?? [];
+  }
+}
+
+/** A copy of the previous release can list only these. */
+async function credentialsOnOlderHost(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
+  const { address: mailbox } = found.mailbox;
+  return [
+    ...(await appPasswordsOf(context, found)).map(({ name }) => ({ type: 'AppPassword', mailbox, name }) as const),
+    ...(await passkeysOf(context, found)).map(({ name }) => ({ type: 'Passkey', mailbox, name }) as const),
+  ];
+}

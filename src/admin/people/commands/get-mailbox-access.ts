@@ -1,0 +1,42 @@
+/** Get-MailboxAccess: every way into and out of one mailbox, or all external forwardings. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { firstOf } from '../../cut-list.ts';
+import { adminLimits } from '../../limits.ts';
+import { name } from '../../schemas.ts';
+import { accessEntryColumns, accessEntryRow, inListingOrder } from '../access/access-rows.ts';
+import { externalForwardings } from '../access/external-forwardings.ts';
+import { allAccess } from '../access/find-access.ts';
+import { findMailbox } from '../mailboxes.ts';
+
+export const getMailboxAccess = declareCommand({
+  name: 'Get-MailboxAccess',
+  synopsis: 'Shows every way into and out of a mailbox, or all forwardings to external addresses.',
+  description:
+    "Lists the mailbox's credentials, open sessions, delegates, folder rights, Send As, forwardings, redirects and automatic replies, and the user's rights on other mailboxes. Without a mailbox, lists the external forwardings and redirects of all mailboxes. A redirect is listed if any message could trigger it.",
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The mailbox: its mail address, local part, display name or GUID.').optional(),
+      ResultSize: z
+        .int()
+        .min(1)
+        .max(adminLimits.maxResultSize)
+        .default(adminLimits.defaultResultSize)
+        .describe('The maximum number of entries.'),
+    }),
+  permission: 'View-Only Administrator',
+  confinedTo: 'domains',
+  columns: accessEntryColumns,
+  table: ['Identity', 'Type', 'Name', 'Details', 'SuspendedBy'],
+  examples: [
+    { line: 'Get-MailboxAccess user1@example.test', what: 'Shows who can read its mail, and where that mail goes.' },
+    { line: 'Get-MailboxAccess', what: 'Lists every forwarding and redirect to an external address.' },
+  ],
+  handler: async (context, { Identity: identity, ResultSize: limit }) => {
+    if (identity === undefined)
+      return (await externalForwardings(context, limit)).map((entry) => accessEntryRow(entry));
+    const found = await findMailbox(context, identity);
+    const entries = firstOf(context, inListingOrder(await allAccess(context, found)), { what: 'entries', limit });
+    return entries.map((entry) => accessEntryRow(entry, found.mailbox.address));
+  },
+});
