@@ -109,6 +109,8 @@ export const neededLevel = {
   comparedVotes: 8,
   /** Branches in the archive, and checksums and clock readings in its names. */
   archiveBranches: 8,
+  /** The rights of a user on a folder refer to that user's GUID, and move with the folder. */
+  grantedRights: 8,
   /** Front ends of an earlier version would not ask for the password again. */
   passwordConfirmation: 8,
   /** The configured postmaster is a mailbox, whatever its address. */

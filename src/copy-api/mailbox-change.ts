@@ -1,14 +1,13 @@
 /**
  * Several changes to one mailbox or group as a single request, which the active copy accepts or refuses as a whole.
- * Each part is the request of a method that also exists alone. A part therefore has one schema and one confinement rule,
- * and a copy of the previous release can be sent the parts one by one.
+ * Each part is the request of a method that also exists alone. A part therefore has one schema and one confinement
+ * rule, and a copy of the previous release can be sent the parts one by one.
  */
 import * as v from 'valibot';
 import { defineMethod, encodeBody, type Method, type QuestionOf } from '../base/wire/method.ts';
 import { mailAddress, text } from '../base/wire/schemas.ts';
 import { accessMethods } from './access-methods.ts';
-import { byCommands } from './copy-protocol.ts';
-import { peopleMethods } from './people-methods.ts';
+import { peopleMethods, since8 } from './people-methods.ts';
 
 /**
  * In the order in which they are sent one by one. The old password opens nothing between a lock and an unlock, and the
@@ -36,8 +35,7 @@ const partSchemas = Object.entries(partMethods).map(([name, { question }]) => {
 
 /** `guid` selects the mailbox. `address` is its primary address when the command found it. */
 export const changeMailbox = defineMethod('change-mailbox', {
-  ...byCommands,
-  level: 8,
+  ...since8,
   question: v.strictObject({
     guid: text(64),
     address: mailAddress,

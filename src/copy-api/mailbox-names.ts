@@ -8,8 +8,8 @@ interface Named {
 }
 
 /**
- * Its address, GUID, local part and display name, each as `foldedName` has it. A local part or display name that has the
- * form of an address or a GUID is left out: whoever chose it would capture the commands meant for another recipient.
+ * Its address, GUID, local part and display name, each as `foldedName` has it. A local part or display name that has
+ * the form of an address or a GUID is left out: it would capture the commands meant for another recipient.
  */
 export function namesOf({ address, displayName, guid }: Named): readonly string[] {
   const chosen = [aliasOf(address), displayName].filter((name) => !isUniqueName(name));

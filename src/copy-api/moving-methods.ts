@@ -3,6 +3,7 @@
  * are asked. An answer of the one is the question to the other, so that the host between them only passes on.
  */
 import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
 import { MOVED_FIELDS } from '../store/data/mailbox-data.ts';
@@ -68,6 +69,12 @@ export const movingMethods = {
   }),
   /** GUIDs of the mailboxes that share folders with others, which works within one storage group only. */
   tiedMailboxes: defineMethod('tied-mailboxes', { ...looking, answer: v.array(text) }),
+  /** The GUIDs of each owner and user between whom a folder right is in effect. */
+  ties: defineMethod('sharing-ties', {
+    ...byCommands,
+    level: neededLevel.grantedRights,
+    answer: v.array(v.object({ owner: text, user: text })),
+  }),
 
   describeMailbox: defineMethod('describe-mailbox', {
     ...moving,

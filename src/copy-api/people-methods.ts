@@ -44,6 +44,7 @@ const group = v.object({ ...named, otherAddresses: v.array(v.string()), members:
 
 const since6 = { ...byCommands, level: 6 };
 const since7 = { ...byCommands, level: 7 };
+export const since8 = { ...byCommands, level: 8 };
 
 export const peopleMethods = {
   /** All at once, between hosts of which one does not know the next two. */

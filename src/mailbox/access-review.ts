@@ -71,6 +71,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...access.appPasswords(mailbox.id).map(credential('AppPassword')),
     ...access.passkeys(mailbox.id).map(credential('Passkey')),
     ...folderRightEntries(store, mailbox, scope),
+    ...inactiveRightEntries(store, mailbox),
     ...ruleEntries(store, mailbox, scope),
     ...scriptEntries(store, mailbox),
   ];
@@ -85,6 +86,16 @@ function folderRightEntries(store: CopyStore, mailbox: Mailbox, { domains }: Sco
     const known = address === undefined || isInDomains(domains, address) ? address : '(outside your domains)';
     const name = granteeId === ANYONE ? 'anyone' : (known ?? '(a removed mailbox)');
     return { type: 'FolderRight', mailbox: mailbox.address, name, granteeGuid, details: folderList(held) };
+  });
+}
+
+function inactiveRightEntries(store: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
+  const rights = store
+    .folders(id)
+    .flatMap((folder) => store.settings.inactiveRights(folder.id).map((right) => ({ ...right, folder: folder.name })));
+  return [...Map.groupBy(rights, ({ guid }) => guid)].map(([guid, held]) => {
+    const user = { name: guid, guid, granteeGuid: guid };
+    return { type: 'FolderRight', mailbox: address, ...user, details: folderList(held), suspendedBy: 'absence' };
   });
 }
 
@@ -132,12 +143,13 @@ function delegated(entry: AccessEntry): AccessEntry {
 
 /** Folder rights hold within one storage group. Those of `anyone` are listed with the mailbox that grants them. */
 function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly AccessEntry[] {
-  const user = mailboxIn(store, request);
-  const held = user === undefined ? [] : store.people.access.folderRightsOf(user.id);
-  return [...Map.groupBy(held, ({ mailboxId }) => mailboxId)].flatMap(([ownerId, folders]) => {
+  const suspension = store.people.withGuid(request.guid) === undefined && ({ suspendedBy: 'absence' } as const);
+  const held = store.settings.rightsHeldBy(request.guid);
+  return [...Map.groupBy(held, ({ folder }) => folder.mailboxId)].flatMap(([ownerId, rights]) => {
+    const folders = rights.map((each) => ({ ...each, folder: each.folder.name }));
     const address = store.mailboxById(ownerId)?.address;
     if (address === undefined || !isInDomains(request.domains, address)) return [];
-    return { type: 'CanOpenFolder', mailbox: address, name: address, details: folderList(folders) };
+    return { type: 'CanOpenFolder', mailbox: address, name: address, details: folderList(folders), ...suspension };
   });
 }
 

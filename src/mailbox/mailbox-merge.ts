@@ -70,11 +70,14 @@ function contentsOf(
   return { messages, isEnd: messages.length < directoryLimits.maxContentsPerQuestion };
 }
 
-/** A new one is subscribed, or its owner's client would not show what came back. */
+/**
+ * A new one is subscribed, or its owner's client would not show what came back. It does not inherit its parent's
+ * rights: the folder that it replaces may have been private.
+ */
 export async function folderFor(store: CopyStore, mailbox: number, name: string): Promise<Folder> {
   const found = store.folderByName(mailbox, name);
   if (found !== undefined) return found;
-  const made = await store.createFolder(mailbox, name);
+  const made = await store.createFolder(mailbox, name, undefined, undefined, true);
   await store.setSubscribed(mailbox, made.name, true);
   return made;
 }

@@ -26,6 +26,7 @@ export const movingAnswers: readonly CopyAnswer[] = [
   committed(movingMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
   committed(movingMethods.departure, ({ departing }, { guid }) => ({ leftFor: departing.leftFor(guid) })),
   committed(movingMethods.tiedMailboxes, ({ departing }) => departing.tied()),
+  committed(movingMethods.ties, ({ departing }) => departing.ties()),
 
   committed(movingMethods.describeMailbox, ({ departing }, { guid }) => departing.describe(guid)),
   committed(movingMethods.giveMessages, ({ departing }, { afterUid, sinceModseq, newFrom, ...from }) =>

@@ -13,11 +13,12 @@ import { ComingMessages } from './bodies/coming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
-import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
+import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import { RetainedWriter } from './keeping/apply-retained.ts';
 import { SettingsWriter } from './keeping/apply-settings.ts';
 import { TimeWriter } from './keeping/apply-time.ts';
+import { migrateRights } from './keeping/granted-rights.ts';
 import type { FolderEvent } from './mail-store.ts';
 import { forgetUndoneCommand, noteCommand } from './messages/apply-commands.ts';
 import { FolderWriter } from './messages/apply-folders.ts';
@@ -41,6 +42,12 @@ export interface StoredRecord {
 /** Returns what sessions are to hear of, if there is anything. */
 type Handler<T extends Fact> = ((fact: T, lsn: number) => FolderEvent[]) | ((fact: T, lsn: number) => void);
 type Handlers = { readonly [T in FactType]: Handler<FactOf<T>> };
+
+/** By schema version: what moves existing rows into the tables of that step. */
+const MIGRATION_FILLS: Readonly<Record<number, (database: Database) => void>> = {
+  [SCHEMA_VERSION_WITH_OWN_TABLES]: leaveAnnotations,
+  [SCHEMA_VERSION_WITH_GRANTED_RIGHTS]: migrateRights,
+};
 
 export class Applier {
   readonly #database: Database;
@@ -81,8 +88,7 @@ export class Applier {
       IdentityBound: (fact) => queries.identities.bound(fact),
       MessagesIdentified: (fact) => queries.messageIdentities.identified(fact),
       MessagesSaved: (fact) => queries.saveDates.saved(fact),
-      SchemaMigrated: ({ version }) =>
-        database.migrate(version, version === SCHEMA_VERSION_WITH_OWN_TABLES ? leaveAnnotations : undefined),
+      SchemaMigrated: ({ version }) => database.migrate(version, MIGRATION_FILLS[version]),
     };
   }
 
@@ -179,6 +185,7 @@ function mailHandlers(
     RetainedRestored: (fact, lsn) => messages.restored(fact, lsn),
     MailboxLimitsSet: (fact) => settings.limitsSet(fact),
     RightsSet: (fact) => settings.rightsSet(fact),
+    RightsGranted: (fact) => settings.granted.set(fact),
   } satisfies Partial<Handlers>;
 }
 

@@ -2,7 +2,8 @@
 import { present as mustBe } from '../base/assert.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { ChangePort } from './database/change-port.ts';
-import { inheritedRights, planFirstRemoval } from './keeping/plan-keeping.ts';
+import { inheritedRights } from './keeping/folder-rights.ts';
+import { planFirstRemoval } from './keeping/plan-keeping.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
 import { knownAnswer, noteOf, type Once, refuseDone } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
@@ -21,13 +22,18 @@ interface Asked {
   readonly once: Once | undefined;
 }
 
-export function createFolder(port: ChangePort, { mailboxId, name, once }: Named, use?: SpecialUse): Promise<Folder> {
+export function createFolder(
+  port: ChangePort,
+  { mailboxId, name, once }: Named,
+  use?: SpecialUse,
+  isPrivate = false,
+): Promise<Folder> {
   return port.change((present) => {
     refuseDone(present, once);
     const fact = planFolder(present, mailboxId, name, use);
     const made = mustBe(fact.folders.at(-1), 'At least the wanted folder is missing');
     const note = noteOf(present, once, { uidValidity: made.uidValidity, pairs: [] });
-    port.record([...note, fact, ...inheritedRights(present, fact)]);
+    port.record([...note, fact, ...(isPrivate ? [] : inheritedRights(present, fact))]);
     return mustBe(present.queries.folderById(made.id), 'The folder was just made');
   });
 }

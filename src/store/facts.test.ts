@@ -153,6 +153,13 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
     granteeId: id,
     rights: fc.constantFrom('', 'lr', 'lrswipkxtea'),
   }),
+  RightsGranted: fc.record({
+    type: type('RightsGranted'),
+    folderId: id,
+    guid: fc.stringMatching(/^[0-9a-f]{32}$/),
+    address: fc.string(),
+    rights: fc.string(),
+  }),
   AnnotationsSet: fc.record({
     type: type('AnnotationsSet'),
     mailboxId: id,
@@ -355,6 +362,7 @@ test('facts: numbers of kinds: never change', () => {
     ['RetainedRestored', 16],
     ['MailboxLimitsSet', 17],
     ['RightsSet', 18],
+    ['RightsGranted', 150],
     ['AnnotationsSet', 19],
     ['MailboxNamed', 50],
     ['MailboxRemoved', 51],

@@ -170,8 +170,11 @@ export interface MailStore {
   folderByName(mailboxId: number, name: string): Folder | undefined;
   /** Subscribed names, including those whose folder is gone (RFC 3501 6.3.6). */
   subscriptions(mailboxId: number): readonly string[];
-  /** Missing parents are created too. Problem('FolderExists' | 'FolderNameInvalid' | 'SpecialUseTaken') */
-  createFolder(mailboxId: number, name: string, once?: Once, use?: SpecialUse): Promise<Folder>;
+  /**
+   * Missing parents are created too. They inherit the rights of the folder above them, unless `isPrivate`.
+   * Problem('FolderExists' | 'FolderNameInvalid' | 'SpecialUseTaken')
+   */
+  createFolder(mailboxId: number, name: string, once?: Once, use?: SpecialUse, isPrivate?: boolean): Promise<Folder>;
   /** With everything below it. Renaming INBOX moves its messages to a new folder (RFC 3501 6.3.5).
    * Problem('FolderNotFound') | Problem('FolderExists') | Problem('FolderNameInvalid') */
   renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void>;

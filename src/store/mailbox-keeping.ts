@@ -95,6 +95,16 @@ export interface FolderRights {
   readonly rights: string;
 }
 
+/** The rights of a user whose mailbox is not in use in the folder's storage group. They hold again when it is. */
+export interface InactiveRights {
+  readonly guid: string;
+  /** The last one that this storage group knows, which may be another user's by now. Empty if it knows none. */
+  readonly address: string;
+  readonly rights: string;
+  /** The mailbox was removed here and can be brought back. Otherwise it is in another storage group, or in none. */
+  readonly isRemoved: boolean;
+}
+
 export const ANYONE = 0;
 export const ALL_RIGHTS = 'lrswipkxtea';
 /** Of full access to a mailbox. Not to give rights: those would outlast it. */
@@ -113,6 +123,12 @@ export interface MailboxSettings {
   quota(mailboxId: number): MailboxQuota;
   /** As they were given; the owner, who has them all, is not among them. */
   rights(folderId: number): readonly FolderRights[];
+  /** Not among `rights`. There are none below format level 8. */
+  inactiveRights(folderId: number): readonly InactiveRights[];
+  /** Removes one of those. */
+  removeRights(folderId: number, guid: string): Promise<void>;
+  /** What this user was granted on folders of this storage group. In effect only while the user is here too. */
+  rightsHeldBy(guid: string): readonly { readonly folder: Folder; readonly rights: string }[];
   /** What a mailbox may do in a folder: everything in its own, elsewhere what it was given, also as `anyone`. */
   rightsOf(folderId: number, mailboxId: number, isAnyone?: boolean): string;
   /** '' takes all of them away. Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights') */

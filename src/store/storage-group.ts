@@ -276,8 +276,8 @@ export class StorageGroup implements MailStore {
     return this.#queries.subscriptions(mailboxId);
   }
 
-  createFolder(mailboxId: number, name: string, once?: Once, use?: SpecialUse): Promise<Folder> {
-    return createFolder(this.#port, { mailboxId, name, once }, use);
+  createFolder(mailboxId: number, name: string, once?: Once, use?: SpecialUse, isPrivate?: boolean): Promise<Folder> {
+    return createFolder(this.#port, { mailboxId, name, once }, use, isPrivate);
   }
 
   renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void> {
@@ -458,7 +458,8 @@ export class StorageGroup implements MailStore {
   #record(wanted: readonly Fact[]): number {
     assert(this.#gate === undefined, 'No change while the database commits');
     // A fact finds the tables of its level, also where the journal has not admitted `migrate` yet.
-    const level = wanted.reduce((most, fact) => Math.max(most, formatLevelOfFact(fact)), 1);
+    const levelOf = (fact: Fact) => (fact.type === 'SchemaMigrated' ? this.formatLevel : formatLevelOfFact(fact));
+    const level = wanted.reduce((most, fact) => Math.max(most, levelOf(fact)), 1);
     const steps = planMigrations(this.#database.schemaVersion, level);
     const facts = steps.length === 0 ? wanted : [...steps, ...wanted.filter(({ type }) => type !== 'SchemaMigrated')];
     const encoded = facts.map((fact) => encodeFact(fact, capacityFor(fact)));

@@ -4,6 +4,7 @@ import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
 /** Of a copy without mailboxes. */
 export const emptyAnswers: Readonly<Record<string, unknown>> = {
   groups: [],
+  'sharing-ties': [],
   'app-passwords': [],
   'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
   passkeys: [],

@@ -66,7 +66,7 @@ export type MailQueries = Pick<
   | 'formatLevel'
   | 'commandsNotedAt'
   | 'answerTo'
-> & { readonly settings: Pick<MailboxSettings, 'quota' | 'rights'> };
+> & { readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'inactiveRights'> };
 
 /** Hears of each copy and move. It waits for nothing, and never throws. */
 export interface FilingListener {
@@ -171,6 +171,12 @@ export class Account {
     await this.#store.settings.setRights(folder.id, rights);
   }
 
+  /** Removes an entry that is not in effect. */
+  async removeRights(folder: FolderRef, guid: string): Promise<void> {
+    this.demand(folder, 'a');
+    await this.#store.settings.removeRights(folder.id, guid);
+  }
+
   // ── folders ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Those of others that may be listed, then one's own. */
@@ -254,7 +260,14 @@ export class Account {
 
   /** Also names whose folder is gone. */
   subscriptions(): readonly string[] {
-    return this.#store.subscriptions(this.mailboxId);
+    return [...new Set(this.#store.subscriptions(this.mailboxId).map((name) => this.#currentName(name)))];
+  }
+
+  /** A subscription holds the address that the folder's owner had then, which is an alias after a rename. */
+  #currentName(name: string): string {
+    const place = isOthers(name) ? placeOfName(this.#store, this.mailboxId, name) : undefined;
+    const folder = place && this.#store.folderByName(place.mailboxId, place.name);
+    return folder !== undefined && this.rightsIn(folder).includes('l') ? this.nameOf(folder) : name;
   }
 
   subscribe(folder: Folder): Promise<void> {
@@ -263,7 +276,10 @@ export class Account {
 
   async unsubscribe(name: string): Promise<void> {
     const normal = normaliseMailboxName(name);
-    if (normal !== undefined) await this.#store.setSubscribed(this.mailboxId, normal, false);
+    if (normal === undefined) return;
+    const stored = isOthers(normal) ? this.#store.subscriptions(this.mailboxId) : [];
+    const former = stored.filter((each) => normaliseMailboxName(this.#currentName(each)) === normal);
+    for (const each of new Set([normal, ...former])) await this.#store.setSubscribed(this.mailboxId, each, false);
   }
 
   /** Without a folder: of the mailbox as a whole. */

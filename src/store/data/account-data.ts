@@ -4,6 +4,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import type { Fact } from '../facts.ts';
+import { tiedFolderCount } from '../keeping/folder-rights.ts';
 import { planMailboxSettings } from '../keeping/setting-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
@@ -192,10 +193,11 @@ export const forwarding: DataKind = {
   move: {
     mailbox: part({
       fields: { keepsCopy: v.boolean(), ties: v.strictObject({ sendsOnTo: v.array(text), sharedFolders: count }) },
-      read: ({ queries, keeping }, { id }: Mailbox) => {
+      read: (source, mailbox: Mailbox) => {
+        const [{ queries }, { id }] = [source, mailbox];
         const { keepsCopy = false, recipientIds = [], elsewhere = [] } = queries.people.recipientsOf(id) ?? {};
         const sendsOnTo = [...recipientIds.flatMap((each) => queries.mailboxById(each)?.address ?? []), ...elsewhere];
-        return { keepsCopy, ties: { sendsOnTo, sharedFolders: keeping.foldersSharedBetween(id) } };
+        return { keepsCopy, ties: { sendsOnTo, sharedFolders: tiedFolderCount(source, mailbox) } };
       },
       plan: ({ queries }, { id }, { keepsCopy, ties: { sendsOnTo } }) => {
         if (sendsOnTo.length === 0) return [];

@@ -1,7 +1,9 @@
 /** The kinds of data that a mailbox's user sees in a mail program (data-kind.ts). */
 import * as v from 'valibot';
-import { count } from '../../base/wire/schemas.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { count, matching } from '../../base/wire/schemas.ts';
 import type { Fact } from '../facts.ts';
+import { grantsOn, planRevocations } from '../keeping/folder-rights.ts';
 import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
@@ -71,7 +73,7 @@ export const subscriptions: DataKind = {
   revoke: null,
 };
 
-/** Rights of single users hold within one storage group, so a move carries only those of `anyone`. */
+/** Below format level 8 the rights of single users refer to local ids, and end with a move. */
 export const folderRights: DataKind = {
   name: 'folder rights',
   // The rights on the mailbox's own folders are deleted with those.
@@ -88,12 +90,32 @@ export const folderRights: DataKind = {
   },
   export: null,
   restore: null,
-  revoke: ({ queries, keeping }, mailbox) =>
-    queries.folders(mailbox.id).flatMap(({ id: folderId, name }) =>
-      keeping.rights(folderId).map(({ granteeId }): Revocation => {
-        return { kind: 'FolderRight', name, facts: [{ type: 'RightsSet', folderId, granteeId, rights: '' }] };
+  revoke: (state, mailbox) =>
+    state.queries
+      .folders(mailbox.id)
+      .flatMap(({ id, name }) =>
+        planRevocations(state, id).map((facts): Revocation => ({ kind: 'FolderRight', name, facts })),
+      ),
+};
+
+/** They are revoked with `folderRights`. Those that a mailbox holds are removed before its purge (plan-keeping.ts). */
+export const grantedRights: DataKind = {
+  name: 'folder rights by GUID',
+  tables: { granted_right: { with: 'folder' } },
+  move: {
+    folder: part({
+      fields: {
+        grants: v.optional(v.array(v.strictObject({ guid: matching(/^[0-9a-f]{32}$/), address: text, rights: text }))),
+      },
+      level: neededLevel.grantedRights,
+      read: (source, { id }: FolderPlace) => ({
+        grants: grantsOn(source, id).map(({ folderId: _id, ...each }) => each),
       }),
-    ),
+      plan: (_state, { id: folderId }, { grants = [] }) =>
+        grants.map((each) => ({ type: 'RightsGranted', folderId, ...each })),
+    }),
+  },
+  ...ONLY_MOVED,
 };
 
 /** `owner`: as in AnnotationPlace, but null for the mailbox itself, which gets another id. `value`: Base64. */

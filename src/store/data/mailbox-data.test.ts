@@ -164,6 +164,10 @@ test('mailbox data: removed and connected: it has the same rows; purged after a 
     world.clock.nowMs += 2 * REMOVED_MAILBOX_RETENTION_MS;
     await store.deletedItems.timePassed(2 * REMOVED_MAILBOX_RETENTION_MS);
     while ((await store.deletedItems.purgeExpired()) > 0);
+    // A moved user keeps her right on Bo's folder.
+    const held = store.settings.rightsHeldBy(guid);
+    assert.equal(held.length, Number(isMoved));
+    for (const { folder } of held) await store.settings.removeRights(folder.id, guid);
     assert.deepEqual(all(), empty);
     assert.deepEqual(store.folders(id), []);
     assert.equal(rowsOf(world, 'message').length, outboxOf(world).length);

@@ -31,6 +31,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.deliveryIds,
   mailData.subscriptions,
   mailData.folderRights,
+  mailData.grantedRights,
   mailData.annotations,
   accountData.whereabouts,
   accountData.names,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
+import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { checkSums } from '../maintenance/check-sums.ts';
@@ -22,7 +22,7 @@ test('migrations: below their format level: nothing is logged', async () => {
 });
 
 test('migrations: at their level: each step is one record, replay gives the same, and the file opens again', async () => {
-  const world = worldAt(neededLevel.migrations);
+  const world = worldAt(HIGHEST_LEVEL);
   const { store, journal, database } = world;
   await makeMailbox(store, 'anna@example.test');
   await store.migrate();
@@ -35,7 +35,7 @@ test('migrations: at their level: each step is one record, replay gives the same
 });
 
 test('migrations: a step that was not committed: a rollback takes its tables away', async () => {
-  const { store, database } = worldAt(neededLevel.migrations);
+  const { store, database } = worldAt(HIGHEST_LEVEL);
   await store.migrate();
   database.rollback();
   assert.equal(database.has('account'), false);
@@ -43,7 +43,7 @@ test('migrations: a step that was not committed: a rollback takes its tables awa
 });
 
 test('migrations: every new table: its rows are digested, checked and salvaged', async () => {
-  const { store, database } = worldAt(neededLevel.migrations);
+  const { store, database } = worldAt(HIGHEST_LEVEL);
   await makeMailbox(store, 'anna@example.test');
   await store.migrate();
   await store.deliver(newDelivery(1, ['anna@example.test']));

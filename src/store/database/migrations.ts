@@ -48,6 +48,7 @@ export const MIGRATED_TABLES = {
   sieve_mark: table('mailbox key', 'until_ms note'),
   save_date: table('folder last_uid', 'first_uid saved_seconds'),
   passkey: table('mailbox id', 'name site public_key created_ms'),
+  granted_right: table('folder guid', 'address rights'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -61,6 +62,8 @@ const created = (name: MigratedTable, columns: string): string =>
 
 /** The step that also moves rows: from `annotation` into its tables (annotated/leave-annotations.ts). */
 export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
+/** The step that moves users' rights out of `folder_right` (keeping/granted-rights.ts). */
+export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
 
 /** Versions and levels ascend. */
 export const MIGRATIONS: readonly Migration[] = [
@@ -194,6 +197,16 @@ CREATE TRIGGER dated_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM save_d
     tables: ['passkey'],
     sql: `
 ${created('passkey', 'mailbox INTEGER, id TEXT, name TEXT NOT NULL, site TEXT NOT NULL, public_key TEXT NOT NULL, created_ms INTEGER NOT NULL')}
+`,
+  },
+  {
+    version: SCHEMA_VERSION_WITH_GRANTED_RIGHTS,
+    level: neededLevel.grantedRights,
+    tables: ['granted_right'],
+    sql: `
+${created('granted_right', 'folder INTEGER, guid TEXT, address TEXT NOT NULL, rights TEXT NOT NULL')}
+CREATE INDEX granted_right_guid ON granted_right (guid);
+CREATE TRIGGER granted_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM granted_right WHERE folder = old.id; END;
 `,
   },
 ];

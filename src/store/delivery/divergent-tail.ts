@@ -322,7 +322,7 @@ function foldersOf(fact: Fact): readonly number[] {
   if (fact.type === 'MessageDelivered') return fact.targets.map(({ folderId }) => folderId);
   if (fact.type === 'MessagesMoved') return [fact.sourceFolderId, fact.targetFolderId];
   if ('targetFolderId' in fact) return [fact.targetFolderId];
-  return 'folderId' in fact && fact.type !== 'AnnotationsSet' && fact.type !== 'RightsSet' ? [fact.folderId] : [];
+  return 'folderId' in fact && !/^(AnnotationsSet|RightsSet|RightsGranted)$/.test(fact.type) ? [fact.folderId] : [];
 }
 
 /** Undefined when everybody has it who was to get it. */
@@ -392,6 +392,7 @@ function describe(fact: OtherFact): string {
     case 'MailboxLimitsSet':
       return 'limits were set';
     case 'RightsSet':
+    case 'RightsGranted':
       return 'rights were set';
     case 'MailboxNamed':
       return `the mailbox was named ${[fact.address, ...fact.others].map(({ address }) => address).join(', ')}`;

@@ -2,6 +2,7 @@
 import type { Database, Prepared } from '../database/database.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
+import { GrantedRights } from './granted-rights.ts';
 
 const SQL = {
   setLimits: 'INSERT OR REPLACE INTO mailbox_limit VALUES (?, ?, ?, ?, ?)',
@@ -14,9 +15,11 @@ const SQL = {
 };
 
 export class SettingsWriter {
+  readonly granted: GrantedRights;
   readonly #sql: Prepared<typeof SQL>;
 
   constructor(database: Database) {
+    this.granted = new GrantedRights(database);
     this.#sql = database.prepareAll(SQL);
   }
 

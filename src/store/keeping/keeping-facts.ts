@@ -4,7 +4,7 @@
  */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { id, optionalNumber, uid } from '../database/fact-fields.ts';
+import { guid, id, optionalNumber, uid } from '../database/fact-fields.ts';
 import { uidRanges } from '../database/uid-ranges.ts';
 
 /** Deleted items by where they were: a folder's id and a UID in it are given out once and for ever. */
@@ -31,6 +31,12 @@ export const keepingKinds = {
   MailboxLimitsSet: { kind: 17, fields: { mailboxId: id, limits } },
   /** Letters of RFC 4314 in their order; none takes the entry away. `granteeId`: a mailbox, or 0 for anyone. */
   RightsSet: { kind: 18, fields: { folderId: id, granteeId: id, rights: b.string } },
+  /** As RightsSet, for a user in any storage group. `address` is only shown, while that user is not here. */
+  RightsGranted: {
+    kind: 150,
+    level: neededLevel.grantedRights,
+    fields: { folderId: id, guid, address: b.string, rights: b.string },
+  },
   /** `folderId` 0: of the whole mailbox. `ownerId`: the mailbox whose private values they are, or 0 for shared ones. */
   AnnotationsSet: { kind: 19, fields: { mailboxId: id, folderId: id, ownerId: id, values: b.list(annotation) } },
   /**

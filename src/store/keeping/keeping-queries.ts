@@ -17,6 +17,7 @@ import type {
   MailboxLimits,
   MailboxQuota,
 } from '../mailbox-keeping.ts';
+import { GrantedRights } from './granted-rights.ts';
 
 const DELETED_ITEM = wholeRow('retained');
 
@@ -33,13 +34,12 @@ const SQL = {
   deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
   deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
   rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
-  rightsHeld: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE grantee = ? ORDER BY folder`,
   shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
         WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
-  sharedBetween: `SELECT count(*) FROM (SELECT folder FROM folder_right WHERE grantee = ?1 AND grantee <> 0
-        UNION SELECT r.folder FROM folder f JOIN folder_right r ON r.folder = f.id WHERE f.mailbox = ?1 AND r.grantee <> 0)`,
-  sharing: `SELECT grantee FROM folder_right WHERE grantee <> 0
-        UNION SELECT f.mailbox FROM folder_right r CROSS JOIN folder f ON f.id = r.folder WHERE r.grantee <> 0`,
+  rightsHeld: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE grantee = ? ORDER BY folder`,
+  sharing: `SELECT DISTINCT f.mailbox, r.grantee FROM folder_right r CROSS JOIN folder f ON f.id = r.folder
+        WHERE r.grantee <> 0`,
+  mailbox: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id = ?`,
   itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
   itemCounts:
     'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
@@ -51,10 +51,12 @@ const SQL = {
 };
 
 export class KeepingQueries {
+  readonly granted: GrantedRights;
   readonly #rows: CheckedRows;
   readonly #sql: Prepared<typeof SQL>;
 
   constructor(database: Database) {
+    this.granted = new GrantedRights(database);
     this.#rows = database.rows;
     this.#sql = database.prepareAll(SQL);
   }
@@ -90,6 +92,7 @@ export class KeepingQueries {
     return row === undefined ? undefined : deletedItemOf(row);
   }
 
+  /** Only those in the table `folder_right`. folder-rights.ts has all. */
   rights(folderId: number): FolderRights[] {
     const rows = this.#rows.all('folder_right', this.#sql.rights, folderId);
     return rows.map(([, granteeId, rights]) => ({ granteeId: Number(granteeId), rights: String(rights) }));
@@ -100,14 +103,14 @@ export class KeepingQueries {
     return rows.map(([folderId, , rights]) => ({ folderId: Number(folderId), rights: String(rights) }));
   }
 
-  /** In which this mailbox has rights of another one's, or another one has some of this one's. */
-  foldersSharedBetween(mailboxId: number): number {
-    return (this.#sql.sharedBetween.get(mailboxId) as unknown as readonly [number])[0];
+  /** As GrantedRights.pairs, for the table `folder_right`. */
+  sharingPairs(): readonly (readonly [number, number])[] {
+    return this.#sql.sharing.all() as unknown as readonly (readonly [number, number])[];
   }
 
-  /** Ids of those for which `foldersSharedBetween` is not 0. */
-  sharingMailboxes(): number[] {
-    return (this.#sql.sharing.all() as unknown as readonly (readonly [number])[]).map(([id]) => id);
+  /** Also of a removed mailbox. */
+  guidOf(mailboxId: number): string | undefined {
+    return this.#rows.get('mailbox', this.#sql.mailbox, mailboxId)?.[1] as string | undefined;
   }
 
   /** Deleted items that were in this folder, by UID. */

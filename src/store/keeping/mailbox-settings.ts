@@ -14,7 +14,8 @@ import {
   type MailboxSettings,
 } from '../mailbox-keeping.ts';
 import { quotaOf } from '../messages/room.ts';
-import { inOrder, planAnnotations, planLimits, planRights } from './plan-keeping.ts';
+import { activeRights, inactiveRights, inOrder, planRights, removalOf, rightsHeldBy } from './folder-rights.ts';
+import { planAnnotations, planLimits } from './plan-keeping.ts';
 import { planMailboxSettings } from './setting-rows.ts';
 
 export class StoredSettings implements MailboxSettings {
@@ -49,31 +50,53 @@ export class StoredSettings implements MailboxSettings {
   }
 
   rights(folderId: number): readonly FolderRights[] {
-    return this.#port.present().keeping.rights(folderId);
+    return activeRights(this.#port.present(), folderId);
+  }
+
+  inactiveRights(folderId: number): ReturnType<MailboxSettings['inactiveRights']> {
+    return inactiveRights(this.#port.present(), folderId);
+  }
+
+  removeRights(folderId: number, guid: string): Promise<void> {
+    return this.#port.change(({ keeping }) => {
+      if (keeping.granted.rightsOf(folderId, guid) !== '') this.#port.record([removalOf({ folderId, guid })]);
+    });
+  }
+
+  rightsHeldBy(guid: string): ReturnType<MailboxSettings['rightsHeldBy']> {
+    return rightsHeldBy(this.#port.present(), guid);
   }
 
   rightsOf(folderId: number, mailboxId: number, isAnyone = true): string {
     const { keeping, queries } = this.#port.present();
     const ownerId = queries.folderById(folderId)?.mailboxId;
     if (ownerId === mailboxId) return ALL_RIGHTS;
-    const isDelegate = queries.access.isDelegate(ownerId ?? 0, queries.mailboxById(mailboxId)?.guid ?? '');
+    const guid = queries.mailboxById(mailboxId)?.guid ?? '';
+    const delegated = queries.access.isDelegate(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
     const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
     const given = keeping.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
-    return inOrder([isDelegate ? DELEGATE_RIGHTS : '', ...given.map(({ rights }) => rights)].join(''));
+    return inOrder(
+      [delegated, keeping.granted.rightsOf(folderId, guid), ...given.map(({ rights }) => rights)].join(''),
+    );
   }
 
   setRights(folderId: number, rights: FolderRights): Promise<void> {
     return this.#port.change((state) => {
-      const fact = planRights(state, folderId, rights);
-      if (fact !== undefined) this.#port.record([fact]);
+      const facts = planRights(state, folderId, rights);
+      if (facts.length > 0) this.#port.record(facts);
     });
   }
 
   sharedFolders(mailboxId: number): readonly Folder[] {
     const { keeping, queries } = this.#port.present();
-    const folders = keeping.foldersSharedWith(mailboxId).flatMap((id) => queries.folderById(id) ?? []);
+    const guid = queries.mailboxById(mailboxId)?.guid ?? '';
+    const granted = keeping.granted
+      .heldBy(guid)
+      .flatMap(({ folderId, rights }) => (rights.includes('l') ? folderId : []));
+    const ids = new Set([...keeping.foldersSharedWith(mailboxId), ...granted]);
+    const folders = [...ids].flatMap((id) => queries.folderById(id) ?? []);
     const isThere = (id: number): boolean => queries.mailboxById(id) !== undefined;
-    const whole = queries.access.openTo(queries.mailboxById(mailboxId)?.guid ?? '').filter(isThere);
+    const whole = queries.access.openTo(guid).filter(isThere);
     const single = folders.filter(({ mailboxId: id }) => !whole.includes(id) && isThere(id));
     return [...single, ...whole.flatMap((id) => queries.folders(id))];
   }

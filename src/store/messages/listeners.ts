@@ -82,6 +82,7 @@ function outlineChangedBy(fact: Fact): number | undefined {
     // Who is concerned may not listen to that mailbox yet.
     case 'MailboxNamed':
     case 'FullAccessSet':
+    case 'RightsGranted':
       return ANYONE;
     default:
       return undefined;

@@ -14,6 +14,7 @@ import { describeFolderData, describeMailboxData } from '../data/mailbox-data.ts
 import type { ChangePort } from '../database/change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
+import { sharingPairs } from '../keeping/folder-rights.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
@@ -86,10 +87,13 @@ export class DepartingMailboxes {
     return isArriving ? null : storageGroup;
   }
 
-  /** GUIDs of those whose move would end a sharing of folders. */
+  /** GUIDs of those whose move would stop a sharing of folders. */
   tied(): readonly string[] {
-    const { queries, keeping } = this.#port.present();
-    return keeping.sharingMailboxes().flatMap((id) => queries.mailboxById(id)?.guid ?? []);
+    return [...new Set(this.ties().flatMap(({ owner, user }) => [owner, user]))];
+  }
+
+  ties(): ReturnType<typeof sharingPairs> {
+    return sharingPairs(this.#port.present());
   }
 
   messages({ folderId, afterUid, sinceModseq, newFrom }: MessagesWanted): MovedMessages {

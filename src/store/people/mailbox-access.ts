@@ -35,8 +35,6 @@ export interface MailboxAccess {
   /** The ids of the mailboxes that the user may open, and of those and the groups that the user may send as. */
   openTo(userGuid: string): readonly number[];
   sendableBy(userGuid: string): readonly number[];
-  /** The rights that were granted to this mailbox on folders of others, without those of `anyone`. */
-  folderRightsOf(granteeId: number): readonly { mailboxId: number; folder: string; rights: string }[];
 
   appPasswords(mailboxId: number): readonly AppPassword[];
   /**
@@ -112,14 +110,6 @@ export class StoredAccess implements MailboxAccess {
 
   sendableBy(userGuid: string): readonly number[] {
     return this.#port.present().queries.people.sendableBy(userGuid);
-  }
-
-  folderRightsOf(granteeId: number): ReturnType<MailboxAccess['folderRightsOf']> {
-    const { keeping, queries } = this.#port.present();
-    return keeping.rightsHeldBy(granteeId).flatMap(({ folderId, rights }) => {
-      const folder = queries.folderById(folderId);
-      return folder === undefined ? [] : { mailboxId: folder.mailboxId, folder: folder.name, rights };
-    });
   }
 
   appPasswords(mailboxId: number): readonly AppPassword[] {

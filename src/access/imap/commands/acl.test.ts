@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { folderFor } from '../../../mailbox/mailbox-merge.ts';
 import { Client, type ImapWorld, literal, makeWorld } from '../testing/imap-world.ts';
 
 const ANN = 'ann@example.org';
@@ -177,4 +179,42 @@ test('acl: metadata and quota of a folder of another mailbox: shared values need
   assert.match(await ann.say(`a GETQUOTAROOT ${INBOX}`), /\* QUOTA jo@example\.org \(MESSAGE 1 2\)/);
   await ann.say(`a APPEND ${INBOX} ${literal('two')}`);
   assert.equal(await code(ann, `APPEND ${INBOX} ${literal('three')}`), 'NO OVERQUOTA');
+});
+
+test('acl: the user has moved, and a newcomer has the address: the entry is shown as inactive and can only be deleted', async () => {
+  const world = await makeWorld({ formatLevel: neededLevel.grantedRights });
+  const { store } = world;
+  const jo = new Client(world);
+  const create = () => store.createMailbox({ address: ANN, displayName: '', credential: null });
+  const { guid } = await create();
+  await jo.say(`a SETACL INBOX ${ANN} lr`, `a SETACL Sent ${ANN} lr`);
+  await store.departing.leave(guid, store.departing.describe(guid).digest, 'Second');
+  assert.equal(await code(jo, `DELETEACL Sent ${ANN}`), 'OK');
+  assert.doesNotMatch(await jo.say('a GETACL Sent'), /inactive/);
+  const newcomer = new Client(world, { mailboxId: (await create()).id });
+  const identifier = `inactive:${guid}:${ANN}`;
+  assert.match(await jo.say('a GETACL INBOX'), new RegExp(`lrswipkxteacd "?${identifier}"? lr\n`));
+  assert.equal(await code(jo, `SETACL INBOX ${identifier} lrw`), 'NO CANNOT');
+  assert.match(await code(newcomer, `SELECT ${INBOX}`), /^NO/);
+  assert.equal(await code(jo, `DELETEACL INBOX ${identifier}`), 'OK');
+  assert.doesNotMatch(await jo.say('a GETACL INBOX'), /inactive/);
+});
+
+test('acl: the owner is renamed: a subscription follows while the folder may be listed', async () => {
+  const { world, jo, ann } = await jointWorld();
+  await jo.say(`a SETACL INBOX ${ANN} lr`, `a SETACL Sent ${ANN} lr`);
+  await ann.say(`a SUBSCRIBE ${INBOX}`, 'a SUBSCRIBE "Other Users/jo@example.org/Sent"');
+  await jo.say(`a DELETEACL Sent ${ANN}`);
+  await world.store.people.rename(world.mailboxId, { address: 'berg@example.org' });
+  const subscribed = async () => (await ann.say('a LSUB "" "Other Users/*"')).match(/\w+@example\.org\/\w+/g);
+  assert.deepEqual(await subscribed(), ['berg@example.org/INBOX', 'jo@example.org/Sent']);
+  await ann.say('a UNSUBSCRIBE "Other Users/berg@example.org/INBOX"');
+  assert.deepEqual(await subscribed(), ['jo@example.org/Sent']);
+});
+
+test('acl: a restore or an import creates a folder below a shared one: it is not shared', async () => {
+  const { world, jo } = await jointWorld();
+  await jo.say(`a SETACL INBOX ${ANN} lr`);
+  await folderFor(world.store, world.mailboxId, 'INBOX/Private');
+  assert.match(await jo.say('a GETACL INBOX/Private'), /jo@example\.org lrswipkxteacd\n/);
 });

@@ -4,7 +4,7 @@ import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
-import { granteeOf, identifierOf, printRights } from '../syntax/rights-words.ts';
+import { granteeOf, identifierOf, inactiveIdentifier, inactiveNamed, printRights } from '../syntax/rights-words.ts';
 import { astring, line } from '../wire/print.ts';
 
 export const getAcl = defineCommand({
@@ -17,6 +17,8 @@ export const getAcl = defineCommand({
       const identifier = identifierOf(session, granteeId);
       return identifier === undefined ? [] : [`${astring(identifier)} ${printRights(rights)}`];
     });
+    for (const entry of session.store.settings.inactiveRights(folder.id))
+      printed.push(`${astring(inactiveIdentifier(entry))} ${printRights(entry.rights)}`);
     session.out.text(line(`* ACL ${printFolderName(session, name)} ${printed.join(' ')}`));
     return {};
   },
@@ -28,7 +30,8 @@ export const listRights = defineCommand({
   parse: (args) => ({ name: readFolderName(args), identifier: args.astring() }),
   run: (session, { name, identifier }) => {
     const folder = existingFolder(session, name, { needs: 'a' });
-    const isOwner = granteeOf(session, folder, identifier) === folder.mailboxId;
+    const isInactive = inactiveNamed(session, folder, identifier).length > 0;
+    const isOwner = !isInactive && granteeOf(session, folder, identifier) === folder.mailboxId;
     const rights = isOwner ? printRights(ALL_RIGHTS) : `"" ${[...ALL_RIGHTS.split(''), 'c', 'd'].join(' ')}`;
     session.out.text(line(`* LISTRIGHTS ${printFolderName(session, name)} ${astring(identifier)} ${rights}`));
     return {};

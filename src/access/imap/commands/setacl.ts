@@ -1,8 +1,9 @@
 /** SETACL and DELETEACL (RFC 4314 3.1, 3.2). The owner's rights stay as they are: all of them. */
 import type { Folder } from '../../../store/mail-store.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { CommandRefused } from '../errors.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
-import { changedRights, granteeOf, parseRights, type RightsChange } from '../syntax/rights-words.ts';
+import { changedRights, granteeOf, inactiveNamed, parseRights, type RightsChange } from '../syntax/rights-words.ts';
 
 async function change(
   session: SessionContext,
@@ -10,6 +11,11 @@ async function change(
   identifier: string,
   wanted: RightsChange,
 ): Promise<Completion> {
+  const inactive = inactiveNamed(session, folder, identifier);
+  if (inactive.some(({ rights }) => changedRights(rights, wanted) !== ''))
+    throw new CommandRefused('CANNOT', 'That user was moved or removed, so these rights can only be deleted');
+  for (const { guid } of inactive) await session.account.removeRights(folder, guid);
+  if (inactive.length > 0) return {};
   const granteeId = granteeOf(session, folder, identifier);
   const known = session.store.settings.rights(folder.id).find((each) => each.granteeId === granteeId);
   const rights = changedRights(known?.rights ?? '', wanted);

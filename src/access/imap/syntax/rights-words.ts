@@ -2,8 +2,9 @@
  * Rights and identifiers as RFC 4314 writes them. The two rights of RFC 2086 that were split since stand for their
  * parts when they come in (c is k and x, d is t and e) and go out beside them (section 2.1.1).
  */
+import { canonicalAddress } from '../../../mail/address.ts';
 import type { Folder } from '../../../store/mail-store.ts';
-import { ALL_RIGHTS, ANYONE } from '../../../store/mailbox-keeping.ts';
+import { ALL_RIGHTS, ANYONE, type InactiveRights } from '../../../store/mailbox-keeping.ts';
 import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { SyntaxFault } from '../wire/token.ts';
@@ -55,4 +56,20 @@ export function granteeOf(session: SessionContext, folder: Folder, identifier: s
 
 export function identifierOf(session: SessionContext, granteeId: number): string | undefined {
   return granteeId === ANYONE ? 'anyone' : session.store.mailboxById(granteeId)?.address;
+}
+
+const INACTIVE = 'inactive:';
+
+/** Not the bare address: a client that saves the list again would grant the rights to that address's next owner. */
+export function inactiveIdentifier({ guid, address, isRemoved }: InactiveRights): string {
+  return isRemoved || address === '' ? `${INACTIVE}${guid}` : `${INACTIVE}${guid}:${address}`;
+}
+
+/** The entries that are not in effect and have this identifier or, if no mailbox here has it, this address. */
+export function inactiveNamed(session: SessionContext, folder: Folder, identifier: string): readonly InactiveRights[] {
+  const entries = session.store.settings.inactiveRights(folder.id);
+  if (identifier.startsWith(INACTIVE))
+    return entries.filter(({ guid }) => identifier.startsWith(guid, INACTIVE.length));
+  if (session.account.granteeId(folder, identifier) !== undefined) return [];
+  return entries.filter(({ address }) => address !== '' && canonicalAddress(address) === canonicalAddress(identifier));
 }

@@ -44,13 +44,14 @@ export const accessEntryColumns: readonly Column[] = [
   {
     name: 'SuspendedBy',
     type: 'text',
-    description: 'Why it has no effect at present: AccountDisabled or ExternalRedirect. Otherwise null.',
+    description:
+      "Why it has no effect at present: AccountDisabled, ExternalRedirect, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
   },
   { name: 'Since', type: 'time', description: 'When the credential was created or the session began.' },
   { name: 'EndWith', type: 'text', description: 'The command that ends it.' },
 ];
 
-const settingNames = { lock: 'AccountDisabled', policy: 'ExternalRedirect' };
+const settingNames = { lock: 'AccountDisabled', policy: 'ExternalRedirect', absence: 'StorageGroup' };
 
 /** `user`: the address of the mailbox that was asked about. */
 export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {

@@ -4,6 +4,7 @@ import { Problem } from '../../../base/problem.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { withActive, withScript } from '../../../mail/sieve/script-set.ts';
 import { readSimpleRules, withSimpleRules } from '../../../mail/sieve/simple-rules.ts';
+import { move } from '../../../store/testing/store-moves.ts';
 import type { Row } from '../../command.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
@@ -265,4 +266,19 @@ test('mailbox access: hosts that are silent or of the previous release: they are
     assert.match(warnings, missing);
   refuse((_, method) => /^mailbox-(access|grants)$/.test(method), 'UnknownMethod');
   assert.match(await warningsOf('Set-Mailbox', { Identity: ANNA, Password: 'y' }), /may stay in effect.*\n.*\(Phone\)/);
+});
+
+test('Get-MailboxAccess: the user of a folder right has moved: both sides list it as suspended, by current address', async () => {
+  const { first, second, mailbox, desk, share } = await story();
+  await share(ANNA, mailbox(BO).id);
+  await move(first, second, mailbox(BO).guid);
+  await desk('Set-Mailbox', { Identity: BO, PrimarySmtpAddress: 'lind@own.test' });
+  const rights = async (Identity: string) =>
+    (await desk('Get-MailboxAccess', { Identity }))
+      .filter((row) => String(row['Type']).includes('Folder'))
+      .map((row) => [row['Name'], row['Details'], row['SuspendedBy']]);
+  assert.deepEqual(await rights(ANNA), [['lind@own.test', 'INBOX (lr)', 'StorageGroup']]);
+  assert.deepEqual(await rights(BO), [[ANNA, 'INBOX (lr)', 'StorageGroup']]);
+  await desk('Revoke-MailboxAccess', { Identity: ANNA });
+  assert.deepEqual([await rights(ANNA), await rights(BO)], [[], []]);
 });

@@ -31,6 +31,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
 };
 
 const suspensions = {
+  absence: ' (not in effect until both mailboxes are in use in one storage group)',
   lock: ', except while the account is locked',
   policy: ', except while external redirects are forbidden',
 };

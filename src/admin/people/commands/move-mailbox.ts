@@ -3,7 +3,10 @@
  * it (transfer/mailbox-moves.ts); here is said what is to be moved, and whether it may be.
  */
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
+import { movingMethods } from '../../../copy-api/moving-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { transferMethods } from '../../host-methods.ts';
@@ -17,7 +20,7 @@ export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    'Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. Shared folders work only within one storage group; a mailbox that has any is refused unless you use -Force, which ends the sharing. If the command is interrupted, run it again. The source data is kept for 30 days, as for a removed mailbox.',
+    'Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group (format level 8; below it, every mailbox with shared folders needs -Force, which ends the sharing). If the command is interrupted, run it again. The source data is kept for 30 days, as for a removed mailbox.',
   parameters: () =>
     z
       .strictObject({
@@ -29,7 +32,7 @@ export const moveMailbox = declareCommand({
           .optional(),
         TargetDatabase: storageGroupIdentity.describe('The target storage group, as server\\name or by name.'),
         SourceDatabase: storageGroupIdentity.describe('Moves every mailbox of this storage group.').optional(),
-        Force: flag('Revokes folder rights that would no longer work.'),
+        Force: flag('Moves a mailbox although folder rights stop working.'),
       })
       .refine(({ Identity: names, SourceDatabase: from }) => (names === undefined) !== (from === undefined), {
         error: 'say which mailboxes: by name, or all of one storage group with -SourceDatabase',
@@ -56,7 +59,7 @@ export const moveMailbox = declareCommand({
       what: 'Empties a storage group, so that it can be removed.',
     },
   ],
-  handler: async (context, { Identity: names, SourceDatabase: from, TargetDatabase: to, Force: endsTies }) => {
+  handler: async (context, { Identity: names, SourceDatabase: from, TargetDatabase: to, Force: isForced }) => {
     const document = await context.register();
     const target = findStorageGroup(document, to);
     const wanted =
@@ -67,14 +70,22 @@ export const moveMailbox = declareCommand({
     for (const found of moving) checkMode(found, target);
     for (const { group, mailbox } of wanted)
       if (group.name === target.name) context.reportProgress(`${mailbox.address} is in ${target.identity} already`);
+    const together = await movingTogether(context, moving);
+    const tied = moving.find(({ mailbox }) => together.get(mailbox.guid) === false);
+    if (tied !== undefined && !isForced) throw wouldSeparate(tied);
     const rows = [];
     for (const { group, mailbox } of moving) {
-      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies };
+      const isWhole = together.get(mailbox.guid);
+      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies: isForced || isWhole === true };
       const host = copyHost(target, undefined, 'move to');
       const { address, pauseMs } = await context.askHost(host, transferMethods.moveMailbox, order, (line) =>
         context.reportProgress(line),
       );
       context.reportProgress(`${address} is in ${target.identity}`);
+      if (isWhole === false)
+        context.reportProgress(
+          `Warning: folder rights between ${address} and users of ${group.identity} are suspended. See Get-MailboxAccess`,
+        );
       rows.push({
         Identity: address,
         SourceDatabase: group.identity,
@@ -97,6 +108,28 @@ async function findMoving(context: AdminContext, target: StorageGroup, identity:
     if (left.length !== 1 || left[0] === undefined) throw error;
     return left[0];
   }
+}
+
+/**
+ * By the GUID of each mailbox that shares folders: whether all its partners move too, so that the sharing only pauses.
+ * Empty below the format level from which rights outlast a move.
+ */
+async function movingTogether(context: AdminContext, moving: readonly FoundMailbox[]): Promise<Map<string, boolean>> {
+  const together = new Map<string, boolean>();
+  if (formatLevelOf(await context.register()) < neededLevel.grantedRights) return together;
+  const guids = new Set(moving.map(({ mailbox }) => mailbox.guid));
+  for (const source of new Set(moving.map(({ group }) => group.name)))
+    for (const { owner, user } of await context.askActiveCopy(source, movingMethods.ties, undefined))
+      for (const guid of [owner, user])
+        together.set(guid, together.get(guid) !== false && guids.has(owner) && guids.has(user));
+  return together;
+}
+
+function wouldSeparate({ group, mailbox: { address } }: FoundMailbox): Problem {
+  return new Problem(
+    'MailboxTied',
+    `Cannot move ${address}: folders are shared with users who stay in ${group.identity}, and sharing works within one storage group only. Move them in the same command (Get-MailboxAccess names them), or give -Force to suspend the sharing.`,
+  );
 }
 
 /** Problem('MoveRefused') */

@@ -1,0 +1,141 @@
+/**
+ * Who has which rights on a folder, over both tables that hold them (granted-rights.ts). A session reaches only the
+ * folders of its own storage group, so a user's rights are in effect while that user's mailbox is in use here.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { parentNames } from '../../mail/mailbox-name.ts';
+import type { Fact, FactOf } from '../facts.ts';
+import { MAX_RIGHTS } from '../limits.ts';
+import type { Folder, Mailbox } from '../mail-store.ts';
+import { ALL_RIGHTS, ANYONE, type FolderRights, type InactiveRights } from '../mailbox-keeping.ts';
+import { folderOrProblem, type Present } from '../messages/plan-folders.ts';
+import { quotaOf } from '../messages/room.ts';
+import type { GrantedRight } from './granted-rights.ts';
+
+type Source = Pick<Present, 'queries' | 'keeping'>;
+
+/** Those of `anyone` and of the users in use here. Below format level 8 also those of removed users. */
+export function activeRights({ queries, keeping }: Source, folderId: number): FolderRights[] {
+  const granted = keeping.granted.onFolder(folderId).flatMap(({ guid, rights }) => {
+    const user = queries.mailboxByGuid(guid);
+    return user?.isRemoved === false ? { granteeId: user.mailbox.id, rights } : [];
+  });
+  return [...keeping.rights(folderId), ...granted].sort((one, other) => one.granteeId - other.granteeId);
+}
+
+export function inactiveRights({ queries, keeping }: Source, folderId: number): InactiveRights[] {
+  return keeping.granted.onFolder(folderId).flatMap(({ guid, address, rights }) => {
+    const user = queries.mailboxByGuid(guid);
+    if (user?.isRemoved === false) return [];
+    const isRemoved = user !== undefined && !hasMoved({ queries }, user.mailbox.id);
+    return { guid, address: user?.mailbox.address ?? address, rights, isRemoved };
+  });
+}
+
+/** The rights of all single users by GUID, each with the newest address that this storage group knows. */
+export function grantsOn({ queries, keeping }: Source, folderId: number): GrantedRight[] {
+  const unmigrated = keeping.rights(folderId).flatMap(({ granteeId, rights }) => {
+    const user = queries.mailboxById(granteeId);
+    return user === undefined ? [] : { folderId, guid: user.guid, address: user.address, rights };
+  });
+  return [...unmigrated, ...keeping.granted.onFolder(folderId)].map((each) => {
+    return { ...each, address: queries.mailboxByGuid(each.guid)?.mailbox.address ?? each.address };
+  });
+}
+
+/** On the folders of mailboxes in use here, wherever the user is. Without the rights of `anyone`. */
+export function rightsHeldBy(source: Source, guid: string): { readonly folder: Folder; readonly rights: string }[] {
+  const { queries, keeping } = source;
+  const user = queries.mailboxByGuid(guid);
+  const byId = user?.isRemoved === false ? keeping.rightsHeldBy(user.mailbox.id) : [];
+  return [...byId, ...keeping.granted.heldBy(guid)].flatMap(({ folderId, rights }) => {
+    const folder = queries.folderById(folderId);
+    return folder !== undefined && queries.mailboxById(folder.mailboxId) !== undefined ? { folder, rights } : [];
+  });
+}
+
+/** The number of folders whose sharing would stop working if this mailbox left the storage group. */
+export function tiedFolderCount(source: Source, { id, guid }: Mailbox): number {
+  const { queries } = source;
+  const isInUse = ({ granteeId }: FolderRights): boolean => queries.mailboxById(granteeId) !== undefined;
+  const own = queries.folders(id).filter((folder) => activeRights(source, folder.id).some(isInUse));
+  return own.length + rightsHeldBy(source, guid).length;
+}
+
+/** The GUIDs of each owner and user between whom a right is in effect. */
+export function sharingPairs({ queries, keeping }: Source): { readonly owner: string; readonly user: string }[] {
+  return [...keeping.sharingPairs(), ...keeping.granted.pairs()].flatMap((ids) => {
+    const [owner, user] = ids.map((id) => queries.mailboxById(id)?.guid);
+    return owner === undefined || user === undefined ? [] : { owner, user };
+  });
+}
+
+/** Nothing if it is so already. Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights') */
+export function planRights(present: Present, folderId: number, wanted: FolderRights): Fact[] {
+  const { granteeId } = wanted;
+  const { mailboxId } = folderOrProblem(present, folderId);
+  if (granteeId !== ANYONE) quotaOf(present, granteeId);
+  const rights = inOrder(wanted.rights);
+  if (granteeId === mailboxId || wanted.rights.split('').some((right) => !ALL_RIGHTS.includes(right)))
+    throw new Problem('RightsInvalid', 'Cannot set the rights: these cannot be given, or not to this mailbox.');
+  const known = activeRights(present, folderId);
+  const before = known.find((each) => each.granteeId === granteeId)?.rights ?? '';
+  if (before === rights) return [];
+  if (before === '' && known.length + inactiveRights(present, folderId).length >= MAX_RIGHTS)
+    throw new Problem(
+      'TooManyRights',
+      `Cannot set the rights: ${MAX_RIGHTS} may have some in a folder. Take some away.`,
+    );
+  return factsOf(present, folderId, { granteeId, rights });
+}
+
+function factsOf({ queries, formatLevel }: Present, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
+  if (granteeId === ANYONE || formatLevel < neededLevel.grantedRights)
+    return [{ type: 'RightsSet', folderId, granteeId, rights }];
+  const user = queries.mailboxById(granteeId);
+  return user === undefined
+    ? []
+    : [{ type: 'RightsGranted', folderId, guid: user.guid, address: user.address, rights }];
+}
+
+export function removalOf({ folderId, guid }: Pick<GrantedRight, 'folderId' | 'guid'>): FactOf<'RightsGranted'> {
+  return { type: 'RightsGranted', folderId, guid, address: '', rights: '' };
+}
+
+/** One list of facts for each entry of the folder, in effect or not. */
+export function planRevocations(present: Present, folderId: number): Fact[][] {
+  const active = activeRights(present, folderId).map((each) => factsOf(present, folderId, { ...each, rights: '' }));
+  return [...active, ...inactiveRights(present, folderId).map(({ guid }) => [removalOf({ folderId, guid })])];
+}
+
+/** A new folder starts with the rights of its parent. Those that are not in effect now are among them. */
+export function inheritedRights(present: Present, created: FactOf<'FoldersCreated'>): Fact[] {
+  const [top] = created.folders;
+  const parentName = top === undefined ? undefined : parentNames(top.name).at(-1);
+  const parent = parentName && present.queries.folderByName(created.mailboxId, parentName);
+  if (!parent) return [];
+  const [active, inactive] = [activeRights(present, parent.id), inactiveRights(present, parent.id)];
+  return created.folders.flatMap(({ id: folderId }) => [
+    ...active.flatMap((each) => factsOf(present, folderId, each)),
+    ...inactive.map(({ guid, address, rights }): Fact => ({ type: 'RightsGranted', folderId, guid, address, rights })),
+  ]);
+}
+
+/** The rights of a mailbox that is about to be purged. What a move has left here is purged without them. */
+export function rightsEndingWith(source: Source, mailboxId: number): GrantedRight[] {
+  const { queries, keeping } = source;
+  return hasMoved({ queries }, mailboxId) ? [] : keeping.granted.heldBy(keeping.guidOf(mailboxId) ?? '');
+}
+
+/** Whether the removed mailbox is in use in another storage group. */
+function hasMoved({ queries }: Pick<Source, 'queries'>, mailboxId: number): boolean {
+  return queries.people.moveOf(mailboxId).storageGroup !== undefined;
+}
+
+/** Each right once. */
+export function inOrder(rights: string): string {
+  return ALL_RIGHTS.split('')
+    .filter((right) => rights.includes(right))
+    .join('');
+}

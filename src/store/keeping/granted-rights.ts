@@ -1,0 +1,77 @@
+/**
+ * The table `granted_right`: the rights of single users on folders, by the user's GUID. A row does not depend on where
+ * that user is, so it outlasts a move of either side. The rights of `anyone` stay in `folder_right`, as do all rights
+ * below the format level that has this table.
+ */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import { type Row, wholeRow } from '../database/row-sum.ts';
+import { TableRows } from '../database/table-rows.ts';
+import type { FactOf } from '../facts.ts';
+
+export type GrantedRight = Omit<FactOf<'RightsGranted'>, 'type'>;
+
+const GUID_DIGITS = 32;
+
+export class GrantedRights {
+  readonly #database: Database;
+  readonly #rows: TableRows;
+  readonly #pairs: () => StatementSync;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#rows = new TableRows(database, 'granted_right');
+    this.#pairs = database.prepareLater(`SELECT DISTINCT f.mailbox, m.id FROM granted_right r
+      CROSS JOIN folder f ON f.id = r.folder CROSS JOIN mailbox m ON m.guid = r.guid`);
+  }
+
+  onFolder(folderId: number): GrantedRight[] {
+    return this.#rows.where('folder = ?', folderId).map(grantedRightOf);
+  }
+
+  /** Includes the folders of removed mailboxes. */
+  heldBy(guid: string): GrantedRight[] {
+    return this.#rows.where('guid = ?', guid).map(grantedRightOf);
+  }
+
+  rightsOf(folderId: number, guid: string): string {
+    return this.#rows.where('folder = ? AND guid = ?', folderId, guid).map(grantedRightOf)[0]?.rights ?? '';
+  }
+
+  /** The ids of each owner and grantee that this storage group has both of, in use or not. */
+  pairs(): readonly (readonly [number, number])[] {
+    return this.#database.has('granted_right') ? (this.#pairs().all() as unknown as [number, number][]) : [];
+  }
+
+  /** For apply.ts, the only writer. */
+  set({ folderId, guid, address, rights }: GrantedRight): void {
+    if (rights === '') this.#rows.remove('folder = ? AND guid = ?', folderId, guid);
+    else this.#rows.put(folderId, guid, address, rights);
+  }
+}
+
+function grantedRightOf([folderId, guid, address, rights]: Row): GrantedRight {
+  return { folderId: Number(folderId), guid: String(guid), address: String(address), rights: String(rights) };
+}
+
+/**
+ * Fills the table in the record that creates it. Every row is checked as it is read, so that damage gets no new
+ * checksum. Problem('DatabaseDamaged')
+ */
+export function migrateRights(database: Database): void {
+  const granted = new GrantedRights(database);
+  const movedAway = [new TableRows(database, 'removed_mailbox'), new TableRows(database, 'moving_mailbox')];
+  const ofUsers = 'folder_right WHERE grantee <> 0';
+  const all = database.prepare(`SELECT ${wholeRow('folder_right')} FROM ${ofUsers}`);
+  const byId = database.prepare(`SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id = ?`);
+  for (const [id, held] of Map.groupBy(database.rows.all('folder_right', all), (row) => Number(row[1]))) {
+    // Move-Mailbox -Force has ended these rights. They must not come back with the user.
+    if (movedAway.every((table) => table.where('mailbox = ?', id).length > 0)) continue;
+    // A repair may have lost the user. The entry is kept under a GUID that nobody has, and is shown as not in effect.
+    const row = database.rows.get('mailbox', byId, id) ?? [id, id.toString(16).padStart(GUID_DIGITS, '0'), ''];
+    const [guid, address] = [String(row[1]), String(row[2])];
+    for (const [folderId, , rights] of held)
+      granted.set({ folderId: Number(folderId), guid, address, rights: String(rights) });
+  }
+  database.prepare(`DELETE FROM ${ofUsers}`).run();
+}
