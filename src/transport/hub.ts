@@ -90,7 +90,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
   }
 }
 
-function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
+export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
   const { hostName, certificate, allowPlaintextLogin, openFile, login, checks, spamFilter, clock, logger } = options;
   const limits = { ...receptionLimits, ...options.limits };
   const memory = new ReceivingMemory(clock, limits);

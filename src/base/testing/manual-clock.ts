@@ -56,13 +56,18 @@ export class ManualClock implements Clock {
     this.#wallOffsetMs += byMs;
   }
 
+  /** As for a process that was suspended: the next `advance` fires each overdue timer once, late. */
+  skip(ms: number): void {
+    this.#nowMs += ms;
+  }
+
   /** Lets `ms` pass: fires what falls due, in order, including timers that are set on the way. */
   async advance(ms: number): Promise<void> {
     assert(ms >= 0, `Time does not go back by ${-ms} ms`);
     const untilMs = this.#nowMs + ms;
     await settle();
     for (let timer = this.#next(untilMs); timer !== undefined; timer = this.#next(untilMs)) {
-      this.#nowMs = timer.dueMs;
+      this.#nowMs = Math.max(this.#nowMs, timer.dueMs);
       this.#timers.delete(timer);
       timer.fire();
       await settle();

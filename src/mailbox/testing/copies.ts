@@ -6,6 +6,7 @@ import type { Channel } from '../../base/wire/network.ts';
 import { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { acceptLanes } from '../../copy-api/copy-lanes.ts';
 import { type CopyHello, copyEndpoint, decodeHello, LANES_SERVICE } from '../../copy-api/copy-protocol.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
 import type { CopyStore } from '../committed.ts';
 import { CopyService } from '../copy-service.ts';
 
@@ -25,11 +26,11 @@ export class Copies {
   readonly #clock: Clock;
   #epoch = 0;
 
-  constructor(clock: Clock, network = new MemoryNetwork(), storageGroup = STORAGE_GROUP) {
+  constructor(clock: Clock, network = new MemoryNetwork(), storageGroup = STORAGE_GROUP, site?: MailSite) {
     this.#clock = clock;
     this.storageGroup = storageGroup;
     this.network = network;
-    this.services = new Map(HOSTS.map((host) => [host, this.#listen(host)]));
+    this.services = new Map(HOSTS.map((host) => [host, this.#listen(host, site)]));
   }
 
   get epoch(): number {
@@ -47,8 +48,8 @@ export class Copies {
   }
 
   /** `host` becomes active under the next epoch; the other one is told. */
-  activate(host: CopyHost, store: CopyStore, lossy = false): void {
-    this.#epoch += 1;
+  activate(host: CopyHost, store: CopyStore, lossy = false, epoch = this.#epoch + 1): void {
+    this.#epoch = epoch;
     for (const [name, service] of this.services) if (name !== host) service.deactivate(this.#epoch);
     this.services.get(host)?.activate({ epoch: this.#epoch, lossy, mode: 'sync', store });
   }
@@ -59,13 +60,14 @@ export class Copies {
     this.network.cut(host);
   }
 
-  #listen(host: CopyHost): CopyService {
+  #listen(host: CopyHost, site: MailSite | undefined): CopyService {
     const service = new CopyService({
       storageGroup: this.storageGroup,
       host,
       clock: this.#clock,
       logger: silentLogger,
       gate: () => undefined,
+      site,
     });
     const accept = (channel: Channel): void =>
       channel.onFrame((frame) => {

@@ -1,0 +1,56 @@
+/**
+ * `npm run life-cycle`: sequences of account changes on the real commands and stores, compared with a model
+ * (docs/testing.md). A sequence that fails is shrunk and printed as commands.
+ *
+ *   --sequences N   how many (200)        --from SEED   the first seed (HOLDFAST_SEED, or by the clock; printed)
+ *   --failures N    stops after so many (1)
+ *   --planted       searches each planted fault instead, and prints its seed and its shortest sequence
+ */
+import { parseArgs } from 'node:util';
+import { findPlanted, plantedFaults } from '../tests/life-cycle/planted-faults.ts';
+import { printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
+
+const { values } = parseArgs({
+  options: {
+    sequences: { type: 'string', default: '200' },
+    from: { type: 'string', default: process.env['HOLDFAST_SEED'] ?? String(Math.floor(Date.now() / 1_000)) },
+    failures: { type: 'string', default: '1' },
+    planted: { type: 'boolean', default: false },
+  },
+});
+
+function count(name: 'sequences' | 'from' | 'failures'): number {
+  if (/^[1-9]\d{0,14}$/.test(values[name])) return Number(values[name]);
+  console.error(`Cannot run: --${name} is ${values[name]}. Give a positive whole number.`);
+  process.exit(2);
+}
+
+async function runSequences(from: number, sequences: number, maxFailures: number): Promise<boolean> {
+  console.log(`Running ${sequences} sequences from seed ${from}`);
+  let [done, failures] = [0, 0];
+  for (; done < sequences && failures < maxFailures; done++) {
+    const failure = await runSeed(from + done);
+    if (failure === undefined) continue;
+    failures += 1;
+    console.log(`${printFailure(from + done, await shrink(failure))}\n`);
+  }
+  const { user, system } = process.cpuUsage();
+  console.log(`${done} sequences, ${failures} failed, ${Math.round((user + system) / 1e6)} s of CPU time`);
+  return failures === 0;
+}
+
+async function searchPlanted(): Promise<boolean> {
+  let isAllFound = true;
+  for (const fault of plantedFaults) {
+    const found = await findPlanted(fault);
+    isAllFound &&= found !== undefined;
+    const shortest = found && (await shrink(found.failure, fault.plant));
+    console.log(`${fault.name}: ${shortest ? `found by seed ${found.seed}\n${printSteps(shortest)}` : 'NOT FOUND'}\n`);
+  }
+  return isAllFound;
+}
+
+const isOk = await (values.planted
+  ? searchPlanted()
+  : runSequences(count('from'), count('sequences'), count('failures')));
+process.exitCode = isOk ? 0 : 1;

@@ -1,0 +1,222 @@
+/**
+ * After each step: what is listed, who receives, who can read and who can send, each as the product does it and as the
+ * model says.
+ */
+import type { Row } from '../../src/admin/command.ts';
+import { MAX_UID } from '../../src/mail/limits.ts';
+import type { Account } from '../../src/mailbox/account/account.ts';
+import type { StorageGroup } from '../../src/store/storage-group.ts';
+import { hasReaders, type Model, type Recipient, reachedFrom } from './model.ts';
+import { Mismatch, type Scene } from './scene.ts';
+import { FRIEND, STRANGER } from './world/names.ts';
+
+/** Whether it is worth trying that `user` opens, or sends as, `on`. */
+type Suspects = (user: Recipient, on: Recipient) => boolean;
+
+const MAX_MESSAGES = 10_000;
+const subjectsByBody = new WeakMap<StorageGroup, Map<number, string | undefined>>();
+
+/** `isThorough`: every user is tried on every mailbox. Otherwise only those near a grant are, which is much faster. */
+export async function checkAll(scene: Scene, isThorough: boolean): Promise<void> {
+  const { world, model } = scene;
+  const suspects = isThorough ? () => true : nearGrants(model);
+  await checkListings(scene);
+  await world.finish(Promise.all([checkLogins(scene), checkReading(scene, suspects)]));
+  if (model.queued === undefined) {
+    await world.finish(Promise.all([checkSending(scene, suspects), sendToAll(scene)]));
+    await world.deliverNewMail();
+  }
+  checkInboxes(scene);
+  checkUnclaimed(scene);
+}
+
+/** The parties of each grant, and all who have ever shared an address with them. */
+function nearGrants({ grants }: Model): Suspects {
+  const isNear = (one: Recipient, other: Recipient) => !one.everAddresses.isDisjointFrom(other.everAddresses);
+  return (user, on) => grants.some((grant) => isNear(grant.user, user) && isNear(grant.on, on));
+}
+
+function usedAddresses({ recipients }: Model): readonly string[] {
+  return [...new Set(recipients.flatMap(({ everAddresses }) => [...everAddresses]))];
+}
+
+function compare(rule: Mismatch['rule'], what: string, found: readonly string[], expected: readonly string[]): void {
+  const surplus = found.filter((each, index) => !expected.includes(each) || found.indexOf(each) < index);
+  const missing = expected.filter((each) => !found.includes(each));
+  const faults = [...surplus.map((each) => `must not have ${each}`), ...missing.map((each) => `lacks ${each}`)];
+  if (faults.length > 0) throw new Mismatch(rule, `${what} ${faults.join(', and ')}`);
+}
+
+// ── what is listed ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+async function checkListings(scene: Scene): Promise<void> {
+  const { model } = scene;
+  const live = [...(await scene.list('Get-Mailbox')), ...(await scene.list('Get-DistributionGroup'))];
+  const names = live.flatMap((row) => [scene.labelOf(row['Guid']), ...(row['EmailAddresses'] as string[])]);
+  const shared = names.find((name, index) => names.indexOf(name) < index);
+  if (shared !== undefined) throw new Mismatch('unique', `Two live recipients share ${shared}`);
+  const listed = live.map((row) => describeRow(scene, row));
+  compare('listing', 'The list of recipients', listed, model.live.map(describe));
+  const removed = await scene.list('Get-Mailbox', { SoftDeletedMailbox: true });
+  const found = removed.map((row) => `${scene.labelOf(row['Guid'])} in ${storageGroupOf(row)}`);
+  const expected = model.removedMailboxes.map(({ label, storageGroup }) => `${label} in ${storageGroup}`);
+  compare('listing', 'The list of deleted users', found, expected);
+}
+
+export function storageGroupOf(row: Row | undefined): string {
+  return String(row?.['StorageGroup']).split('\\').at(-1) ?? '';
+}
+
+function describe(recipient: Recipient): string {
+  const { label, address, addresses, displayName, storageGroup, isShared, lockedBy, messageLimit } = recipient;
+  const names = [label, address, addresses.toSorted(), displayName, storageGroup];
+  return JSON.stringify([...names, { isShared, isLocked: lockedBy !== undefined, messageLimit }]);
+}
+
+function describeRow(scene: Scene, row: Row): string {
+  const addresses = (row['EmailAddresses'] as string[]).toSorted();
+  const names = [
+    scene.labelOf(row['Guid']),
+    row['PrimarySmtpAddress'],
+    addresses,
+    row['DisplayName'],
+    storageGroupOf(row),
+  ];
+  const isShared = row['RecipientTypeDetails'] === 'SharedMailbox';
+  const messageLimit = Number(row['MessageLimit']) || undefined;
+  return JSON.stringify([...names, { isShared, isLocked: row['AccountDisabled'] === true, messageLimit }]);
+}
+
+// ── who can read ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Each password that a mailbox has ever had, with each address that it has ever had. */
+async function checkLogins(scene: Scene): Promise<void> {
+  const attempts = scene.model.recipients.flatMap((user) =>
+    [...user.everAddresses].flatMap((address) =>
+      [...user.everPasswords].map((password) => {
+        const isRight = user.workingPassword !== undefined && [user.password, ...user.appPasswords].includes(password);
+        return checkLogin(scene, address, password, isRight && user.addresses.includes(address) ? user : undefined);
+      }),
+    ),
+  );
+  await Promise.all(attempts);
+}
+
+async function checkLogin(scene: Scene, name: string, password: string, expected: Recipient | undefined) {
+  const account = scene.world.accountOf(await scene.world.frontEnd.logIn(name, password));
+  const opened = account && ownerOf(scene, account, account.mailboxId);
+  if (opened === expected?.label) return account;
+  throw new Mismatch(
+    'reads',
+    `${name} with ${password} opens ${opened ?? 'nothing'}, not ${expected?.label ?? 'nothing'}`,
+  );
+}
+
+function ownerOf(scene: Scene, account: Account, mailboxId: number): string {
+  return scene.labelOf(account.store.mailboxById(mailboxId)?.guid);
+}
+
+/** Other mailboxes are opened by a combined login name, or among the user's own folders. */
+async function checkReading(scene: Scene, isSuspect: Suspects): Promise<void> {
+  const { mailboxes, grants } = scene.model;
+  const attempts = mailboxes.map(async (user) => {
+    const { address, workingPassword: password, storageGroup } = user;
+    const others = mailboxes.filter((each) => each !== user && isSuspect(user, each));
+    if (password === undefined || others.length + grants.length === 0) return;
+    const [account] = await Promise.all([
+      checkLogin(scene, address, password, user),
+      ...others.map((on) =>
+        checkLogin(scene, `${address}/${on.address}`, password, on.delegates.has(user) ? on : undefined),
+      ),
+    ]);
+    const inboxes = account?.folders().filter((each) => each.name === 'INBOX' && account.rightsIn(each).includes('r'));
+    const found = (inboxes ?? []).map(
+      ({ mailboxId }) => `the inbox of ${account && ownerOf(scene, account, mailboxId)}`,
+    );
+    const granted = others.filter((on) => on.storageGroup === storageGroup && on.delegates.union(on.readers).has(user));
+    const expected = [user, ...granted].map(({ label }) => `the inbox of ${label}`);
+    compare('reads', `The folder list of ${user.label}`, found, expected);
+  });
+  await Promise.all(attempts);
+}
+
+// ── who can send ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+async function checkSending({ world, model }: Scene, isSuspect: Suspects): Promise<void> {
+  const attempts = model.mailboxes.map(async (user) => {
+    if (user.workingPassword === undefined) return;
+    const client = world.frontEnd.connect('submission');
+    await client.logIn(user.address, user.workingPassword);
+    const owners = model.recipients.filter((each) => each === user || isSuspect(user, each));
+    const found: string[] = [];
+    for (const address of new Set(owners.flatMap(({ everAddresses }) => [...everAddresses])))
+      if (await client.from(address)) found.push(address);
+    const expected = model.live
+      .filter((each) => each === user || each.senders.has(user))
+      .flatMap((each) => each.addresses);
+    compare('sends', `The list of addresses that ${user.label} can send from`, found, expected);
+  });
+  await Promise.all(attempts);
+}
+
+// ── who receives ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** One message to each address that has ever had an owner. */
+async function sendToAll(scene: Scene): Promise<void> {
+  const attempts = usedAddresses(scene.model).map(async (address) => {
+    const to = scene.model.ownerOf(address);
+    const subject = await scene.sendTo(address);
+    const isWanted = to !== undefined && hasReaders(to);
+    if (subject === undefined && isWanted) throw new Mismatch('receives', `Mail to ${address} is refused`);
+    if (subject === undefined) return;
+    if (to === undefined) throw new Mismatch('receives', `Mail to ${address} is accepted, which nobody has`);
+    scene.model.deliver({ subject, to });
+    if (!isWanted) scene.model.unclaimed.push(subject);
+  });
+  await Promise.all(attempts);
+}
+
+function checkInboxes({ world, model }: Scene): void {
+  for (const { subject, to } of model.undeliverable) for (const each of reachedFrom(to)) each.allowedMail.add(subject);
+  for (const mailbox of model.mailboxes)
+    checkMail(mailbox, subjectsIn(world.cluster.hosted(mailbox.storageGroup).store, mailbox.address));
+  // Each storage group sends its own copy to an external address.
+  checkMail(model.friend, [...new Set(world.frontEnd.left.get(FRIEND)?.flatMap((bytes) => subjectOf(bytes) ?? []))]);
+}
+
+function checkUnclaimed({ world, model }: Scene): void {
+  const unseen = model.unclaimed.splice(0).filter((subject) => !model.mailboxes.some(({ mail }) => mail.has(subject)));
+  const bounces = world.frontEnd.left.get(STRANGER) ?? [];
+  const lost = unseen.find(
+    (subject) => bounces.findLast((each) => subjectOf(each) === bounceOf(subject)) === undefined,
+  );
+  if (lost !== undefined) throw new Mismatch('receives', `${lost} was accepted, and has neither arrived nor bounced`);
+}
+
+/** What it was allowed to get, and has got, must stay from then on. */
+function checkMail({ label, mail, allowedMail }: Recipient, found: readonly string[]): void {
+  for (const subject of found) if (allowedMail.has(subject)) mail.add(subject);
+  if (found.length !== mail.size || new Set(found).intersection(mail).size !== mail.size)
+    compare('receives', `The inbox of ${label}`, found, [...mail]);
+}
+
+function subjectsIn(store: StorageGroup, address: string): readonly string[] {
+  const known = subjectsByBody.get(store) ?? new Map<number, string | undefined>();
+  subjectsByBody.set(store, known);
+  const inbox = store.folderByName(store.mailboxByAddress(address)?.id ?? 0, 'INBOX');
+  return store.messages(inbox?.id ?? 0, 1, MAX_UID, MAX_MESSAGES).flatMap(({ bodyId }) => {
+    if (!known.has(bodyId)) known.set(bodyId, subjectOf(store.body(bodyId)));
+    return known.get(bodyId) ?? [];
+  });
+}
+
+/** Undefined for mail that no step has sent, such as a notice to the owner. */
+export function subjectOf(message: Buffer): string | undefined {
+  const text = message.toString('latin1');
+  const subject = /^Subject: (mail-\S+)/m.exec(text)?.[1];
+  return subject !== undefined && text.includes('multipart/report') ? bounceOf(subject) : subject;
+}
+
+export function bounceOf(subject: string): string {
+  return `the bounce of ${subject}`;
+}

@@ -1,0 +1,173 @@
+/**
+ * What the manual promises about accounts, as plain data. A Recipient object is a GUID: every reference is to such an
+ * object, so nothing here can follow an address to its next owner. An address is resolved once, by `find` or `ownerOf`.
+ */
+import { FRIEND, OPERATOR } from './world/names.ts';
+
+export class Recipient {
+  /** As steps and failures name it, for example #3. A command gets the GUID in its place. */
+  readonly label: string;
+  readonly kind: 'mailbox' | 'group' | 'external';
+  guid = '';
+  storageGroup = '';
+  /** False after its removal. Only a mailbox can come back. */
+  isLive = true;
+  /** The primary address is first. */
+  addresses: readonly string[] = [];
+  displayName = '';
+  /** What opens it while it is live and not locked. */
+  password: string | undefined;
+  appPasswords: readonly string[] = [];
+  isShared = false;
+  lockedBy: string | undefined;
+  messageLimit: number | undefined;
+  forwarding: { readonly to: Recipient; readonly keepsCopy: boolean } | undefined;
+  readonly members = new Set<Recipient>();
+  /** Who has full access, who has Send As, and who has rights on the inbox. */
+  readonly delegates = new Set<Recipient>();
+  readonly senders = new Set<Recipient>();
+  readonly readers = new Set<Recipient>();
+  /** The subjects that it must have, and those that it may have. */
+  readonly mail = new Set<string>();
+  readonly allowedMail = new Set<string>();
+  /** History. It decides what the checks try, and never what they expect. */
+  readonly everAddresses = new Set<string>();
+  readonly everPasswords = new Set<string>();
+
+  constructor(label: string, kind: Recipient['kind']) {
+    this.label = label;
+    this.kind = kind;
+  }
+
+  get address(): string {
+    return this.addresses[0] ?? '';
+  }
+
+  get customer(): string {
+    return customerOf(this.address);
+  }
+
+  /** Undefined: nobody can log in as it now. */
+  get workingPassword(): string | undefined {
+    return this.isLive && this.lockedBy === undefined ? this.password : undefined;
+  }
+
+  /** To whom its mail goes on, removed ones included. */
+  get targets(): readonly Recipient[] {
+    return this.forwarding === undefined ? [...this.members] : [this.forwarding.to];
+  }
+
+  setAddresses(addresses: readonly string[]): void {
+    this.addresses = [...new Set(addresses)];
+    for (const address of addresses) this.everAddresses.add(address);
+  }
+
+  setPassword(password: string): void {
+    this.password = password;
+    this.everPasswords.add(password);
+  }
+}
+
+/** Mail that was accepted for a GUID, and has not reached it yet. */
+export interface WaitingMail {
+  readonly subject: string;
+  readonly to: Recipient;
+}
+
+/** Submitted mail that waits in an outbox. */
+export interface Submission {
+  readonly subject: string;
+  readonly submitter: Recipient;
+  /** The owner of the envelope sender, who gets the bounce. */
+  readonly sender: Recipient;
+  /** Its submitter has been removed since, so it need not leave. */
+  isOrphaned: boolean;
+}
+
+export interface BackedUpMailbox {
+  readonly mailbox: Recipient;
+  readonly addresses: readonly string[];
+  readonly mail: readonly string[];
+}
+
+export class Model {
+  readonly recipients: Recipient[] = [];
+  readonly friend = new Recipient(FRIEND, 'external');
+  /** Defined while the hub is cut off. */
+  queued: WaitingMail[] | undefined;
+  /** Its recipient was removed. It may arrive if that GUID returns. */
+  readonly undeliverable: WaitingMail[] = [];
+  /** Incoming mail that was accepted for nobody in particular. It must reach a mailbox or bounce. */
+  readonly unclaimed: string[] = [];
+  submissions: Submission[] = [];
+  /** By path. */
+  readonly backups = new Map<string, readonly BackedUpMailbox[]>();
+  /** History: every grant that has succeeded. */
+  readonly grants: { readonly user: Recipient; readonly on: Recipient }[] = [];
+
+  get live(): readonly Recipient[] {
+    return this.recipients.filter(({ isLive }) => isLive);
+  }
+
+  get mailboxes(): readonly Recipient[] {
+    return this.live.filter(({ kind }) => kind === 'mailbox');
+  }
+
+  get removedMailboxes(): readonly Recipient[] {
+    return this.recipients.filter(({ isLive, kind }) => !isLive && kind === 'mailbox');
+  }
+
+  ownerOf(address: string): Recipient | undefined {
+    return this.live.find(({ addresses }) => addresses.includes(address));
+  }
+
+  /** The live recipient that `name`, an address or a label, means to this administrator. Display names never count. */
+  find(caller: string, name: string, kind?: Recipient['kind']): Recipient | undefined {
+    return this.live.find((each) => isNamed(each, caller, name) && (kind ?? each.kind) === each.kind);
+  }
+
+  /** Whether this administrator can give the address to `recipient`, or to a new one. */
+  isAvailable(caller: string, address: string, recipient?: Recipient): boolean {
+    return manages(caller, address) && (this.ownerOf(address) ?? recipient) === recipient;
+  }
+
+  /** The message reaches `to` now. */
+  deliver({ subject, to }: WaitingMail): void {
+    if (!to.isLive) this.undeliverable.push({ subject, to });
+    for (const each of reachedFrom(to)) {
+      if (keepsMail(each)) each.mail.add(subject);
+      // The manual leaves open whether mail that is forwarded to an empty group stays or is rejected.
+      else if (each.kind === 'mailbox' && !hasReaders(each)) each.allowedMail.add(subject);
+    }
+  }
+}
+
+export function customerOf(address: string): string {
+  return address.slice(address.indexOf('@') + 1);
+}
+
+export function manages(caller: string, address: string): boolean {
+  return caller === OPERATOR || caller === customerOf(address);
+}
+
+export function isNamed(recipient: Recipient, caller: string, name: string): boolean {
+  if (!manages(caller, recipient.address)) return false;
+  return recipient.label === name || (recipient.addresses.includes(name) && manages(caller, name));
+}
+
+/** `from` and all to whom its mail goes on, as far as they pass the filter. */
+export function reachedFrom(from: Recipient, passes = (each: Recipient) => each.isLive): readonly Recipient[] {
+  const reached = new Set([from].filter(passes));
+  for (const each of reached) for (const target of each.targets.filter(passes)) reached.add(target);
+  return [...reached];
+}
+
+/** A mailbox whose forwarding target is gone keeps its mail. */
+export function keepsMail({ kind, forwarding }: Recipient): boolean {
+  return kind !== 'group' && (forwarding === undefined || forwarding.keepsCopy || !forwarding.to.isLive);
+}
+
+/** Whether mail to it ends up anywhere. */
+export function hasReaders(recipient: Recipient): boolean {
+  return reachedFrom(recipient).some(keepsMail);
+}

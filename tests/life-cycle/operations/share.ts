@@ -1,0 +1,37 @@
+/** A user gives another one rights on the inbox, as IMAP's SETACL does. */
+import { present } from '../../../src/base/assert.ts';
+import type { Operation } from '../dice.ts';
+import type { Recipient } from '../model.ts';
+import { Mismatch } from '../scene.ts';
+
+export const share: Operation = {
+  weight: 4,
+  draw: (dice, { mailboxes }) => {
+    const drawn = dice.anyOf(mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));
+    const grantee =
+      drawn && dice.anyOf(mailboxes.filter((each) => each !== drawn && (canShare(drawn, each) || dice.chance(20))));
+    if (drawn === undefined || grantee === undefined) return undefined;
+    const [name, address] = [drawn.address, dice.oneOf(grantee.addresses)];
+    const rights = drawn.readers.has(grantee) ? '' : 'lr';
+    return async (scene) => {
+      const [owner, user] = [scene.model.ownerOf(name), scene.model.ownerOf(address)];
+      if (owner?.workingPassword === undefined || user?.kind !== 'mailbox' || user === owner) return;
+      scene.transcript.push(`${name}> SETACL INBOX ${address} "${rights}"`);
+      const account = await scene.open(owner);
+      const inbox = present(account.findFolder('INBOX', 'a'), 'The owner has all rights');
+      const granteeId = account.granteeId(inbox, address);
+      const isKnown = canShare(owner, user);
+      if (isKnown !== (granteeId !== undefined))
+        throw new Mismatch('command', `SETACL must ${isKnown ? 'succeed' : 'be refused'}`);
+      if (granteeId === undefined) return scene.remark('refused');
+      await scene.world.finish(account.setRights(inbox, { granteeId, rights }));
+      owner.readers[rights === '' ? 'delete' : 'add'](user);
+      scene.model.grants.push({ user, on: owner });
+    };
+  },
+};
+
+/** Within one storage group and one customer. Earlier rights remain when a rename separates the two. */
+function canShare(owner: Recipient, user: Recipient): boolean {
+  return owner.storageGroup === user.storageGroup && (owner.customer === user.customer || owner.readers.has(user));
+}

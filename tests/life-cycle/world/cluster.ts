@@ -1,0 +1,101 @@
+/**
+ * The context in which the real commands run. The register is FakeCluster's. Requests to copies cross a memory network,
+ * and the host's orders run the real move and the real restore, without their threads and files.
+ */
+import type { CopyReport } from '../../../src/admin/context.ts';
+import { transferMethods } from '../../../src/admin/host-methods.ts';
+import { FakeCluster, passiveView } from '../../../src/admin/testing/fake-cluster.ts';
+import { present } from '../../../src/base/assert.ts';
+import { type Clock, sleep } from '../../../src/base/clock.ts';
+import { Problem } from '../../../src/base/problem.ts';
+import { call, type Method, type Peer, type QuestionOf } from '../../../src/base/wire/method.ts';
+import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
+import type { StoredRecord } from '../../../src/store/apply.ts';
+import { Queries } from '../../../src/store/queries.ts';
+import { MailboxMove, type MoveOrder } from '../../../src/transfer/mailbox-moves.ts';
+import { MailboxMerger } from '../../../src/transfer/merge/merge-mailbox.ts';
+import { backupMail } from '../../../src/transfer/restore/backup-mail.ts';
+import { type HostedGroup, replayed } from './hosted-group.ts';
+import { CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
+
+type RestoreOrder = QuestionOf<typeof transferMethods.restoreMailbox>;
+
+const WAIT_FOR_ACTIVE_MS = 5_000;
+
+export class Cluster extends FakeCluster {
+  override formatLevel: number;
+  /** By path: the log of one storage group up to the backup. */
+  readonly backups = new Map<string, readonly StoredRecord[]>();
+  readonly finders: readonly CopyFinder[];
+  readonly #groups: readonly HostedGroup[];
+  readonly #clock: Clock;
+
+  constructor(groups: readonly HostedGroup[], clock: Clock, formatLevel: number) {
+    super();
+    this.#groups = groups;
+    this.#clock = clock;
+    this.finders = groups.map(({ copies }) => copies.finder('service'));
+    this.formatLevel = formatLevel;
+    this.acceptedDomains = CUSTOMERS;
+    this.described = { acceptedDomains: CUSTOMERS };
+    this.others = { [SECOND]: this.group };
+    this.server = { ...this.server, storageGroups: STORAGE_GROUPS };
+  }
+
+  hosted(storageGroup: string): HostedGroup {
+    return present(
+      this.#groups.find(({ name }) => name === storageGroup),
+      `${storageGroup} exists`,
+    );
+  }
+
+  override async copyReports(): Promise<readonly CopyReport[]> {
+    const view = { ...passiveView, state: 'active' } as const;
+    return STORAGE_GROUPS.map((storageGroup) => ({ storageGroup, host: this.group.active ?? '', view, logs: null }));
+  }
+
+  override askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
+    return call(this.#activeCopy(storageGroup), method, question);
+  }
+
+  override answerHost(host: string, method: string, body: object): Promise<unknown> {
+    if (method === transferMethods.moveMailbox.name) return this.#move(body as MoveOrder);
+    if (method === transferMethods.restoreMailbox.name) return this.#restore(body as RestoreOrder);
+    return super.answerHost(host, method, body);
+  }
+
+  #activeCopy(storageGroup: string): Peer {
+    const finder = this.finders.find((each) => each.storageGroup === storageGroup);
+    return {
+      ask: async (method, body, timeoutMs) => {
+        const copy = present(await finder?.whenActive(WAIT_FOR_ACTIVE_MS), `${storageGroup} has an active copy`);
+        return await copy.rpc.ask(method, body, timeoutMs);
+      },
+    };
+  }
+
+  #move(order: MoveOrder): Promise<unknown> {
+    const [source, target] = [this.hosted(order.from), this.hosted(order.to)];
+    const move = new MailboxMove(order, {
+      askSource: (method, question) => this.askActiveCopy(source.name, method, question),
+      askTarget: (method, question) => this.askActiveCopy(target.name, method, question),
+      passSource: () => target.failOver(this.formatLevel, source.copies.epoch + 1),
+      clock: this.#clock,
+    });
+    return move.run(() => undefined);
+  }
+
+  async #restore({ storageGroup, path, source, address, targetFolder }: RestoreOrder): Promise<unknown> {
+    const records = this.backups.get(path ?? '');
+    if (records === undefined) throw new Problem('BackupMissing', `Cannot restore from ${path}: there is no backup.`);
+    const { database, packs } = replayed(records);
+    try {
+      const mail = backupMail({ queries: new Queries(database), packs }, source);
+      const port = { ...this.#activeCopy(storageGroup), rest: () => sleep(this.#clock, 1_000) };
+      const result = await new MailboxMerger(mail, { address, targetFolder }, port).run(() => undefined);
+      return { ...result, lsn: database.appliedLsn };
+    } finally {
+      database.close();
+    }
+  }
+}

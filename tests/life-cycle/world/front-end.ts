@@ -1,0 +1,119 @@
+/** The real hub with its SMTP and submission listeners, the real logins, and the servers of other domains. */
+import { present } from '../../../src/base/assert.ts';
+import type { Clock } from '../../../src/base/clock.ts';
+import { silentLogger as logger } from '../../../src/base/logger.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { openMemoryFile } from '../../../src/base/testing/memory-file.ts';
+import { Authenticator, type LoginResult } from '../../../src/directory/login/authentication.ts';
+import { PasswordCheck } from '../../../src/directory/login/password-check.ts';
+import { MemoryDisk } from '../../../src/log/testing/memory-disk.ts';
+import { TransactionLog } from '../../../src/log/transaction-log.ts';
+import type { AttemptResult } from '../../../src/mail/transit/outgoing.ts';
+import { type HubOptions, makeListeners } from '../../../src/transport/hub.ts';
+import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.ts';
+import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
+import type { OutgoingJob } from '../../../src/transport/sending/outgoing-sender.ts';
+import type { Cluster } from './cluster.ts';
+import { CUSTOMERS, PARTNER, STORAGE_GROUPS } from './names.ts';
+import { replace, type Undo } from './replace.ts';
+import { SmtpClient } from './smtp-client.ts';
+
+const HUB = 'hub';
+const REPLIES = { delivered: '250 2.0.0 OK', deferred: '451 4.3.0 Later', refused: '550 5.1.1 No such user' };
+
+/** Argon2 and TLS contexts would take nearly all of the time. Passwords are compared as FakeCluster stores them. */
+export function withoutCryptography(): readonly Undo[] {
+  return [
+    replace(PasswordCheck.prototype, 'isRight', () => async (password, phc) => phc === `$hash$${password}`),
+    replace(SmtpListener.prototype, 'updateSecureContext', () => () => undefined),
+  ];
+}
+
+export class FrontEnd {
+  /** What the server of PARTNER answers. */
+  partnerOutcome: AttemptResult['outcome'] = 'deferred';
+  /** By external address: the messages that its server has accepted or refused for good. */
+  readonly left = new Map<string, Buffer[]>();
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  readonly #random = new SeededRandom(3);
+  readonly #authenticator: Authenticator;
+  #listeners: readonly SmtpListener[] = [];
+  #clients = 0;
+
+  constructor(cluster: Cluster, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+    this.#authenticator = new Authenticator({ finders: cluster.finders, clock, random: this.#random, logger });
+  }
+
+  async start(): Promise<void> {
+    const options: HubOptions = {
+      storageGroups: await Promise.all(STORAGE_GROUPS.map((name) => this.#wayTo(name))),
+      acceptedDomains: CUSTOMERS,
+      directoryCache: { load: async () => undefined, save: async () => undefined },
+      outgoing: { send: async (job) => this.#answer(job), close: () => undefined },
+      returnKey: Buffer.alloc(32, 1),
+      openFile: openMemoryFile,
+      formatLevel: () => this.#cluster.formatLevel,
+      clock: this.#clock,
+      random: this.#random,
+      logger,
+      onFatal: (error) => {
+        throw error;
+      },
+      listeners: (['smtp', 'submission'] as const).map((kind) => ({ kind, address: '', port: 0 })),
+      hostName: HUB,
+      certificate: { certificate: '', key: '' },
+      allowPlaintextLogin: true,
+      login: (request) => this.#authenticator.verify(request),
+    };
+    this.#listeners = makeListeners(options, await HubCore.open(options));
+  }
+
+  /** While it is cut off, the hub reaches no copy. Logins go on, as at another front end. */
+  cutOffHub(isCutOff: boolean): void {
+    for (const name of STORAGE_GROUPS) {
+      const { network } = this.#cluster.hosted(name).copies;
+      network.silence(HUB, isCutOff);
+      if (isCutOff) network.cut(HUB);
+    }
+  }
+
+  connect(kind: 'smtp' | 'submission'): SmtpClient {
+    const remoteAddress = this.#newAddress();
+    const listener = present(this.#listeners[kind === 'smtp' ? 0 : 1], 'The hub has started');
+    return new SmtpClient(listener, `s${this.#clients}`, remoteAddress);
+  }
+
+  logIn(user: string, password: string): Promise<LoginResult> {
+    return this.#authenticator.verify({ user, password, remoteAddress: this.#newAddress() });
+  }
+
+  /** Each client has its own, so that failed logins do not slow down later ones. */
+  #newAddress(): string {
+    this.#clients += 1;
+    return `198.18.${this.#clients >> 8}.${this.#clients & 255}`;
+  }
+
+  async #wayTo(storageGroup: string): Promise<HubStorageGroup> {
+    const disk = new MemoryDisk();
+    await disk.makeFolder();
+    const parts = { disk, device: disk.device(), clock: this.#clock, random: this.#random, logger };
+    const { log } = await TransactionLog.open({
+      ...parts,
+      folder: 'queue',
+      fileSizeBytes: 64 * 1024,
+      ifMissing: 'empty',
+    });
+    return { finder: this.#cluster.hosted(storageGroup).copies.finder(HUB), log, mode: () => 'sync' };
+  }
+
+  #answer({ recipients, bytes }: OutgoingJob): readonly AttemptResult[] {
+    return recipients.map((address) => {
+      const outcome = address === PARTNER ? this.partnerOutcome : 'delivered';
+      if (outcome !== 'deferred') this.left.set(address, [...(this.left.get(address) ?? []), bytes]);
+      return { address, outcome, reply: REPLIES[outcome] };
+    });
+  }
+}

@@ -1,0 +1,90 @@
+/** A storage group with a real store behind the real mail service. Its log is in memory, and outlives every store. */
+import { present } from '../../../src/base/assert.ts';
+import type { Clock } from '../../../src/base/clock.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
+import type { MailSite } from '../../../src/mail/transit/site.ts';
+import { Copies, type CopyHost } from '../../../src/mailbox/testing/copies.ts';
+import type { StoredRecord } from '../../../src/store/apply.ts';
+import { Packs } from '../../../src/store/bodies/packs.ts';
+import { Database } from '../../../src/store/database/database.ts';
+import { encodeFact } from '../../../src/store/facts.ts';
+import { Replayer } from '../../../src/store/replay.ts';
+import { StorageGroup } from '../../../src/store/storage-group.ts';
+import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
+import { MemoryPacks } from '../../../src/store/testing/memory-packs.ts';
+import { SIGNATURE } from '../../../src/store/testing/store-world.ts';
+
+interface Files {
+  readonly database: Database;
+  readonly packs: Packs;
+}
+
+/** A new copy that has read `records` and nothing else. */
+export function replayed(records: readonly StoredRecord[]): Files {
+  const files = {
+    database: new Database({ path: ':memory:', signature: SIGNATURE }),
+    packs: new Packs(new MemoryPacks()),
+  };
+  const replayer = new Replayer(files);
+  for (const record of records) replayer.apply(record);
+  return files;
+}
+
+export class HostedGroup {
+  readonly name: string;
+  readonly copies: Copies;
+  readonly #clock: Clock;
+  readonly #random: SeededRandom;
+  #host: CopyHost = 'node2';
+  #earlierEpochs: readonly StoredRecord[] = [];
+  #journal = new MemoryJournal();
+  #active: { readonly store: StorageGroup; readonly database: Database } | undefined;
+
+  constructor(name: string, parts: { readonly clock: Clock; readonly site: MailSite; readonly seed: number }) {
+    this.name = name;
+    this.copies = new Copies(parts.clock, new MemoryNetwork(), name, parts.site);
+    this.#clock = parts.clock;
+    this.#random = new SeededRandom(parts.seed);
+  }
+
+  get store(): StorageGroup {
+    return present(this.#active, `${this.name} is online`).store;
+  }
+
+  get log(): readonly StoredRecord[] {
+    return [...this.#earlierEpochs, ...this.#journal.records];
+  }
+
+  get nextLsn(): number {
+    return this.#journal.nextLsn();
+  }
+
+  /** The active copy's host crashes. */
+  stop(): void {
+    this.copies.crash(this.#host);
+    this.#journal.depose();
+    this.#active?.store.stop('its host has crashed');
+    this.#active?.database.close();
+    this.#active = undefined;
+  }
+
+  /** The other host replays the whole log and takes over, so nothing survives that only a store's memory held. */
+  async failOver(formatLevel: number, epoch = this.copies.epoch + 1): Promise<void> {
+    this.stop();
+    const [clock, random] = [this.#clock, this.#random];
+    const host = this.#host === 'node1' ? 'node2' : 'node1';
+    const before = this.log;
+    const previous = { previousEndLsn: before.at(-1)?.lsn ?? 0, previousChain: 0 };
+    const started = { epoch, ...previous, host, incarnation: 1, timeMs: clock.wallMs(), uidJump: 0 };
+    const { kind, payload } = encodeFact({ type: 'EpochStarted', ...started });
+    const journal = new MemoryJournal({ epoch, formatLevel });
+    journal.append(kind, payload);
+    [this.#host, this.#earlierEpochs, this.#journal] = [host, before, journal];
+    const files = replayed(this.log);
+    const store = new StorageGroup({ ...files, journal, clock, random });
+    await store.migrate();
+    this.#active = { store, database: files.database };
+    this.copies.activate(host, store, false, epoch);
+  }
+}

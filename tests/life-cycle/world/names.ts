@@ -1,0 +1,21 @@
+/** The names in the world. There are few addresses, so that they soon change hands. */
+import { GROUP } from '../../../src/admin/testing/fake-cluster.ts';
+
+export const SECOND = 'Second';
+export const STORAGE_GROUPS: readonly string[] = [GROUP, SECOND];
+
+/** Each customer has one domain, and an administrator who is bound to it. */
+export const CUSTOMERS: readonly string[] = ['a.test', 'b.test'];
+export const OPERATOR = 'operator';
+
+export const ADDRESSES: readonly string[] = [
+  ...['anna', 'bo', 'cy', 'dora', 'info', 'team'].map((name) => `${name}@a.test`),
+  ...['anna', 'eva', 'info'].map((name) => `${name}@b.test`),
+];
+
+/** An external address whose server accepts everything. */
+export const FRIEND = 'friend@near.test';
+/** An external address whose server defers everything, until a step lets it answer. */
+export const PARTNER = 'partner@far.test';
+/** The sender of incoming mail. */
+export const STRANGER = 'stranger@outside.test';

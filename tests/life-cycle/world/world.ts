@@ -1,0 +1,131 @@
+/** The product in one process, on a manual clock: two storage groups, a front end, and the commands. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Row } from '../../../src/admin/command.ts';
+import { execute } from '../../../src/admin/registry.ts';
+import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
+import { settingsMethods } from '../../../src/copy-api/settings-methods.ts';
+import type { LoginResult } from '../../../src/directory/login/authentication.ts';
+import { Account } from '../../../src/mailbox/account/account.ts';
+import { SessionTurns } from '../../../src/mailbox/account/session-turns.ts';
+import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
+import { Cluster } from './cluster.ts';
+import { FrontEnd } from './front-end.ts';
+import { HostedGroup } from './hosted-group.ts';
+import { CUSTOMERS, STORAGE_GROUPS } from './names.ts';
+
+const TICK_MS = 100;
+const MAX_TICKS = 1_200;
+/** A hub asks for outgoing mail, and reconnects, within this time. */
+const ROUND_MS = 1_000;
+const MAX_ROUNDS = 30;
+/** Longer than a lease on outgoing mail, and than the pause before held or parked mail is looked at again. */
+const LONG_WAIT_MS = 61_000;
+
+const connector = {
+  name: 'out',
+  addressSpaces: ['*'],
+  smartHosts: [],
+  user: null,
+  password: null,
+  fqdn: null,
+  requiresTls: false,
+  isEnabled: true,
+};
+const ADMINISTRATORS = Object.fromEntries(CUSTOMERS.map((domain) => [domain, { domains: [domain] }]));
+
+export class World {
+  readonly clock = new ManualClock();
+  readonly groups: readonly HostedGroup[];
+  readonly cluster: Cluster;
+  readonly frontEnd: FrontEnd;
+  readonly #turns = new SessionTurns({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
+  #outboxIds = '';
+
+  constructor(formatLevel: number) {
+    const { clock } = this;
+    const site = { acceptedDomains: CUSTOMERS };
+    this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, seed }));
+    this.cluster = new Cluster(this.groups, clock, formatLevel);
+    this.frontEnd = new FrontEnd(this.cluster, clock);
+  }
+
+  async start(): Promise<void> {
+    for (const { name } of this.groups) await this.failOver(name);
+    await this.finish(this.frontEnd.start());
+    for (const { name } of this.groups)
+      await this.finish(this.cluster.askActiveCopy(name, settingsMethods.setSendConnector, { name: 'out', connector }));
+  }
+
+  /** Timers need no cancelling: nobody advances the clock any more. */
+  close(): void {
+    for (const group of this.groups) group.stop();
+  }
+
+  /** `caller`: OPERATOR, or the domain of a customer. */
+  async execute(caller: string, command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
+    this.cluster.caller = { name: caller, domains: ADMINISTRATORS[caller]?.domains };
+    return (await this.finish(execute(this.cluster, { command, parameters }, 'Server Administrator'))).rows;
+  }
+
+  async failOver(storageGroup: string): Promise<void> {
+    await this.finish(this.cluster.hosted(storageGroup).failOver(this.cluster.formatLevel));
+    await this.#pass(ROUND_MS);
+  }
+
+  /** What an IMAP session of this login works with. */
+  accountOf(login: LoginResult): Account | undefined {
+    if (login.outcome !== 'ok') return undefined;
+    const { store } = this.cluster.hosted(login.storageGroup);
+    const session = { store, mailboxId: login.mailboxId, isDelegate: login.delegate !== undefined };
+    const parts = { clock: this.clock, turns: this.#turns, searchReader: searchHere };
+    return new Account({ ...session, ...parts, domainAdministrators: () => ADMINISTRATORS });
+  }
+
+  /** Advances the clock for as long as `work` waits for it. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    const state = { isDone: false };
+    const onDone = (): void => {
+      state.isDone = true;
+    };
+    work.then(onDone, onDone);
+    await nextTurn();
+    for (let tick = 0; !state.isDone; tick++) {
+      if (tick === MAX_TICKS) throw new Error(`The step has not ended after ${MAX_TICKS * TICK_MS} ms`);
+      await this.#pass(TICK_MS);
+    }
+    return await work;
+  }
+
+  /** Lets the hub work until the logs stand still, if something new is in an outbox. */
+  async deliverNewMail(): Promise<void> {
+    if (this.#outboxIds !== this.#lastOutboxIds()) await this.#untilQuiet();
+  }
+
+  /** The same for mail that has waited: in the hub's queue, behind a lease, or held. */
+  async deliverWaitingMail(): Promise<void> {
+    // A new active copy starts the lease on its outbox when a hub first asks, which may be after it has reconnected.
+    for (const ms of [ROUND_MS, ROUND_MS, LONG_WAIT_MS]) await this.#pass(ms);
+    await this.#untilQuiet();
+  }
+
+  async #untilQuiet(): Promise<void> {
+    const position = (): string => this.groups.map(({ nextLsn }) => nextLsn).join();
+    for (let [round, before] = [0, '']; before !== position(); round++) {
+      if (round === MAX_ROUNDS) throw new Error(`Mail is still under way after ${MAX_ROUNDS} rounds`);
+      before = position();
+      await this.#pass(ROUND_MS);
+    }
+    this.#outboxIds = this.#lastOutboxIds();
+  }
+
+  #lastOutboxIds(): string {
+    return this.groups.map(({ store }) => store.outbox.lastId).join();
+  }
+
+  /** Each timer fires once, however long the time is: polling a thousand times would change nothing. */
+  async #pass(ms: number): Promise<void> {
+    this.clock.skip(ms);
+    await this.clock.advance(0);
+    await nextTurn();
+  }
+}
