@@ -9,6 +9,7 @@ import { count } from '../base/wire/schemas.ts';
 import { MOVED_FIELDS } from '../store/data/mailbox-data.ts';
 import type { MovedMailbox } from '../store/moving/moving-mailbox.ts';
 import { byCommands, byNodes } from './copy-protocol.ts';
+import { removedMailboxSchema } from './people-methods.ts';
 
 const text = v.string();
 const optionalCount = v.nullable(count);
@@ -59,7 +60,13 @@ export const movingMethods = {
   /** Mailboxes on their way here, also those whose move was given up. `from`: the storage group that they leave. */
   arrivingMailboxes: defineMethod('arriving-mailboxes', {
     ...looking,
-    answer: v.array(v.object({ guid: text, address: text, from: text })),
+    answer: v.array(v.object({ guid: text, address: text, displayName: v.optional(text), from: text })),
+  }),
+  /** What moves have left here. A copy of an earlier version lists it among its removed mailboxes. */
+  departedMailboxes: defineMethod('departed-mailboxes', {
+    ...byCommands,
+    level: 8,
+    answer: v.array(v.object({ ...removedMailboxSchema.entries, leftFor: text })),
   }),
   /** The storage group for which it has left this one. Null: it is in use here, was removed, or never was here. */
   departure: defineMethod('mailbox-departure', {

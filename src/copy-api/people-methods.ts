@@ -41,6 +41,13 @@ const mailbox = v.object({
   quota: v.optional(v.object({ ...limitsOf(v.number()), usedBytes: v.number(), usedMessages: v.number() })),
 });
 const group = v.object({ ...named, otherAddresses: v.array(v.string()), members: v.number() });
+export const removedMailboxSchema = v.object({
+  ...named,
+  removedMs: v.number(),
+  isShared: v.optional(v.boolean()),
+  /** Absent if it had none, and from a copy of an earlier version. */
+  otherAddresses: v.optional(v.array(v.string())),
+});
 
 const since6 = { ...byCommands, level: 6 };
 const since7 = { ...byCommands, level: 7 };
@@ -110,7 +117,7 @@ export const peopleMethods = {
   removeMailbox: defineMethod('remove-mailbox', { ...since6, question: ofMailbox }),
   removedMailboxes: defineMethod('removed-mailboxes', {
     ...since6,
-    answer: v.array(v.object({ ...named, removedMs: v.number(), isShared: v.optional(v.boolean()) })),
+    answer: v.array(removedMailboxSchema),
   }),
   /** `address` null: as it was called. */
   connectMailbox: defineMethod('connect-mailbox', {

@@ -10,6 +10,7 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
 import { isAnothers, ownerNow } from './changing-hands.ts';
+import { whileClaimed } from './claimed-address.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-questions.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
@@ -101,7 +102,9 @@ async function underHisName(
   if ((await ownerNow(parts.people, address)) !== identity) return own;
   const renamed = { finder: own.finder, address };
   const within = await roomInDomain(parts, renamed);
-  return within !== 'undecided' && (await changeIdentity('rename', renamed, identity, within)) ? renamed : own;
+  if (within === 'undecided') return own;
+  const rename = () => changeIdentity('rename', renamed, identity, within);
+  return (await whileClaimed(parts.finders, renamed, rename)) === true ? renamed : own;
 }
 
 /** Of somebody who has no mailbox bound to him. `holder`: the first that has one of his addresses. */
@@ -202,11 +205,13 @@ async function makeMailbox(
   const name = displayName.slice(0, directoryLimits.maxDisplayNameCharacters);
   const within = await roomInDomain(parts, { finder, address });
   if (within === 'undecided') return within;
-  try {
-    await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: name, credential: null, ...within });
-  } catch (error) {
-    if (!isProblem(error) || error.code === 'DomainFull') throw error;
-    if (error.code !== 'MailboxExists') return 'undecided';
-  }
-  return { finder, address };
+  return whileClaimed(parts.finders, place.mailbox, async () => {
+    try {
+      await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: name, credential: null, ...within });
+    } catch (error) {
+      if (!isProblem(error) || error.code === 'DomainFull') throw error;
+      if (error.code !== 'MailboxExists') return 'undecided';
+    }
+    return { finder, address };
+  });
 }

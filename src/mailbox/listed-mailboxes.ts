@@ -10,6 +10,7 @@ import { peopleMethods } from '../copy-api/people-methods.ts';
 import { addressKeys } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
 import type { Mailbox } from '../store/mail-store.ts';
+import type { RemovedMailbox } from '../store/people/people.ts';
 import { type CopyAnswer, type CopyStore, committed, mailboxAt } from './committed.ts';
 import { mailboxesOfDomains } from './within-room.ts';
 
@@ -90,6 +91,12 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   };
 }
 
-export function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {
+export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
+  const otherAddresses = store.people.addressesOf(mailbox.id);
+  const aliases = otherAddresses.length > 0 && { otherAddresses };
+  return { ...shownNames(mailbox), ...aliases, removedMs: mailbox.removedMs, ...typeOf(store, mailbox) };
+}
+
+function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {
   return store.people.access.isShared(id) ? { isShared: true } : {};
 }

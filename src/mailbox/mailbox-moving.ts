@@ -9,6 +9,7 @@ import { MAX_UID } from '../mail/limits.ts';
 import { contentFields, date, flagFields, sourceFields, uid } from '../store/database/fact-fields.ts';
 import type { MovedMessage, MovedMessages } from '../store/moving/moving-mailbox.ts';
 import { type CopyAnswer, committed } from './committed.ts';
+import { listedAsRemoved } from './listed-mailboxes.ts';
 
 type Place = Checked<typeof placeSchema>;
 
@@ -24,6 +25,9 @@ const page = b.struct({ ...pageFields, saveDates: b.added(b.list(b.optional(b.va
 
 export const movingAnswers: readonly CopyAnswer[] = [
   committed(movingMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
+  committed(movingMethods.departedMailboxes, (store) =>
+    store.departing.all().map((mailbox) => ({ ...listedAsRemoved(store, mailbox), leftFor: mailbox.leftFor })),
+  ),
   committed(movingMethods.departure, ({ departing }, { guid }) => ({ leftFor: departing.leftFor(guid) })),
   committed(movingMethods.tiedMailboxes, ({ departing }) => departing.tied()),
   committed(movingMethods.ties, ({ departing }) => departing.ties()),

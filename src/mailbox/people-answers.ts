@@ -17,7 +17,7 @@ import {
   mailboxAt,
   noMailbox,
 } from './committed.ts';
-import { describeAnswer, shownNames, typeOf } from './listed-mailboxes.ts';
+import { describeAnswer, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
 import { admit, changeWithin, domainUseAnswer } from './within-room.ts';
 
 export const peopleAnswers: readonly CopyAnswer[] = [
@@ -52,12 +52,12 @@ export const peopleAnswers: readonly CopyAnswer[] = [
     await store.people.remove(mailboxAt(store, address).id);
   }),
   committed(peopleMethods.removedMailboxes, (store) =>
-    store.people
-      .removed()
-      .map((mailbox) => ({ ...shownNames(mailbox), removedMs: mailbox.removedMs, ...typeOf(store, mailbox) })),
+    store.people.removed().map((each) => listedAsRemoved(store, each)),
   ),
+  // A move that cannot be finished is undone by this method too.
   committed(peopleMethods.connectMailbox, async (store, { guid, address, room }) => {
-    const removed = store.people.removed().find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
+    const all = [...store.people.removed(), ...store.departing.all()];
+    const removed = all.find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
     const { storageBytes } = store.settings.limits(removed.id);
     // Nobody can give a quota to one that is removed.
     const quotaBytes = storageBytes === UNLIMITED && room?.limits.spaceBytes !== undefined ? null : storageBytes;

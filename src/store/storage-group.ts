@@ -83,6 +83,7 @@ import { ToldMessages } from './messages/told-messages.ts';
 import { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
 import { DepartingMailboxes } from './moving/departing-mailboxes.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
+import { refuseExpected } from './people/address-claims.ts';
 import { type People, StoredPeople } from './people/people.ts';
 import { Queries } from './queries.ts';
 import { StoredScripts } from './rules/scripts.ts';
@@ -162,7 +163,7 @@ export class StorageGroup implements MailStore {
     this.toldMessages = new ToldMessages(port);
     this.messageIdentities = new MessageIdentities(port, packs);
     this.departing = new DepartingMailboxes(port, packs, this.toldMessages);
-    this.arriving = new ArrivingMailboxes(port);
+    this.arriving = new ArrivingMailboxes(port, this.people.claims);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);
@@ -247,6 +248,7 @@ export class StorageGroup implements MailStore {
 
   createMailbox(request: { address: string; displayName: string; credential: string | null }): Promise<Mailbox> {
     return this.#change(() => {
+      refuseExpected(this.#queries, request.address);
       const fact = planMailbox(this.#present(), this.#random, request);
       this.#record([fact]);
       return mustBe(this.#queries.mailboxById(fact.id), 'The mailbox was just made');

@@ -142,10 +142,10 @@ test('move mailbox: its messages keep their save dates', async () => {
 });
 
 test('move mailbox: it cannot arrive after all: it is in use again where it was', async () => {
-  const { here, there, run } = await story(async (store, method) => {
-    if (method === movingMethods.arriveMailbox.name) await makeMailbox(store, ANNA);
+  const { here, there, run } = await story((_store, method) => {
+    if (method === movingMethods.arriveMailbox.name) throw new Problem('DatabaseDamaged', 'Cannot read a row.');
   });
-  await assert.rejects(run(), (error) => isProblem(error, 'AddressTaken'));
+  await assert.rejects(run(), { code: 'DatabaseDamaged' });
   assert.equal(textsIn(here).length, 602);
   assert.equal(textsIn(there).length, 0);
 });

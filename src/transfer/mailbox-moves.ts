@@ -125,7 +125,10 @@ export class MailboxMove {
       const description = await this.#look();
       const { mailbox, digest, leftFor } = description;
       const { address } = mailbox;
-      if (leftFor === storageGroup) return { leftMs: beginMs, address };
+      if (leftFor === storageGroup) {
+        await this.#checkUnfinished(description);
+        return { leftMs: beginMs, address };
+      }
       if (leftFor !== null) throw elsewhere(address, leftFor);
       this.#checkTies(mailbox);
       await this.#copy(mailbox, round === 0 ? await this.#count(mailbox, onProgress) : undefined);
@@ -141,6 +144,19 @@ export class MailboxMove {
       'MailboxInUse',
       `Cannot move mailbox ${guid}: it changes faster than it can be copied. What is copied stays; run the command again when it is quieter.`,
     );
+  }
+
+  /** The source also says that it has left when it arrived long ago, and was removed or moved on. That must stand. */
+  async #checkUnfinished(description: AnswerOf<typeof movingMethods.describeMailbox>): Promise<void> {
+    try {
+      await this.#askTarget(movingMethods.expectMailbox, description);
+    } catch (error) {
+      if (isProblem(error, 'AddressTaken')) return;
+      if (!isProblem(error, 'MoveNotPrepared')) throw error;
+      if (await this.#isThere()) return;
+      const state = `it is no longer in ${this.#order.from}. Get-Mailbox shows where it is`;
+      throw new Problem('MailboxNotFound', `Cannot move ${description.mailbox.address}: ${state}.`);
+    }
   }
 
   #look() {
@@ -248,8 +264,10 @@ export class MailboxMove {
 
   /** With what came at the very end. If it cannot be there, it is where it was. */
   async #arrive(): Promise<void> {
+    const description = await this.#look();
+    // Another host has undone the move meanwhile.
+    if (description.leftFor !== this.#order.to) throw undone(description.mailbox.address);
     try {
-      const description = await this.#look();
       await this.#copy(description.mailbox);
       await this.#askTarget(movingMethods.arriveMailbox, description);
     } catch (error) {
@@ -267,6 +285,13 @@ function elsewhere(address: string, storageGroup: string): Problem {
   return new Problem(
     'MailboxMoved',
     `Cannot move ${address} there: its move to ${storageGroup} was interrupted. Run the command for ${storageGroup} again first.`,
+  );
+}
+
+function undone(address: string): Problem {
+  return temporaryProblem(
+    'MailboxInUse',
+    `Cannot move ${address}: it is in use at its source again. Run the command again.`,
   );
 }
 

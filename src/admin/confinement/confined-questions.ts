@@ -6,6 +6,7 @@
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
+import { claimMethods } from '../../copy-api/claim-methods.ts';
 import { domainUseMethod } from '../../copy-api/domain-methods.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
@@ -17,16 +18,20 @@ import { reviewMethods } from '../../copy-api/review-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
+import type { Claim } from '../../store/people/address-claims.ts';
 import { hostMethods } from '../host-methods.ts';
 import { type DomainView, notForDomains, ownAmong, ownGuids, withoutOthers } from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
+import { findStorageGroup } from '../objects.ts';
 import { openSessionsMethod } from '../people/access/session-methods.ts';
 import { lastLoginsMethod } from '../people/login-methods.ts';
+import { connectRemoved } from '../people/removed-mailboxes.ts';
 import { auditMethods } from '../security/audit-methods.ts';
 
 /** Asks the copy or the host that the command meant, unconfined. */
 type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
-type Way<Q, A> = (question: Q, ask: Ask, view: DomainView) => Promise<A>;
+/** `to`: the storage group or host that is asked. */
+type Way<Q, A> = (question: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
 type Rule = readonly [Method, Way<unknown, unknown>];
 
 function rule<Q, A>(method: Method<Q, A>, way: Way<Q, NoInfer<A>>): Rule {
@@ -110,10 +115,15 @@ const sharedRules: readonly Rule[] = [
     const hidden = otherAddresses.filter((each) => !isInDomains(view.domains, each));
     await ask(people.renameMailbox, { ...question, change: { ...change, others: [...others, ...hidden] } });
   }),
-  rule(people.connectMailbox, async (question, ask, view) => {
+  rule(people.connectMailbox, async (question, ask, view, storageGroup) => {
     const removed = (await ask(people.removedMailboxes, undefined)).find(({ guid }) => guid === question.guid);
     mustBeOwn(view, removed?.address ?? null, question.address ?? removed?.address ?? null);
-    return await ask(people.connectMailbox, question);
+    const hasHidden = removed?.otherAddresses?.some((each) => !isInDomains(view.domains, each)) === true;
+    if (removed === undefined || !hasHidden) return await ask(people.connectMailbox, question);
+    // The command has not seen the aliases in other domains, so it has not claimed them.
+    const group = findStorageGroup(await view.whole.register(), storageGroup);
+    await connectRemoved(view.whole, { group, mailbox: removed }, question);
+    return { address: question.address ?? removed.address };
   }),
   rule(people.senders, async (question, ask, view) => {
     mustBeOwn(view, question.address);
@@ -139,7 +149,7 @@ const sharedRules: readonly Rule[] = [
 ];
 
 /** Each part passes the rule of its own method, which may refuse or rewrite it. Only then is the whole sent. */
-const changeRule = rule(changeMailbox, async (change, ask, view) => {
+const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
   mustBeOwn(view, change.address);
   const parts: Record<string, unknown> = {};
   for (const { name, method, question } of requestsOf(change.parts)) {
@@ -148,7 +158,7 @@ const changeRule = rule(changeMailbox, async (change, ask, view) => {
       parts[name] = body;
       return undefined as never;
     };
-    await follow(copyRules.get(method), question, collect, view);
+    await follow(copyRules.get(method), question, collect, view, to);
   }
   await ask(changeMailbox, { ...change, parts });
 });
@@ -196,6 +206,13 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
     mustBeOwn(view, ...wishes.map(({ address }) => address));
     return ask(placementMethods.claimPlaces, wishes);
   }),
+  ...[claimMethods.claim, claimMethods.release].map((method: Method<Claim, unknown>) =>
+    rule(method, (claim, ask, view) => {
+      mustBeOwn(view, ...claim.addresses);
+      return ask(method, claim);
+    }),
+  ),
+  ofOwn(claimMethods.stopExpecting),
   unshown(placementMethods.census),
   unshown(settingsMethods.version),
   unshown(settingsMethods.sendConnectors),
@@ -232,20 +249,20 @@ export function askCopyWithin<Q, A>(
   question: Q,
 ): Promise<A> {
   const ask: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
-  return follow(copyRules.get(method), question, ask, view) as Promise<A>;
+  return follow(copyRules.get(method), question, ask, view, storageGroup) as Promise<A>;
 }
 
 /** As AdminContext.askHost. Problem('PermissionDenied') */
 export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, question: Q): Promise<A> {
   const ask: Ask = (asked, body) => view.whole.askHost(host, asked, body);
-  return follow(hostRules.get(method), question, ask, view) as Promise<A>;
+  return follow(hostRules.get(method), question, ask, view, host) as Promise<A>;
 }
 
 /** A copy that refuses an address says who has it, and that may be somebody of another domain. */
-async function follow(way: Rule[1] | undefined, question: unknown, ask: Ask, view: DomainView): Promise<unknown> {
+async function follow(way: Rule[1] | undefined, question: unknown, ask: Ask, view: DomainView, to: string) {
   if (way === undefined) throw notForDomains('Cannot go on with the command');
   try {
-    return await way(question, ask, view);
+    return await way(question, ask, view, to);
   } catch (error) {
     if (!isProblem(error)) throw error;
     const message = withoutOthers(view.domains, error.message, JSON.stringify(question));

@@ -2,8 +2,10 @@
 import { isProblem } from '../../base/problem.ts';
 import { type ChangeParts, changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
 import type { AdminContext } from '../context.ts';
+import { withAddresses } from './claimed-addresses.ts';
 import { unbindMailbox } from './ldap-directory.ts';
 import type { FoundMailbox } from './mailboxes.ts';
+import { gainedAddresses } from './people.ts';
 
 /** Resolves to the mailbox with the primary address that it has afterwards. */
 export async function applyChange(
@@ -13,15 +15,17 @@ export async function applyChange(
 ): Promise<FoundMailbox> {
   const { group, mailbox } = found;
   const { guid, address } = mailbox;
-  try {
-    await context.askActiveCopy(group.name, changeMailbox, { guid, address, parts });
-  } catch (error) {
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-    // A copy of the previous release. If it refuses a part, the earlier parts stay.
-    for (const { name, method, question } of requestsOf(parts))
-      await (name === 'unbind'
-        ? unbindMailbox(context, group.name, address)
-        : context.askActiveCopy(group.name, method, question));
-  }
+  await withAddresses(context, gainedAddresses(found, parts.names?.change), async () => {
+    try {
+      await context.askActiveCopy(group.name, changeMailbox, { guid, address, parts });
+    } catch (error) {
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+      // A copy of the previous release. If it refuses a part, the earlier parts stay.
+      for (const { name, method, question } of requestsOf(parts))
+        await (name === 'unbind'
+          ? unbindMailbox(context, group.name, address)
+          : context.askActiveCopy(group.name, method, question));
+    }
+  });
   return { group, mailbox: { ...mailbox, address: parts.names?.change.address ?? address } };
 }

@@ -13,6 +13,7 @@ import { askEach } from '../each-storage-group.ts';
 import { mustAllFit, type Within } from '../hosting/domain-use.ts';
 import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { claimIfPossible, type Place, planPlaces } from '../placement/place-mailboxes.ts';
+import { withAddresses } from './claimed-addresses.ts';
 import { groupsIn } from './groups.ts';
 import {
   addressesOf,
@@ -23,7 +24,7 @@ import {
   setLimits,
 } from './mailboxes.ts';
 import { type ListedPerson, readPeopleList, refusePeople } from './people-list.ts';
-import { refuseCached } from './silent-addresses.ts';
+import { addressTaken, cachedIn } from './silent-addresses.ts';
 
 /** Hashes of passwords take a processor each. */
 const AT_ONCE = 4;
@@ -62,8 +63,11 @@ export async function makeMailboxes(
     for (let first = 0; first < needed.length; first += directoryLimits.claimsAtOnce) {
       if (first > 0) context.reportProgress(`${made.length} of ${needed.length} mailboxes`);
       const some = await claimIfPossible(context, needed.slice(first, first + directoryLimits.claimsAtOnce));
-      for (let start = 0; start < some.length; start += AT_ONCE)
-        made.push(...(await Promise.all(some.slice(start, start + AT_ONCE).map(make))));
+      for (const [, same] of Map.groupBy(some, ({ group }) => group.name))
+        await withAddresses(context, { group: same[0]!.group, needed: same.flatMap(newAddressesOf) }, async () => {
+          for (let start = 0; start < same.length; start += AT_ONCE)
+            made.push(...(await Promise.all(same.slice(start, start + AT_ONCE).map(make))));
+        });
     }
   } catch (error) {
     if (!isProblem(error)) throw error;
@@ -72,7 +76,12 @@ export async function makeMailboxes(
   }
   const there = people.length - needed.length;
   if (there > 0) context.reportProgress(`${there} of ${people.length} were there already`);
-  return made;
+  const places = new Map(plans.map(({ known, address }, place) => [known?.address ?? address, place]));
+  return made.sort((one, other) => (places.get(one.mailbox.address) ?? 0) - (places.get(other.mailbox.address) ?? 0));
+}
+
+function newAddressesOf({ known, address, added }: Plan): readonly string[] {
+  return known === undefined ? [address, ...added] : added;
 }
 
 /** Problem('ListInvalid') */
@@ -86,7 +95,10 @@ async function planOf(
     return { groups: await groupsIn(context, [group]), mailboxes: await mailboxesIn(context, [group]) };
   });
   const wanted = people.flatMap(({ address, others }) => [address, ...others]);
-  for (const each of silent) await refuseCached(context, each, wanted);
+  for (const each of silent) {
+    const [taken] = await cachedIn(context, each, wanted);
+    if (taken !== undefined) throw addressTaken(taken, each.group);
+  }
   const distributionGroups = answers.flatMap(({ groups }) => groups);
   const owners = ownersOf([...answers.flatMap(({ mailboxes }) => mailboxes), ...distributionGroups]);
   const accepted = new Set(context.acceptedDomains.map(canonicalDomain));

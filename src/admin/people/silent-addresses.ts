@@ -8,28 +8,34 @@ import { unlessSilent } from '../each-storage-group.ts';
 import { hostMethods } from '../host-methods.ts';
 import type { StorageGroup } from '../objects.ts';
 
-/** Problem('AddressTaken' | 'AddressUnsure') */
-export async function refuseCached(
-  context: AdminContext,
-  { group, problem }: { readonly group: StorageGroup; readonly problem: Problem },
-  addresses: readonly string[],
-): Promise<void> {
+interface Silent {
+  readonly group: StorageGroup;
+  readonly problem: Problem;
+}
+
+/** Those of `addresses` that the silent storage group has. Problem('AddressUnsure') */
+export async function cachedIn(context: AdminContext, silent: Silent, addresses: readonly string[]): Promise<string[]> {
+  const { group } = silent;
   const ask = (hub: string) =>
     unlessSilent(context.askHost(hub, hostMethods.cachedAddresses, { storageGroup: group.name, addresses }));
   const hubs = context.configuration.hosts.filter(({ roles }) => roles.includes('hub'));
   const lists = (await Promise.all(hubs.map(({ name }) => ask(name)))).filter(
     (list) => list !== null && list !== undefined,
   );
-  if (lists.length === 0)
-    throw new Problem(
-      'AddressUnsure',
-      `Cannot use ${addresses[0]}: ${group.identity} cannot be checked for it now, and no hub has it cached. Run the command again when it is online; Get-StorageGroup shows its active copy.`,
-      { temporary: true, cause: problem },
+  if (lists.length === 0) throw addressUnsure(addresses[0] ?? '', silent, 'no hub has it cached');
+  const taken = lists.flat();
+  if (taken.length === 0)
+    context.reportProgress(
+      `Warning: ${group.identity} does not answer. Its addresses were checked as the hubs have cached them.`,
     );
-  const [taken] = lists.flat();
-  if (taken !== undefined) throw addressTaken(taken, group);
-  context.reportProgress(
-    `Warning: ${group.identity} does not answer. Its addresses were checked as the hubs have cached them.`,
+  return taken;
+}
+
+export function addressUnsure(address: string, { group, problem }: Silent, why: string): Problem {
+  return new Problem(
+    'AddressUnsure',
+    `Cannot use ${address}: ${group.identity} cannot be checked for it now, and ${why}. Run the command again when it is online; Get-StorageGroup shows its active copy.`,
+    { temporary: true, cause: problem },
   );
 }
 

@@ -128,9 +128,11 @@ test('New-Mailbox: 500 storage groups: all are asked, and never more at once tha
   cluster.answerCopy = async (...given) => {
     open.now += 1;
     open.most = Math.max(open.most, open.now);
-    const answer = await answerCopy(...given);
-    open.now -= 1;
-    return answer;
+    try {
+      return await answerCopy(...given);
+    } finally {
+      open.now -= 1;
+    }
   };
   assert.equal(await placeOf(cluster, 'anna@a.test'), 'g499');
   assert.ok(open.most < MAX_WAITING_CHANGES, `${open.most} at once`);

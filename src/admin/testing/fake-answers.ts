@@ -14,6 +14,8 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'redirect-targets': [],
   'external-forwardings': { entries: [], next: null },
   'removed-mailboxes': [],
+  'departed-mailboxes': [],
+  'arriving-mailboxes': [],
   'outgoing-queues': [],
   'people-settings': { settings: null },
   'connect-mailbox': { address: '' },

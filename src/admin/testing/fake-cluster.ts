@@ -407,7 +407,8 @@ export class FakeCluster implements AdminContext {
 
   async answerCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
     // Like a copy of the previous release, so that a story sees each part of a change as a request of its own.
-    if (method === 'change-mailbox') throw new Problem('UnknownMethod', `Cannot answer ${method}.`);
+    if (method === 'change-mailbox' || method === 'claim-addresses')
+      throw new Problem('UnknownMethod', `Cannot answer ${method}.`);
     this.asked.push({ to: storageGroup, method, body });
     if (method === 'list-mailboxes') return this.mailboxes;
     if (method === 'credential') return this.#credentialOf((body as { address: string }).address);

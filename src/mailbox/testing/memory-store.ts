@@ -92,6 +92,7 @@ export class MemoryStore implements CopyStore {
       addPasskey: () => Promise.reject(noFolders()),
       removePasskey: async () => undefined,
     },
+    claims: { claim: () => [], release: () => undefined, isClaimed: () => false, stopExpecting: async () => undefined },
     withGuid: () => undefined,
     change: async () => undefined,
     addressesOf: () => [],

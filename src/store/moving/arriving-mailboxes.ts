@@ -6,7 +6,7 @@
  * Every step makes things be as they are told, whatever was there before: it may be done again at any time.
  */
 import { present as mustBe } from '../../base/assert.ts';
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { planIdentity } from '../data/account-data.ts';
@@ -15,10 +15,11 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { planEndOfMailbox, planPurge } from '../keeping/plan-keeping.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
-import type { Folder, MessageRow } from '../mail-store.ts';
+import type { Folder, Mailbox, MessageRow } from '../mail-store.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
 import type { Present } from '../messages/plan-folders.ts';
+import type { AddressClaims } from '../people/address-claims.ts';
 import { REMOVED_KEY } from '../people/mailbox-rows.ts';
 import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
 import { keywordColumn } from '../queries.ts';
@@ -33,18 +34,20 @@ export type MovedPlace = Pick<MovedFolder, 'id' | 'name' | 'uidValidity'> & {
 
 export class ArrivingMailboxes {
   readonly #port: ChangePort;
+  readonly #claims: Pick<AddressClaims, 'isClaimed'>;
 
-  constructor(port: ChangePort) {
+  constructor(port: ChangePort, claims: Pick<AddressClaims, 'isClaimed'>) {
     this.#port = port;
+    this.#claims = claims;
   }
 
   /** Those that are not whole yet. `from`: the storage group that each leaves. */
-  all(): readonly { readonly guid: string; readonly address: string; readonly from: string }[] {
+  all(): readonly (Pick<Mailbox, 'guid' | 'address' | 'displayName'> & { readonly from: string })[] {
     const { queries } = this.#port.present();
     if (!queries.people.expectsAny()) return [];
-    return queries.removedMailboxes().flatMap(({ id, guid, address }) => {
+    return queries.removedMailboxes().flatMap(({ id, guid, address, displayName }) => {
       const { isArriving, storageGroup: from } = queries.people.moveOf(id);
-      return isArriving && from !== undefined ? { guid, address, from } : [];
+      return isArriving && from !== undefined ? { guid, address, displayName, from } : [];
     });
   }
 
@@ -125,12 +128,21 @@ export class ArrivingMailboxes {
     });
   }
 
-  /** From now on nobody hears that its addresses are unknown here. Problem('AddressTaken' | 'MoveNotPrepared') */
+  /**
+   * From now on nobody hears that its addresses are unknown here, and nobody can take them.
+   * Problem('AddressTaken' | 'MoveNotPrepared' | 'Busy')
+   */
   expect(mailbox: MovedMailbox): Promise<void> {
     return this.#port.change((state) => {
-      checkFree(state, mailbox);
       const mailboxId = this.#idOf(mailbox.guid);
-      const keys = keysOf(mailbox).filter((key) => !state.queries.people.isExpected(key));
+      checkFree(state, mailbox);
+      const keys = keysOf(mailbox).filter((key) => state.queries.people.expectedAt(key) !== mailboxId);
+      // Whoever has claimed one has heard here that it is free. He must still find it at the source.
+      if (keys.some((key) => this.#claims.isClaimed(key)))
+        throw temporaryProblem(
+          'Busy',
+          `Cannot move ${mailbox.address} yet: a command is checking one of its addresses.`,
+        );
       if (keys.length > 0) this.#port.record([movingNote('expected', keys, mailboxId)]);
       // Nor that its person has no mailbox: he would get a new one.
       for (const fact of planIdentity(state, mailboxId, mailbox.identity)) this.#port.record([fact]);

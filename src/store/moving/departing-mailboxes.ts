@@ -1,8 +1,8 @@
 /**
  * The store that a mailbox leaves. It stays in use until the last moment: what it is and has is told again and again,
  * and it leaves by one record, if it still is as it was told. So there is no lock that somebody could forget to take
- * away. What is left of it is a removed mailbox: what came at the very end is read from it, and it can be brought back
- * for a time.
+ * away. What is left of it is stored like a removed mailbox: what came at the very end is read from it, and the move
+ * can be undone.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
@@ -19,6 +19,7 @@ import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { ToldMessages } from '../messages/told-messages.ts';
+import type { RemovedMailbox } from '../people/people.ts';
 import { MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
 import { planRecipientLeft } from '../people/plan-recipients.ts';
 import type { Queries } from '../queries.ts';
@@ -85,6 +86,15 @@ export class DepartingMailboxes {
     if (found?.isRemoved !== true) return null;
     const { storageGroup = null, isArriving } = queries.people.moveOf(found.mailbox.id);
     return isArriving ? null : storageGroup;
+  }
+
+  /** What moves have left here. */
+  all(): readonly (RemovedMailbox & { readonly leftFor: string })[] {
+    const { queries } = this.#port.present();
+    return queries.removedMailboxes().flatMap((mailbox) => {
+      const { storageGroup: leftFor, isArriving } = queries.people.moveOf(mailbox.id);
+      return leftFor === undefined || isArriving ? [] : { ...mailbox, leftFor };
+    });
   }
 
   /** GUIDs of those whose move would stop a sharing of folders. */

@@ -4,7 +4,6 @@
  */
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
 import { planReturnOfMailbox } from '../people/plan-people.ts';
 import type { Queries } from '../queries.ts';
 import { addressKeysOf, planDeparture } from './departing-mailboxes.ts';
@@ -74,9 +73,5 @@ export function planMoveRepair(queries: Queries, repair: MoveRepair, wallMs: num
   if (found === undefined || found.isRemoved !== (home === storageGroup)) return [];
   const { mailbox } = found;
   if (!found.isRemoved) return planDeparture({ queries, wallMs }, mailbox, home);
-  return [
-    movingNote('moved', addressKeysOf(queries, mailbox), null),
-    peopleNote(mailbox.id, { [MOVED_TO]: null }),
-    planReturnOfMailbox({ queries }, mailbox, null),
-  ];
+  return planReturnOfMailbox({ queries }, mailbox, null);
 }

@@ -12,6 +12,7 @@ import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSK
 import type { Mailbox } from '../mail-store.ts';
 import { type Present, planMailbox } from '../messages/plan-folders.ts';
 import type { AppPassword, Passkey } from './access-facts.ts';
+import { refuseExpected } from './address-claims.ts';
 import { hashOfAppPassword, newAppPassword } from './app-password-text.ts';
 import { planEndOfSessions } from './plan-account.ts';
 
@@ -75,6 +76,7 @@ export class StoredAccess implements MailboxAccess {
 
   createShared({ address, displayName }: Pick<Mailbox, 'address' | 'displayName'>): Promise<Mailbox> {
     return this.#port.change((state) => {
+      refuseExpected(state.queries, address);
       const fact = planMailbox(state, this.#random, { address, displayName, credential: null });
       this.#port.record([fact, { type: 'MailboxTypeSet', mailboxId: fact.id, isShared: true }]);
       return mustBe(state.queries.mailboxById(fact.id), 'The mailbox was just made');

@@ -56,8 +56,13 @@ export abstract class PeopleRows {
 
   /** Nobody can say yet that this address is unknown here. */
   isExpected(address: string): boolean {
+    return this.expectedAt(address) !== undefined;
+  }
+
+  /** The id of the arriving mailbox that is about to have this address. */
+  expectedAt(address: string): number | undefined {
     const mailboxId = this.#moving('expected', address);
-    return mailboxId !== undefined && this.moveOf(mailboxId).isArriving;
+    return mailboxId !== undefined && this.moveOf(mailboxId).isArriving ? mailboxId : undefined;
   }
 
   #moving(kind: MovingKind, address: string): number | undefined {

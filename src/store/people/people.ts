@@ -14,6 +14,7 @@ import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { Account } from './account-facts.ts';
 import type { AddressChange } from './address-changes.ts';
+import { type AddressClaims, StoredClaims } from './address-claims.ts';
 import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
@@ -73,6 +74,7 @@ export interface People {
   readonly identities: Identities;
   /** Who gets into them without their passwords. */
   readonly access: MailboxAccess;
+  readonly claims: AddressClaims;
 
   /** Not one that was removed, or is on its way here. */
   withGuid(guid: string): Mailbox | undefined;
@@ -95,8 +97,12 @@ export interface People {
 
   /** Not of a group. Its addresses are free at once; it can be brought back for a time. Problem('MailboxNotFound') */
   remove(mailboxId: number): Promise<void>;
+  /** Without those that have left for another storage group, or are arriving from one. */
   removed(): readonly RemovedMailbox[];
-  /** `address` null: as it was called. Problem('MailboxNotFound' | 'AddressTaken' | 'AddressInvalid') */
+  /**
+   * Also undoes a departure. `address` null: as it was called.
+   * Problem('MailboxNotFound' | 'AddressTaken' | 'AddressInvalid')
+   */
   bringBack(mailboxId: number, address: string | null): Promise<Mailbox>;
 
   /** Undefined: mail goes nowhere else. */
@@ -141,6 +147,7 @@ export class StoredPeople implements People {
   readonly all: AllMailboxes;
   readonly identities: Identities;
   readonly access: MailboxAccess;
+  readonly claims: AddressClaims;
   readonly #port: ChangePort;
   readonly #random: Random;
 
@@ -148,6 +155,7 @@ export class StoredPeople implements People {
     this.all = allMailboxes(port);
     this.identities = new StoredIdentities(port);
     this.access = new StoredAccess(port, random);
+    this.claims = new StoredClaims(port);
     this.#port = port;
     this.#random = random;
   }
@@ -222,14 +230,14 @@ export class StoredPeople implements People {
 
   removed(): readonly RemovedMailbox[] {
     const { people } = this.#queries;
-    return this.#queries.removedMailboxes().filter(({ id }) => !people.moveOf(id).isArriving);
+    return this.#queries.removedMailboxes().filter(({ id }) => people.moveOf(id).storageGroup === undefined);
   }
 
   bringBack(mailboxId: number, address: string | null): Promise<Mailbox> {
     return this.#port.change((state) => {
       const removed = state.queries.removedMailboxes().find(({ id }) => id === mailboxId);
       if (removed === undefined) throw notFound(mailboxId);
-      this.#port.record([planReturnOfMailbox(state, removed, address)]);
+      this.#port.record(planReturnOfMailbox(state, removed, address));
       return mailboxOrProblem(state, mailboxId);
     });
   }

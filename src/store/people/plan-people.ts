@@ -4,12 +4,14 @@
  */
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
-import type { FactOf } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { MAX_FURTHER_ADDRESSES, MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
+import { refuseExpected } from './address-claims.ts';
 import type { NameChange } from './people.ts';
 import type { NamedAddress } from './people-facts.ts';
+import { MOVED_TO, movingNote, peopleNote } from './people-notes.ts';
 
 /**
  * Undefined when it is so already. An address that is replaced as the first one stays as a further one, so that mail
@@ -38,14 +40,20 @@ export function planReturnOfMailbox(
   present: Pick<Present, 'queries'>,
   removed: Mailbox,
   wanted: string | null,
-): FactOf<'MailboxNamed'> {
+): readonly Fact[] {
+  const { queries } = present;
   const address = wanted ?? removed.address;
   checkFree(present, removed.id, address);
-  const former = wanted === null ? present.queries.people.addressesOf(removed.id) : [];
-  return named(
-    { ...removed, address },
-    former.filter((other) => present.queries.mailboxByAddress(other) === undefined),
+  const former = queries.people.addressesOf(removed.id);
+  const isFree = (other: string) => queries.mailboxByAddress(other) === undefined && !queries.people.isExpected(other);
+  const returned = named({ ...removed, address }, wanted === null ? former.filter(isFree) : []);
+  if (queries.people.moveOf(removed.id).storageGroup === undefined) return [returned];
+  // Its mail must no longer be sent after it.
+  const left = [removed.address, ...former].filter(
+    (each) => queries.people.departureOf(each)?.mailboxId === removed.id,
   );
+  const keys = left.map((each) => canonicalAddress(each));
+  return [returned, movingNote('moved', keys, null), peopleNote(removed.id, { [MOVED_TO]: null })];
 }
 
 function mailboxOrProblem(present: Present, mailboxId: number): Mailbox {
@@ -92,6 +100,7 @@ function checkFree(present: Pick<Present, 'queries'>, mailboxId: number, address
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is no mail address.`);
   const owner = present.queries.mailboxByAddress(address);
+  if (owner === undefined) refuseExpected(present.queries, address);
   if (owner === undefined || owner.id === mailboxId) return;
   throw new Problem('AddressTaken', `Cannot use ${address}: it belongs to mailbox ${owner.address}.`);
 }

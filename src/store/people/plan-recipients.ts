@@ -13,6 +13,7 @@ import type { Fact, FactOf } from '../facts.ts';
 import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
+import { refuseExpected } from './address-claims.ts';
 import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
 import { ELSEWHERE, peopleNote } from './people-notes.ts';
 
@@ -42,6 +43,7 @@ export function planGroup(
   const owner = present.queries.mailboxByAddress(address);
   if (owner !== undefined)
     throw new Problem('MailboxExists', `Cannot make group ${address}: ${owner.address} has this address.`);
+  refuseExpected(present.queries, address);
   return {
     type: 'GroupCreated',
     id: present.tally.nextMailboxId,

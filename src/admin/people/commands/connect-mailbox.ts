@@ -3,13 +3,13 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { isUniqueName } from '../../../copy-api/mailbox-names.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { roomFor } from '../../hosting/domain-use.ts';
 import { mailAddress, name } from '../../schemas.ts';
 import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
-import { checkAddresses, type FoundRemoved, removedMailboxesIn } from '../people.ts';
+import { type FoundRemoved, removedMailboxesIn } from '../people.ts';
+import { connectRemoved, moveSourcesIn, refuseLiveTwin, refuseUnlessLost } from '../removed-mailboxes.ts';
 
 export const connectMailbox = declareCommand({
   name: 'Connect-Mailbox',
@@ -20,10 +20,15 @@ export const connectMailbox = declareCommand({
     z.strictObject({
       Identity: name('The former mail address, the display name or the GUID of the removed mailbox.'),
       User: mailAddress.describe('Its new and only mail address.').optional(),
+      MoveSource: z
+        .boolean()
+        .describe('Restores what a move left at its source, if no storage group has the mailbox any more.')
+        .optional(),
     }),
   aliases: { PrimarySmtpAddress: 'User' },
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
+  unboundOnly: ['MoveSource'],
   change: { asks: false, describe: ({ Identity: identity }) => `Restore mailbox ${identity}` },
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
@@ -34,19 +39,34 @@ export const connectMailbox = declareCommand({
       what: 'Restores it under another address, because the old one has been reused.',
     },
   ],
-  handler: async (context, { Identity: identity, User: address = null }) => {
-    const removed = await listAll(context, removedMailboxesIn, isUniqueName(identity));
-    const { group, mailbox } = onlyOne(selectNamed(removed, identity), identity);
-    await checkAddresses(context, group, [address ?? mailbox.address]);
+  handler: async (context, { Identity: identity, User: address = null, MoveSource: isMoveSource = false }) => {
+    const removed = isMoveSource
+      ? await listAll(context, moveSourcesIn, false)
+      : await listAll(context, removedMailboxesIn, isUniqueName(identity));
+    const chosen = onlyOne(selectNamed(latestOfEach(removed), identity), identity, isMoveSource);
+    const { group, mailbox } = chosen;
+    if (isMoveSource) await refuseUnlessLost(context, chosen);
+    await refuseLiveTwin(context, chosen);
     const within = await roomFor(context, group, address ?? mailbox.address);
-    await context.askActiveCopy(group.name, peopleMethods.connectMailbox, { guid: mailbox.guid, address, ...within });
+    for (const lost of await connectRemoved(context, chosen, { guid: mailbox.guid, address, ...within }))
+      context.reportProgress(`Warning: the alias ${lost} is no longer available, and was not restored.`);
     const found = await findMailbox(context, mailbox.guid);
     return [mailboxRow(found.group, found.mailbox)];
   },
 });
 
-function onlyOne(found: readonly FoundRemoved[], identity: string): FoundRemoved {
+/** Each move of a mailbox leaves a source, which a copy of an earlier version lists as removed. */
+function latestOfEach(removed: readonly FoundRemoved[]): readonly FoundRemoved[] {
+  const byAge = removed.toSorted((one, other) => one.mailbox.removedMs - other.mailbox.removedMs);
+  return [...new Map(byAge.map((each) => [each.mailbox.guid, each])).values()];
+}
+
+function onlyOne(found: readonly FoundRemoved[], identity: string, isMoveSource: boolean): FoundRemoved {
   const [first] = found;
+  if (first === undefined && isMoveSource) {
+    const state = 'no move has left one within 30 days. Restore-Mailbox restores mail from a backup';
+    throw new Problem('MailboxNotFound', `Cannot find the source of a moved mailbox ${identity}: ${state}.`);
+  }
   if (first === undefined)
     throw new Problem(
       'MailboxNotFound',

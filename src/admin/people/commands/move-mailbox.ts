@@ -11,16 +11,16 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { adminLimits } from '../../limits.ts';
-import { copyHost, findStorageGroup, type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { copyHost, findStorageGroup, type StorageGroup } from '../../objects.ts';
 import { flag, lineOfText, storageGroupIdentity } from '../../schemas.ts';
 import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
-import { removedMailboxesIn } from '../people.ts';
+import { unfinishedMovesTo } from '../removed-mailboxes.ts';
 
 export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    'Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group (format level 8; below it, every mailbox with shared folders needs -Force, which ends the sharing). If the command is interrupted, run it again. The source data is kept for 30 days, as for a removed mailbox.',
+    'Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group (format level 8; below it, every mailbox with shared folders needs -Force, which ends the sharing). If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.',
   parameters: () =>
     z
       .strictObject({
@@ -103,8 +103,7 @@ async function findMoving(context: AdminContext, target: StorageGroup, identity:
     return await findMailbox(context, identity);
   } catch (error) {
     if (!isProblem(error, 'MailboxNotFound')) throw error;
-    const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== target.name);
-    const left = selectNamed(await removedMailboxesIn(context, others), identity);
+    const left = selectNamed(await unfinishedMovesTo(context, target), identity);
     if (left.length !== 1 || left[0] === undefined) throw error;
     return left[0];
   }

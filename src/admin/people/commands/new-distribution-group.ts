@@ -5,9 +5,9 @@ import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';
 import { lineOfText, mailAddress, memberList, name } from '../../schemas.ts';
+import { withAddresses } from '../claimed-addresses.ts';
 import { recipientsNamed } from '../further-recipients.ts';
 import { findGroup, groupColumns, groupRow } from '../groups.ts';
-import { checkAddresses } from '../people.ts';
 
 export const newDistributionGroup = declareCommand({
   name: 'New-DistributionGroup',
@@ -38,9 +38,10 @@ export const newDistributionGroup = declareCommand({
   ],
   handler: async (context, { Identity: address, DisplayName: displayName, ...given }) => {
     const group = await placeRecipient(context, { address, staysWithDomain: true }, given.StorageGroup);
-    await checkAddresses(context, group, [address]);
-    const { addresses: members, ...places } = await recipientsNamed(context, { group, address }, given.Members);
-    await context.askActiveCopy(group.name, peopleMethods.createGroup, { address, displayName, members, ...places });
+    await withAddresses(context, { group, needed: [address] }, async () => {
+      const { addresses: members, ...places } = await recipientsNamed(context, { group, address }, given.Members);
+      await context.askActiveCopy(group.name, peopleMethods.createGroup, { address, displayName, members, ...places });
+    });
     return [groupRow(await findGroup(context, address))];
   },
 });

@@ -5,9 +5,9 @@ import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';
 import { fileText, flag, lineOfText, mailAddress, name, password } from '../../schemas.ts';
+import { withAddresses } from '../claimed-addresses.ts';
 import { createMailbox, createSharedMailbox, mailboxColumns, mailboxRow } from '../mailboxes.ts';
 import { makeMailboxes } from '../many-mailboxes.ts';
-import { checkAddresses } from '../people.ts';
 import { readPeopleList } from '../people-list.ts';
 
 export const newMailbox = declareCommand({
@@ -64,11 +64,13 @@ export const newMailbox = declareCommand({
       { address, staysWithDomain: parameters.Shared },
       parameters.StorageGroup,
     );
-    await checkAddresses(context, group, [address]);
-    if (parameters.Shared)
-      return [mailboxRow(group, await createSharedMailbox(context, group, { address, displayName }))];
     const credential = secret === undefined ? null : await context.loginCredential(secret);
-    return [mailboxRow(group, await createMailbox(context, group, { address, displayName, credential }))];
+    const mailbox = await withAddresses(context, { group, needed: [address] }, () =>
+      parameters.Shared
+        ? createSharedMailbox(context, group, { address, displayName })
+        : createMailbox(context, group, { address, displayName, credential }),
+    );
+    return [mailboxRow(group, mailbox)];
   },
 });
 

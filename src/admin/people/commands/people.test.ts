@@ -82,7 +82,12 @@ test('people: Remove-Mailbox and Connect-Mailbox: by address, and by GUID where 
   const connect = (Identity: string) => run(cluster, 'Connect-Mailbox', { Identity, User: 'new@example.test' });
   await assert.rejects(connect('old@example.test'), /one of the GUIDs a, b/);
   await assert.rejects(connect('x@example.test'), { code: 'MailboxNotFound' });
-  cluster.mailboxes.push({ guid: 'b', address: 'new@example.test', displayName: '', createdMs: 0 });
+  const answerCopy = cluster.answerCopy.bind(cluster);
+  cluster.answerCopy = (group, method, body) => {
+    const connected = { guid: 'b', address: 'new@example.test', displayName: '', createdMs: 0 };
+    if (method === 'connect-mailbox') cluster.mailboxes.push(connected);
+    return answerCopy(group, method, body);
+  };
   assert.equal((await connect('b'))[0]?.['PrimarySmtpAddress'], 'new@example.test');
   const asked = cluster.asked.find(({ method }) => method === 'connect-mailbox');
   assert.deepEqual(asked?.body, { guid: 'b', address: 'new@example.test' });

@@ -14,6 +14,7 @@ import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
 import { hasHome, homeOutside } from '../../organisation.ts';
 import { firstMailboxes } from '../../people/mailbox-lists.ts';
+import { moveSourcesIn, unfinishedMovesTo } from '../../people/removed-mailboxes.ts';
 import { force, storageGroupIdentity } from '../../schemas.ts';
 import { refused, unlistStorageGroup } from '../storage-group-list.ts';
 
@@ -73,6 +74,20 @@ async function mustBeEmpty(context: AdminContext, group: StorageGroup): Promise<
   const removed = await countOf(peopleMethods.removedMailboxes);
   const what = `${mailboxes} mailboxes and ${groups} distribution groups`;
   if (mailboxes + groups > 0) throw refused(group.identity, 'remove', `it has ${what}. Remove them first`);
+  await refuseUnfinishedMoves(context, group);
   if (removed > 0)
     context.reportProgress(`${removed} removed mailboxes are deleted with it: Connect-Mailbox cannot restore them`);
+}
+
+/** A mailbox between two storage groups is listed in neither, and needs both. */
+async function refuseUnfinishedMoves(context: AdminContext, group: StorageGroup): Promise<void> {
+  const names = new Set((await moveSourcesIn(context, [group])).map(({ mailbox }) => mailbox.leftFor));
+  const targets = storageGroupsOf(await context.register()).filter(({ name }) => names.has(name));
+  for (const target of [group, ...targets]) {
+    const moves = await unfinishedMovesTo(context, target);
+    const { address } = moves.find((each) => target === group || each.group.name === group.name)?.mailbox ?? {};
+    if (address === undefined) continue;
+    const next = `Run Move-Mailbox ${address} -TargetDatabase '${target.name}' first`;
+    throw refused(group.identity, 'remove', `the move of ${address} is unfinished. ${next}`);
+  }
 }

@@ -1,0 +1,91 @@
+/**
+ * Mailboxes that are not in use: those that an administrator has removed, and what a move has left at its source. The
+ * latter is an outdated copy of a mailbox that lives on elsewhere, under the same GUID.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { movingMethods } from '../../copy-api/moving-methods.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import type { AdminContext } from '../context.ts';
+import { askEach, listAll } from '../each-storage-group.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { withAddresses } from './claimed-addresses.ts';
+import { type FoundMailbox, mailboxesCalled } from './mailboxes.ts';
+import { type FoundRemoved, removedMailboxesIn } from './people.ts';
+
+export async function moveSourcesIn(context: AdminContext, groups: readonly StorageGroup[]) {
+  const lists = groups.map(async (group) => {
+    const answer = await noneIfUnknown(context.askActiveCopy(group.name, movingMethods.departedMailboxes, undefined));
+    return answer.map((mailbox) => ({ group, mailbox }));
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+/** The mailboxes that have left their source for `target` and have not arrived, each with its source. */
+export async function unfinishedMovesTo(context: AdminContext, target: StorageGroup): Promise<FoundMailbox[]> {
+  const groups = storageGroupsOf(await context.register());
+  const found: FoundMailbox[] = [];
+  for (const { from, guid, address, displayName = '' } of await arrivingIn(context, target)) {
+    const group = groups.find(({ name }) => name === from);
+    if (group === undefined) continue;
+    const { leftFor } = await context.askActiveCopy(from, movingMethods.departure, { guid });
+    if (leftFor === target.name) found.push({ group, mailbox: { guid, address, displayName, createdMs: 0 } });
+  }
+  return found;
+}
+
+function arrivingIn(context: AdminContext, { name }: StorageGroup) {
+  return noneIfUnknown(context.askActiveCopy(name, movingMethods.arrivingMailboxes, undefined));
+}
+
+async function noneIfUnknown<T>(answer: Promise<readonly T[]>): Promise<readonly T[]> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (isProblem(error, 'UnknownMethod')) return [];
+    throw error;
+  }
+}
+
+/** Problem('MailboxExists') */
+export async function refuseLiveTwin(context: AdminContext, { mailbox }: FoundRemoved): Promise<void> {
+  const list = mailboxesCalled([mailbox.guid]);
+  const { answers } = await askEach(storageGroupsOf(await context.register()), (group) => list(context, [group]));
+  const twin = answers.flat().find((each) => each.mailbox.guid === mailbox.guid);
+  if (twin === undefined) return;
+  const state = `it is in use in ${twin.group.identity}, as ${twin.mailbox.address}`;
+  throw new Problem('MailboxExists', `Cannot restore ${mailbox.address}: ${state}. Get-Mailbox shows it.`);
+}
+
+/** The source of a move may stand in for its mailbox only if every storage group says that it has none. */
+export async function refuseUnlessLost(context: AdminContext, source: FoundRemoved): Promise<void> {
+  const { guid, address } = source.mailbox;
+  await listAll(context, mailboxesCalled([guid]), false);
+  const refusal = (state: string) => new Problem('MailboxExists', `Cannot restore the source of ${address}: ${state}.`);
+  if ((await listAll(context, removedMailboxesIn, false)).some(({ mailbox }) => mailbox.guid === guid))
+    throw refusal('the mailbox was removed after its move. Run Connect-Mailbox without -MoveSource');
+  for (const target of storageGroupsOf(await context.register()))
+    if ((await unfinishedMovesTo(context, target)).some(({ mailbox }) => mailbox.guid === guid))
+      throw refusal(`its move is unfinished. Run Move-Mailbox ${guid} -TargetDatabase '${target.name}'`);
+}
+
+/** Without a new address it regains those of its aliases that are free in all storage groups. Returns the others. */
+export async function connectRemoved(
+  context: AdminContext,
+  { group, mailbox }: FoundRemoved,
+  question: QuestionOf<typeof peopleMethods.connectMailbox>,
+): Promise<readonly string[]> {
+  const address = question.address ?? mailbox.address;
+  const optional = question.address === null ? (mailbox.otherAddresses ?? []) : [];
+  return await withAddresses(context, { group, needed: [address], optional }, async (free) => {
+    const isWhole = free.length === optional.length;
+    await context.askActiveCopy(
+      group.name,
+      peopleMethods.connectMailbox,
+      isWhole ? question : { ...question, address },
+    );
+    if (!isWhole && free.length > 0)
+      await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address, change: { added: free } });
+    return optional.filter((each) => !free.includes(each));
+  });
+}

@@ -1,0 +1,32 @@
+/** The requests by which an address is reserved in all storage groups (store/people/address-claims.ts). */
+import * as v from 'valibot';
+import { defineMethod } from '../base/wire/method.ts';
+import { list, mailAddress, text } from '../base/wire/schemas.ts';
+import { byCommands } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+
+const since8 = { ...byCommands, level: 8 };
+const claim = v.strictObject({
+  addresses: list(mailAddress, limits.claimsAtOnce * limits.maxAddressesOfMailbox),
+  storageGroup: text(limits.maxStorageGroupCharacters),
+});
+
+export const claimMethods = {
+  claim: defineMethod('claim-addresses', {
+    ...since8,
+    question: claim,
+    answer: v.array(
+      v.object({
+        address: v.string(),
+        state: v.picklist(['taken', 'claimed', 'arriving', 'left']),
+        storageGroup: v.optional(v.string()),
+        guid: v.optional(v.string()),
+      }),
+    ),
+  }),
+  release: defineMethod('release-addresses', { ...since8, question: claim }),
+  stopExpecting: defineMethod('stop-expecting-address', {
+    ...since8,
+    question: v.strictObject({ address: mailAddress }),
+  }),
+};
