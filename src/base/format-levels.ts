@@ -111,6 +111,8 @@ export const neededLevel = {
   archiveBranches: 8,
   /** The rights of a user on a folder refer to that user's GUID, and move with the folder. */
   grantedRights: 8,
+  /** Members, forwarding targets and queued mail name their recipients by GUID. */
+  recipientGuids: 8,
   /** Front ends of an earlier version would not ask for the password again. */
   passwordConfirmation: 8,
   /** The configured postmaster is a mailbox, whatever its address. */

@@ -20,6 +20,11 @@ export const directoryLimits = {
   piecesAhead: 8,
   /** Addresses of one `resolve`. */
   maxAddressesPerQuestion: 100,
+  guidsAtOnce: 500,
+  /** A page of references ends with the owner that reaches this many. */
+  referencesAPage: 5_000,
+  /** Before a hub asks again for a mailbox that is being moved. */
+  movingPauseMs: 250,
   /** Unknown addresses that may be asked about at the same time; a dictionary attack waits for nobody. */
   maxOpenLookups: 64,
   /** How long a recipient that is not in the remembered list waits for an active copy. */

@@ -2,11 +2,13 @@
  * The addresses of one storage group, found in every form. They are fetched from each copy that becomes active, which
  * then tells every change. A copy of an earlier version tells nothing, and is asked again and again.
  */
+
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import { type Checked, call, decodeBody } from '../base/wire/method.ts';
 import { addressKeys } from '../mail/address.ts';
+import { addressIn, guidIn } from '../mail/transit/recipient-reference.ts';
 import type { ActiveCopy, CopyFinder } from './copy-finder.ts';
 import { addressChangeSchema } from './copy-protocol.ts';
 import { directoryLimits } from './limits.ts';
@@ -21,7 +23,7 @@ export class MailboxList {
   readonly #finder: CopyFinder;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** As the copy has them, by the key of what is written. Undefined: nothing was ever heard. */
+  /** As the copy has them, with their GUIDs from format level 8 on, by the key of what is written. Undefined: none. */
   #addresses: Map<string, string> | undefined;
   /** Of mailboxes that have just left for another storage group, oldest first. */
   readonly #departed = new Map<string, { readonly address: string; readonly untilMs: number }>();
@@ -62,11 +64,24 @@ export class MailboxList {
 
   /** Undefined: nothing was ever heard. */
   all(): readonly string[] | undefined {
-    return this.#addresses && [...this.#addresses.values()];
+    return this.#addresses?.values().map(addressIn).toArray();
   }
 
   /** The address of the mailbox as its copy has it. */
   find(address: string): string | undefined {
+    const entry = this.#entryOf(address);
+    return entry && addressIn(entry);
+  }
+
+  /**
+   * The owner of the address. Undefined also while an active copy has not yet confirmed the list, and for a list from
+   * before a restart, which has no GUIDs: the copy then resolves the address itself.
+   */
+  guidOf(address: string): string | undefined {
+    return this.isFollowed || this.#finder.active() === undefined ? guidIn(this.#entryOf(address) ?? '') : undefined;
+  }
+
+  #entryOf(address: string): string | undefined {
     for (const key of addressKeys(address)) {
       const found = this.#addresses?.get(key);
       if (found !== undefined) return found;
@@ -98,7 +113,7 @@ export class MailboxList {
     const untilMs = this.#clock.monotonicMs() + directoryLimits.departedMs;
     for (const address of change.removed) {
       this.#departed.delete(keyOf(address));
-      if (change.isMove === true) this.#departed.set(keyOf(address), { address, untilMs });
+      if (change.isMove === true) this.#departed.set(keyOf(address), { address: addressIn(address), untilMs });
     }
     this.change(change);
   }
@@ -175,6 +190,7 @@ function byKey(addresses: readonly string[]): Map<string, string> {
   return new Map(addresses.map((address) => [keyOf(address), address]));
 }
 
-function keyOf(address: string): string {
+function keyOf(entry: string): string {
+  const address = addressIn(entry);
   return addressKeys(address)[0] ?? address;
 }

@@ -43,7 +43,13 @@ const workSchema = v.strictObject({
   trace: v.optional(v.string()),
   /** How it arrives in mailboxes here; absent when it is for other domains only. */
   arrival: v.optional(
-    v.strictObject({ deliveryId: text(2 * deliveryLimits.idBytes), acceptedMs: count, trace: v.string() }),
+    v.strictObject({
+      deliveryId: text(2 * deliveryLimits.idBytes),
+      acceptedMs: count,
+      trace: v.string(),
+      /** From format level 8 on: the results are to say which recipients are gone. */
+      hasFallbacks: v.optional(v.boolean()),
+    }),
   ),
 });
 export type OutgoingWorkItem = Checked<typeof workSchema>;
@@ -99,6 +105,7 @@ export const outgoingMethods = {
           address: v.string(),
           outcome: v.picklist(['delivered', 'deferred', 'refused']),
           reply: text(outgoingLimits.maxReplyCharacters),
+          isGone: v.optional(v.literal(true)),
         }),
         deliveryLimits.maxRecipients,
       ),

@@ -30,7 +30,8 @@ const mailbox = v.object({
   ...named,
   /** Not told by a copy of the first release. */
   otherAddresses: v.optional(v.array(v.string())),
-  forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean() })),
+  /** `guid`: of a target in another storage group; `to` is then its last known address. */
+  forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean(), guid: v.optional(v.string()) })),
   /** Those that were set. */
   settings: v.optional(v.object(storedEntries(mailboxSettings))),
   /** Absent: its account is open. */
@@ -103,7 +104,7 @@ export const peopleMethods = {
       room,
     }),
   }),
-  /** What is left out stays. `to` null: to nobody. `elsewhere`: `to`, when it is of another storage group. */
+  /** What is left out stays. `to` null: to nobody. `elsewhere`: a reference to `to`, if it is not here. */
   forwardMailbox: defineMethod('forward-mailbox', {
     ...since6,
     question: v.strictObject({
@@ -167,24 +168,24 @@ export const peopleMethods = {
   setSenders: defineMethod('set-senders', { ...since6, question: v.strictObject({ address, senders: guids }) }),
 
   groups: defineMethod('groups', { ...since6, answer: v.array(group) }),
-  /** Of a member in another storage group only the address is known. */
+  /** Of a member in another storage group only the GUID and the last known address are known. */
   groupMembers: defineMethod('group-members', {
     ...since6,
     question: ofMailbox,
     answer: v.array(
       v.union([
         v.object({ guid: v.string(), address: v.string(), displayName: v.string(), isGroup: v.boolean() }),
-        v.object({ address: v.string(), isElsewhere: v.literal(true) }),
+        v.object({ address: v.string(), guid: v.optional(v.string()), isElsewhere: v.literal(true) }),
       ]),
     ),
   }),
-  /** The GUIDs of the groups that have one of these addresses as a direct member. */
+  /** The GUIDs of the groups that have one of these addresses or references as a direct member. */
   groupsWith: defineMethod('groups-with', {
     ...since7,
     question: v.strictObject({ members, domains }),
     answer: v.array(v.string()),
   }),
-  /** `elsewhere`: those of the members that are of other storage groups. */
+  /** `elsewhere`: references to the members that are not in this storage group. */
   createGroup: defineMethod('create-group', {
     ...since6,
     question: v.strictObject({ address, displayName, members, elsewhere: v.optional(members), domains }),

@@ -27,9 +27,11 @@ import {
   postmasterOf,
   recipientNames,
 } from '../mail/transit/recipient-names.ts';
+import { addressIn, guidIn, referenceOrAddress } from '../mail/transit/recipient-reference.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import { AddressWatch } from './changing-hands.ts';
 import { ConfiguredPostmaster, type PostmasterSetting } from './configured-postmaster.ts';
+import { locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-of-people.ts';
@@ -167,6 +169,36 @@ export class RecipientDirectory {
     if (answer === 'undecided') return { outcome: answer };
     if (answer.outcome === 'unknown') this.#rest();
     return answer;
+  }
+
+  /** The same for references (mail/transit/recipient-reference.ts). One with a GUID stays as it is in its answer. */
+  async locateAll(references: readonly string[]): Promise<readonly RecipientAnswer[]> {
+    const bound = references.flatMap((each) => {
+      const guid = guidIn(each);
+      return guid === undefined ? [] : { guid, address: addressIn(each) };
+    });
+    const ask = () => locateGuids(this.#finders, bound);
+    const found = await askAllGroups(this.#groups, ask, (all) => all.values().some((each) => each === 'unknown'));
+    const answers: RecipientAnswer[] = [];
+    for (const reference of references) {
+      const guid = guidIn(reference);
+      const answer = found === 'undecided' ? found : found.get(guid ?? '');
+      if (guid === undefined || answer === undefined) answers.push(await this.locate(reference));
+      else
+        answers.push(typeof answer === 'object' ? known({ finder: answer, address: reference }) : { outcome: answer });
+    }
+    return answers;
+  }
+
+  /** Binds the address of a mailbox to its GUID, where the list has that. */
+  referenceTo({ address, storageGroup }: RecipientMailbox): string {
+    return referenceOrAddress(address, this.#finderOf(storageGroup)?.addresses.guidOf(address));
+  }
+
+  /** Of the mailbox or group that takes the mail for this address, by the lists alone. */
+  guidFor(recipient: string): string | undefined {
+    const [found] = this.namesFor(recipient).flatMap((name) => this.#recall(name) ?? []);
+    return found?.finder.addresses.guidOf(found.address);
   }
 
   /**

@@ -37,6 +37,7 @@ import { OutgoingWork } from './outgoing-work.ts';
 import { ownerAnswer } from './owner-answers.ts';
 import { peopleAnswers } from './people-answers.ts';
 import { placementAnswers } from './placement-answers.ts';
+import { referenceAnswers } from './reference-answers.ts';
 import { renewalAnswer, returnAnswer } from './returned-mail.ts';
 import { ruleAnswers } from './rule-answers.ts';
 import { sendAsAnswers } from './send-as-answers.ts';
@@ -61,6 +62,7 @@ export const copyAnswers: readonly CopyAnswer[] = [
   ...listingAnswers,
   ...placementAnswers,
   ...groupAnswers,
+  ...referenceAnswers,
   ...sendAsAnswers,
   ...accessAnswers,
   ...reviewAnswers,

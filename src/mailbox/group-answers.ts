@@ -5,6 +5,7 @@ import { directoryLimits as limits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
+import { addressIn, guidIn } from '../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed } from './committed.ts';
 import { shownNames } from './listed-mailboxes.ts';
@@ -28,11 +29,19 @@ export const groupAnswers: readonly CopyAnswer[] = [
     const here = members.here.map(({ id, guid, address, displayName }) => {
       return { guid, address, displayName, isGroup: groupIds.has(id) };
     });
-    return [...here, ...members.elsewhere.map((address) => ({ address, isElsewhere: true as const }))];
+    const away = members.elsewhere.map((each) => {
+      return { address: addressIn(each), guid: guidIn(each), isElsewhere: true as const };
+    });
+    return [...here, ...away];
   }),
   committed(peopleMethods.groupsWith, (store, { members, domains }) => {
-    const addresses = new Set(members.map(canonicalAddress));
-    const here = members.flatMap((address) => store.mailboxByAddress(address) ?? []);
+    const addresses = new Set(members.map((each) => canonicalAddress(addressIn(each))));
+    const guids = new Set(members.flatMap((each) => guidIn(each) ?? []));
+    const isMeant = (reference: string): boolean => {
+      const guid = guidIn(reference);
+      return guid === undefined ? addresses.has(canonicalAddress(addressIn(reference))) : guids.has(guid);
+    };
+    const here = members.flatMap((each) => store.mailboxByAddress(addressIn(each)) ?? []);
     // Which aliases somebody of another domain has is not told.
     const known = here.filter(
       ({ address }) => isInDomains(domains, address) || addresses.has(canonicalAddress(address)),
@@ -40,8 +49,7 @@ export const groupAnswers: readonly CopyAnswer[] = [
     const ids = new Set(known.map(({ id }) => id));
     return [...store.people.groupIds()].flatMap((id) => {
       const { recipientIds = [], elsewhere = [] } = store.people.recipients(id) ?? {};
-      const hasOne =
-        recipientIds.some((each) => ids.has(each)) || elsewhere.some((each) => addresses.has(canonicalAddress(each)));
+      const hasOne = recipientIds.some((each) => ids.has(each)) || elsewhere.some(isMeant);
       return hasOne ? (store.mailboxById(id)?.guid ?? []) : [];
     });
   }),
@@ -56,7 +64,7 @@ export const groupAnswers: readonly CopyAnswer[] = [
   }),
 ];
 
-/** Those that are there, and addresses of other storage groups. */
+/** Those that are there, and references to the others. */
 async function membersOf({ people }: CopyStore, groupId: number) {
   const { recipientIds = [], elsewhere = [] } = people.recipients(groupId) ?? {};
   const stretches = await Array.fromAsync(people.all.among(recipientIds, limits.namesATurn));

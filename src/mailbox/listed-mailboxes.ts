@@ -9,6 +9,7 @@ import { foldedName, isUniqueName, namesOf } from '../copy-api/mailbox-names.ts'
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { addressKeys } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
+import { addressIn, guidIn } from '../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import type { RemovedMailbox } from '../store/people/people.ts';
 import { type CopyAnswer, type CopyStore, committed, mailboxAt } from './committed.ts';
@@ -87,7 +88,7 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
     ...typeOf(store, mailbox),
     quota: store.settings.quota(mailbox.id),
     settings: store.settings.of(mailbox.id),
-    forwarding: to === undefined ? null : { to, keepsCopy },
+    forwarding: to === undefined ? null : { to: addressIn(to), keepsCopy, guid: guidIn(to) },
   };
 }
 

@@ -62,7 +62,7 @@ export const mailAnswers: readonly CopyAnswer[] = [
 export async function listAddresses({ people }: CopyStore, known: { readonly digest: string }) {
   const addresses: string[] = [];
   for await (const { mailboxes } of people.all.byId(0, directoryLimits.namesATurn))
-    for (const { id, address } of mailboxes) addresses.push(address, ...people.addressesOf(id));
+    for (const mailbox of mailboxes) addresses.push(...people.listEntries(mailbox));
   const digest = digestOf(addresses);
   return { digest, addresses: digest === known.digest ? null : addresses };
 }

@@ -9,6 +9,7 @@ import type { outgoingMethods } from '../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
 import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../mail/transit/outgoing.ts';
+import { addressIn } from '../mail/transit/recipient-reference.ts';
 import type { Outbox } from '../store/outbox/outbox.ts';
 import { loginOf } from './held-mail.ts';
 import type { OutgoingIndex, OutgoingStep } from './outgoing-index.ts';
@@ -41,6 +42,10 @@ export async function holdQueue(outbox: Outbox, domain: string, isHeld: boolean)
   if (isHeld) return outbox.settings.set(HELD + wanted, Buffer.from('held'));
   for (const name of namesOfHeld(outbox))
     if (canonicalDomain(name) === wanted) await outbox.settings.set(HELD + name, null);
+}
+
+function withAddresses(message: OutgoingMessage): OutgoingMessage {
+  return { ...message, recipients: message.recipients.map((each) => ({ ...each, address: addressIn(each.address) })) };
 }
 
 export class OutgoingQueues {
@@ -83,7 +88,7 @@ export class OutgoingQueues {
 
   async messages(selection: Selection, limit: number): Promise<readonly OutgoingMessage[]> {
     const ids = (await this.#select(selection)).slice(0, limit);
-    return ids.flatMap((id) => this.#outbox.message(id) ?? []);
+    return ids.flatMap((id) => this.#outbox.message(id) ?? []).map(withAddresses);
   }
 
   /** In the outbox. */

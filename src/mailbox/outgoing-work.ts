@@ -3,6 +3,7 @@
  * answers mean, and what senders are told. Decisions are those of mail/transit/outgoing.ts; what they come to
  * is in the log before anybody hears of it.
  */
+
 import { sha256 } from '../base/checksum.ts';
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
@@ -32,6 +33,7 @@ import {
   recipientsDue,
   reportDue,
 } from '../mail/transit/outgoing.ts';
+import { referenceOrAddress } from '../mail/transit/recipient-reference.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import { printTraceHeader } from '../mail/transit/trace-header.ts';
 import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
@@ -141,7 +143,10 @@ export class OutgoingWork {
     const { originalId, acceptedMs, sender } = message;
     const { outbox } = this.#options.store;
     const trace = outbox.contents(id)?.trace ?? '';
-    if (originalId !== undefined) return { arrival: { deliveryId: originalId, acceptedMs, trace } };
+    if (originalId !== undefined)
+      return {
+        arrival: { deliveryId: originalId, acceptedMs, trace, ...(message.fallbacks && { hasFallbacks: true }) },
+      };
     if (departureOf(decodeTrace(trace), sender).isWrittenHere) return {};
     // An earlier hub reads no other field, and has no use for this one where all recipients are in other domains.
     return outbox.formatLevel >= neededLevel.origin
@@ -264,7 +269,7 @@ export class OutgoingWork {
       deliveryId,
       acceptedMs: nowMs,
       sender: '',
-      recipients: [message.sender],
+      recipients: [referenceOrAddress(message.sender, trace.senderGuid)],
       trace: '',
       bytes,
       structure: encodeStructure(parseMessage(bytes)),

@@ -125,6 +125,7 @@ function peeksTo(onNews: () => void, admin: () => AdminService): (document: Regi
     void admin().organisation.seen(document);
     admin().description.seen(document);
     void admin().arrivals.seen(document);
+    void admin().references.seen(document);
     admin().placement.copies.seen(document);
   };
 }

@@ -11,6 +11,7 @@ import { isAscii } from '../mail/mailbox-name.ts';
 import { BodyBlock } from './bodies/body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
+import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
 import { SettingRows } from './keeping/setting-rows.ts';
@@ -145,6 +146,15 @@ export class Queries {
   mailboxByGuid(guid: string): { readonly mailbox: Mailbox; readonly isRemoved: boolean } | undefined {
     const row = this.#rows.get('mailbox', this.#sql.mailboxByGuid, guid);
     return row === undefined ? undefined : { mailbox: mailboxOf(row), isRemoved: isRemoved(row) };
+  }
+
+  /** Whether recipients elsewhere are stored by GUID (mail/transit/recipient-reference.ts). */
+  get hasRecipientGuids(): boolean {
+    return this.#database.schemaVersion >= SCHEMA_VERSION_WITH_RECIPIENT_GUIDS;
+  }
+
+  mailboxEvenIfRemoved(id: number): Mailbox | undefined {
+    return optional(this.#rows.get('mailbox', this.#sql.mailboxById, id), mailboxOf);
   }
 
   removedMailboxes(): RemovedMailbox[] {

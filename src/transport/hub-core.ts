@@ -2,6 +2,7 @@
  * The hub behind its sockets: whose mail it takes, and for each storage group a way to the active copy with the queue
  * that stands in while no copy can answer. It runs unchanged in a simulated world; what speaks SMTP is in hub.ts.
  */
+
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
@@ -19,6 +20,7 @@ import { askForSendAs, type SendAsAnswer } from '../directory/send-as.ts';
 import { askForWayOut } from '../directory/way-out-question.ts';
 import type { TransactionLog } from '../log/transaction-log.ts';
 import { canonicalAddress } from '../mail/address.ts';
+import { decodeTrace, encodeTrace } from '../mail/transit/delivery-trace.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { postmasterOf } from '../mail/transit/recipient-names.ts';
 import type { Track } from '../mail/transit/tracking.ts';
@@ -213,10 +215,20 @@ export class HubCore {
       message.login === undefined ? undefined : (this.#options.settings?.().sendingLimits ?? noSendingLimits);
     const refusal = limits && (await refusalByLimits(message, limits, finderOf));
     if (refusal !== undefined) return refusal;
-    const verdict = await this.#acceptance.accept(message);
+    const verdict = await this.#acceptance.accept(this.#withGuids(message));
     const groups = new Set(message.recipients.flatMap((each) => (each.isOutgoing ? each.storageGroup : [])));
     for (const storageGroup of groups) this.#ways.get(storageGroup)?.sender?.wake();
     return verdict;
+  }
+
+  /** The message may wait for days, and so may its bounce. Its addresses must not lead to their next owners. */
+  #withGuids(message: IncomingMessage): IncomingMessage {
+    const recipients = message.recipients.map((each) =>
+      each.isOutgoing ? each : { ...each, address: this.#directory.referenceTo(each) },
+    );
+    const senderGuid = message.login && this.#directory.guidFor(message.sender);
+    const trace = senderGuid === undefined ? message.trace : encodeTrace({ ...decodeTrace(message.trace), senderGuid });
+    return { ...message, recipients, trace };
   }
 
   status(): HubStatus {

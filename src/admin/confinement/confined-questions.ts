@@ -14,6 +14,7 @@ import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
+import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { reviewMethods } from '../../copy-api/review-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
@@ -82,6 +83,17 @@ const listRules: readonly Rule[] = [
   rule(people.namedMailboxes, async (names, ask, view) => ownAmong(view, await ask(people.namedMailboxes, names))),
   rule(people.removedMailboxes, async (_, ask, view) => ownAmong(view, await ask(people.removedMailboxes, undefined))),
   rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
+  rule(referenceMethods.find, async (question, ask, { domains }) =>
+    (await ask(referenceMethods.find, question)).map((each) =>
+      each && isInDomains(domains, each.address) ? each : null,
+    ),
+  ),
+  rule(referenceMethods.page, async (question, ask, view) => {
+    const page = await ask(referenceMethods.page, question);
+    return { ...page, owners: ownAmong(view, page.owners) };
+  }),
+  // A loop may lead through another customer's mailbox.
+  unshown(referenceMethods.targets),
   // Only GUIDs, by which his own groups are picked.
   withDomains(people.groupsWith),
   // He sees where the mail of his group goes, as he does of any external member.

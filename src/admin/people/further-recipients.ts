@@ -3,13 +3,25 @@
  * another domain. A copy knows its own people only: it is told who is elsewhere, and a circle that leads through others
  * is found here.
  */
+
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { isUniqueName } from '../../copy-api/mailbox-names.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
+import {
+  addressIn,
+  guidIn,
+  referenceOrAddress,
+  referenceTo,
+  UNRESOLVED_GUID,
+} from '../../mail/transit/recipient-reference.ts';
 import { connectorFor } from '../../mail/transit/send-connector.ts';
 import type { AdminContext } from '../context.ts';
-import { unlessSilent } from '../each-storage-group.ts';
+import { askEach, unlessSilent } from '../each-storage-group.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
 import { listConnectors } from '../mailflow/send-connectors.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
@@ -17,10 +29,11 @@ import { mailAddress } from '../schemas.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
 import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
 import { type Forwarding, forwardMail } from './people.ts';
+import { inRequests } from './references.ts';
 
 export interface NamedRecipients {
   readonly addresses: readonly string[];
-  /** Those of them that the storage group does not have; absent when there are none. */
+  /** References to those of them that the storage group does not have; absent when there are none. */
   readonly elsewhere?: readonly string[];
 }
 
@@ -58,8 +71,12 @@ export async function recipientsNamed(
     addresses.push(found?.mailbox.address ?? identity);
   }
   await refuseWithoutWay(context, relayed);
-  if (groups.length > 1) await refuseCircle(people, address, known);
-  const away = known.filter((each) => each.group.name !== group.name).map(({ mailbox }) => mailbox.address);
+  const hasGuids = formatLevelOf(await context.register()) >= neededLevel.recipientGuids;
+  const referenceOf = ({ mailbox }: FoundMailbox): string => (hasGuids ? referenceTo(mailbox) : mailbox.address);
+  if (groups.length > 1 && hasGuids)
+    await refuseLoop(context, groups, address, [...known.map(referenceOf), ...outside]);
+  else if (groups.length > 1) await refuseCircle(people, address, known);
+  const away = known.filter((each) => each.group.name !== group.name).map(referenceOf);
   const elsewhere = [...away, ...outside, ...relayed];
   return { addresses, ...(elsewhere.length > 0 && { elsewhere }) };
 }
@@ -99,16 +116,18 @@ export async function changeMembers(
   const { addresses: added, ...places } = await recipientsNamed(context, { group, address }, change.added);
   const removed = await membersNamed(context, found, change.removed);
   await context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added, removed, ...places });
+  const references = new Map(places.elsewhere?.map((reference) => [addressIn(reference), reference]));
+  const undone = added.map((each) => references.get(each) ?? each);
   await undoIfCircle(context, found, added, () =>
-    context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added: [], removed: added }),
+    context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added: [], removed: undone }),
   );
 }
 
 /** After `change` was made to `found`, which still shows the previous forwarding. Problem('MailLoop') */
 export async function confirmForwarding(context: AdminContext, found: FoundMailbox, change: Forwarding): Promise<void> {
-  const before = found.mailbox.forwarding;
+  const { to = null, keepsCopy = false, guid } = found.mailbox.forwarding ?? {};
   await undoIfCircle(context, found, change.to ? [change.to] : [], () =>
-    forwardMail(context, found, before ? { ...before, elsewhere: [before.to] } : { to: null }),
+    forwardMail(context, found, to === null ? { to } : { to, keepsCopy, elsewhere: [referenceOrAddress(to, guid)] }),
   );
 }
 
@@ -140,30 +159,70 @@ async function membersNamed(
 ): Promise<readonly string[]> {
   if (identities.length === 0) return [];
   const people = new PeopleOfAll(context, await ownFirst(context, group));
-  const members = new Map(
-    (await people.membersOf(group, mailbox.address)).map((each) => [canonicalAddress(each), each]),
-  );
+  const members = await people.membersOf(group, mailbox.address);
+  const stored = members.map(({ address, guid, ...rest }) => {
+    const isBound = 'isElsewhere' in rest && guid !== undefined && guid !== UNRESOLVED_GUID;
+    const name = 'isElsewhere' in rest ? referenceOrAddress(address, guid) : address;
+    return { guid, key: canonicalAddress(address), isBound, name };
+  });
+  const byGuid = new Map(stored.map(({ guid, name }) => [guid, name]));
+  const namesOf = (some: typeof stored) => new Map(some.map(({ key, name }) => [key, name]));
+  const [byAddress, byFormerAddress] = [namesOf(stored.filter(({ isBound }) => !isBound)), namesOf(stored)];
   return Promise.all(
     identities.map(async (identity) => {
-      const known = members.get(canonicalAddress(identity));
-      const person = known === undefined ? await people.named(identity) : undefined;
-      const names = person === undefined ? [] : addressesOf(person.mailbox);
-      const own = names.find((name) => members.has(canonicalAddress(name)));
-      return known ?? own ?? person?.mailbox.address ?? identity;
+      const key = canonicalAddress(identity);
+      const known = byGuid.get(key) ?? byAddress.get(key);
+      if (known !== undefined) return known;
+      const person = (await people.named(identity))?.mailbox;
+      if (person === undefined) return byFormerAddress.get(key) ?? identity;
+      const [unbound] = addressesOf(person).flatMap((address) => byAddress.get(canonicalAddress(address)) ?? []);
+      return byGuid.get(person.guid) ?? unbound ?? person.address;
     }),
   );
 }
 
-/** Within one storage group its copy looks itself, at the moment of the change. */
+/**
+ * Follows the references through all storage groups, also through removed mailboxes, since they can be connected again.
+ * Within one storage group its copy checks too, at the moment of the change.
+ */
+async function refuseLoop(
+  context: AdminContext,
+  groups: readonly StorageGroup[],
+  source: string,
+  starts: readonly string[],
+): Promise<void> {
+  const seen = new Set(starts);
+  for (let open = [...seen]; open.length > 0; ) {
+    const next: string[] = [];
+    for (const some of inRequests(open)) {
+      const { answers, silent } = await askEach(groups, ({ name }) =>
+        context.askActiveCopy(name, referenceMethods.targets, some),
+      );
+      const isOpen = (reference: string, index: number): boolean =>
+        guidIn(reference) !== undefined && answers.every((each) => each[index] === null);
+      if (silent[0] !== undefined && some.some(isOpen)) throw silent[0].problem;
+      for (const { address, targets } of answers.flat().filter((each) => each !== null)) {
+        if (address !== null && canonicalAddress(address) === canonicalAddress(source)) throw mailLoop(source);
+        for (const target of targets) if (seen.size < seen.add(target).size) next.push(target);
+      }
+    }
+    open = next;
+  }
+}
+
+function mailLoop(source: string): Problem {
+  return new Problem(
+    'MailLoop',
+    `Cannot forward the mail of ${source}: it would create a loop. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
+  );
+}
+
+/** The same below format level 8, by addresses. */
 async function refuseCircle(people: PeopleOfAll, source: string, recipients: readonly FoundMailbox[]): Promise<void> {
   const seen = new Map(recipients.map((recipient) => [canonicalAddress(recipient.mailbox.address), recipient]));
   // Grows while it is walked.
   for (const [key, recipient] of seen) {
-    if (key === canonicalAddress(source))
-      throw new Problem(
-        'MailLoop',
-        `Cannot forward the mail of ${source}: it would create a loop. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
-      );
+    if (key === canonicalAddress(source)) throw mailLoop(source);
     for (const next of await people.recipientsOf(recipient)) seen.set(canonicalAddress(next.mailbox.address), next);
   }
 }
@@ -201,14 +260,14 @@ class PeopleOfAll {
   /** Who gets mail to it besides. */
   async recipientsOf({ group, mailbox }: FoundMailbox): Promise<readonly FoundMailbox[]> {
     const forwarded = mailbox.forwarding === undefined || mailbox.forwarding === null ? [] : [mailbox.forwarding.to];
-    const addresses = 'members' in mailbox ? await this.membersOf(group, mailbox.address) : forwarded;
+    const addresses =
+      'members' in mailbox ? (await this.membersOf(group, mailbox.address)).map(({ address }) => address) : forwarded;
     const found = await Promise.all(addresses.map((address) => this.named(address)));
     return found.filter((each) => each !== undefined);
   }
 
-  async membersOf(group: StorageGroup, address: string): Promise<readonly string[]> {
-    const answer = await this.#context.askActiveCopy(group.name, peopleMethods.groupMembers, { address });
-    return answer.map((member) => member.address);
+  membersOf(group: StorageGroup, address: string) {
+    return this.#context.askActiveCopy(group.name, peopleMethods.groupMembers, { address });
   }
 
   #indexOf(group: StorageGroup): Promise<ReadonlyMap<string, FoundMailbox>> {
@@ -246,7 +305,7 @@ export async function peopleNamed(
 }
 
 function isAddress(identity: string): boolean {
-  return identity.includes('@');
+  return identity.includes('@') && isUniqueName(identity);
 }
 
 function unclear(identity: string, state: string): Problem {

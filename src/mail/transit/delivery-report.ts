@@ -10,6 +10,7 @@ import { domainToASCII } from 'node:url';
 import { formatMessageDate } from '../internal-date.ts';
 import { findHeaderEnd } from '../message/header.ts';
 import { type OutgoingMessage, type OutgoingRecipient, type ReportDue, timesOf } from './outgoing.ts';
+import { addressIn } from './recipient-reference.ts';
 
 export interface ReportFacts {
   readonly message: OutgoingMessage;
@@ -41,8 +42,8 @@ export function asNamed(
   nameOf: (address: string) => string | undefined,
 ): readonly OutgoingRecipient[] {
   const shown = recipients.map((each) => {
-    const address = nameOf(each.address);
-    if (address === undefined) return each;
+    const address = nameOf(addressIn(each.address));
+    if (address === undefined) return { ...each, address: addressIn(each.address) };
     const codes = CODES.exec(each.lastReply)?.[0] ?? '';
     return { ...each, address, lastReply: `${codes.replace('-', ' ').trim()} ${PASSED_ON}`.trim() };
   });

@@ -25,6 +25,8 @@ export interface DeliveryTrace {
    * an earlier version accepted or forwarded.
    */
   readonly submitter?: string | undefined;
+  /** Of submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */
+  readonly senderGuid?: string | undefined;
 }
 
 /** No mailbox is called so: an earlier version takes them for names of some that it never asks for. */
@@ -36,15 +38,18 @@ const ORIGIN = 'origin=';
 const REDIRECTS = /^redirects=(\d+)$/;
 /** A sender cannot forge this line: the Received value has no line break, and every other line of his has a tab. */
 const SUBMITTER = /^submitter=([0-9a-f]{32})$/;
+const SENDER = /^sender=([0-9a-f]{32})$/;
 
 const CONTROLS = /\p{Cc}/u;
 
 /** Names for which there is no room are left out: the recipient then finds the mailbox's own. */
-export function encodeTrace({ received, origin, names, results, spam, redirects, submitter }: DeliveryTrace): string {
+export function encodeTrace(trace: DeliveryTrace): string {
+  const { received, origin, names, results, spam, redirects, submitter, senderGuid } = trace;
   let text = origin === undefined ? received : `${received}\n${ORIGIN}${origin}`;
   if (redirects) text += `\nredirects=${redirects}`;
   // Earlier versions look for the two lines above by position.
   if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
+  if (senderGuid !== undefined) text += `\nsender=${senderGuid}`;
   for (const [key, found] of [
     [RESULTS, results],
     [SPAM, spam],
@@ -72,8 +77,10 @@ export function decodeTrace(text: string): DeliveryTrace {
   const origin = origins.find((each) => lines[0] === ORIGIN + each);
   const redirects = REDIRECTS.exec(lines[origin === undefined ? 0 : 1] ?? '')?.[1];
   const [submitter] = lines.slice(0, 3).flatMap((line) => SUBMITTER.exec(line)?.[1] ?? []);
+  const [senderGuid] = lines.flatMap((line) => SENDER.exec(line)?.[1] ?? []);
   return {
     received,
+    ...(senderGuid !== undefined && { senderGuid }),
     ...(submitter !== undefined && { submitter }),
     ...(redirects !== undefined && { redirects: Number(redirects) }),
     names: all,

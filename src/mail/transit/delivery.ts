@@ -15,7 +15,7 @@ export interface Delivery {
   readonly acceptedMs: number;
   /** Envelope sender, '' for the null sender. */
   readonly sender: string;
-  /** Addresses of the mailboxes that are to have it. */
+  /** References (recipient-reference.ts) to the mailboxes that are to have it. */
   readonly recipients: readonly string[];
   /** encodeTrace: what its fields say that stand before the message, and never in it. */
   readonly trace: string;

@@ -6,8 +6,10 @@
  * 4xx and a server that cannot be reached mean later, 5xx means never (RFC 5321 4.2.1), for each recipient by himself.
  * What has been answered 250 never goes back: an answer that comes late, or twice, changes nothing.
  */
+
 import { canonicalDomain } from '../address.ts';
-import { type Delivery, sizeOf } from './delivery.ts';
+import { type Delivery, deliveryLimits, sizeOf } from './delivery.ts';
+import { type Fallback, indexFallbacks, withFallbacks } from './fallbacks.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -33,6 +35,7 @@ export const defaultSendingTimes: SendingTimes = { delayedAfterMs: 4 * HOUR_MS, 
 export const AT_ONCE = 0;
 
 export interface OutgoingRecipient {
+  /** A reference (recipient-reference.ts). */
   readonly address: string;
   readonly state: 'waiting' | 'delivered' | 'failed';
   readonly attempts: number;
@@ -42,6 +45,8 @@ export interface OutgoingRecipient {
   readonly lastReply: string;
   /** What his sender was told of him. */
   readonly told: 'nothing' | 'delayed' | 'failed';
+  /** It has failed because no mailbox or group answers to it any more (fallbacks.ts). */
+  readonly isGone?: true;
 }
 
 export interface OutgoingMessage {
@@ -59,6 +64,8 @@ export interface OutgoingMessage {
    * one under which the message came here, so nobody has it twice who was also named besides.
    */
   readonly originalId?: string;
+  /** Of mail that groups, forwardings and redirects pass on, from format level 8 on. */
+  readonly fallbacks?: readonly Fallback[];
 }
 
 /** What one attempt came to for one recipient. */
@@ -66,6 +73,8 @@ export interface AttemptResult {
   readonly address: string;
   readonly outcome: 'delivered' | 'deferred' | 'refused';
   readonly reply: string;
+  /** Refused because no mailbox or group of ours answers to it. */
+  readonly isGone?: true | undefined;
 }
 
 /** Of mail that was not delivered, or not yet. */
@@ -78,23 +87,22 @@ export function newOutgoing(
   { deliveryId, sender, acceptedMs, recipients, ...message }: Delivery,
   times?: SendingTimes,
   originalId?: Buffer,
+  fallbacks?: readonly Fallback<string>[],
 ): OutgoingMessage {
   return {
+    ...(fallbacks && { fallbacks: indexFallbacks(fallbacks, recipients) }),
     ...(times && { times }),
     ...(originalId && { originalId: originalId.toString('hex') }),
     id: deliveryId.toString('hex'),
     sender,
     acceptedMs,
     sizeBytes: sizeOf(message),
-    recipients: recipients.map((address) => ({
-      address,
-      state: 'waiting',
-      attempts: 0,
-      nextAttemptMs: AT_ONCE,
-      lastReply: '',
-      told: 'nothing',
-    })),
+    recipients: recipients.map(newRecipient),
   };
+}
+
+function newRecipient(address: string): OutgoingRecipient {
+  return { address, state: 'waiting', attempts: 0, nextAttemptMs: AT_ONCE, lastReply: '', told: 'nothing' };
 }
 
 export function afterAttempt(
@@ -107,7 +115,8 @@ export function afterAttempt(
     const result = byAddress.get(recipient.address);
     return result === undefined ? recipient : afterResult(recipient, result, message, nowMs);
   });
-  return { ...message, recipients };
+  const gone = new Set(results.flatMap(({ address, isGone }) => (isGone ? address : [])));
+  return withFallbacks({ ...message, recipients }, gone, newRecipient);
 }
 
 function afterResult(
@@ -166,7 +175,8 @@ export function pauseAfter(attempts: number): number {
 export function recipientsDue({ recipients }: OutgoingMessage, nowMs: number): readonly string[] {
   return recipients
     .filter(({ state, nextAttemptMs }) => state === 'waiting' && nextAttemptMs <= nowMs)
-    .map(({ address }) => address);
+    .map(({ address }) => address)
+    .slice(0, deliveryLimits.maxRecipients);
 }
 
 /** A failure comes first: it says more. Nobody answers the null sender (RFC 5321 4.5.5). */

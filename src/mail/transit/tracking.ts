@@ -2,7 +2,9 @@
  * What hubs and copies record about a message for Get-MessageTrackingLog. Each records what it has seen on its own
  * host; the events of one message are joined by their id when somebody searches.
  */
+
 import { crc32 } from 'node:zlib';
+import { addressIn } from './recipient-reference.ts';
 
 export const trackingKinds = [
   'RECEIVE',
@@ -82,7 +84,7 @@ export function trackOutcomes(
   const id = trackingIdOf(message);
   for (const same of Map.groupBy(outcomes, ({ kind, detail, folder }) => `${kind} ${folder}\n${detail}`).values()) {
     const { kind, detail, folder } = same[0] as RecipientOutcome;
-    const recipients = same.map(({ recipient }) => recipient);
+    const recipients = same.map(({ recipient }) => addressIn(recipient));
     track({ id, kind, sender: message.sender, recipients, detail, folder, ...common });
   }
 }

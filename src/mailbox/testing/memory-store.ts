@@ -93,10 +93,17 @@ export class MemoryStore implements CopyStore {
       removePasskey: async () => undefined,
     },
     claims: { claim: () => [], release: () => undefined, isClaimed: () => false, stopExpecting: async () => undefined },
+    references: {
+      find: () => undefined,
+      targets: () => undefined,
+      page: () => ({ owners: [], next: null }),
+      migrate: async () => undefined,
+    },
     withGuid: () => undefined,
     change: async () => undefined,
     addressesOf: () => [],
     expectsAny: () => false,
+    listEntries: ({ address }) => [address],
     onAddresses: (listener) => {
       this.#onAddresses = listener;
     },

@@ -64,6 +64,7 @@ import { InternetKeeper } from '../internet/internet-keeper.ts';
 import { machineProbes } from '../internet/machine-probes.ts';
 import { clusterAuthority } from '../joining/cluster-authority.ts';
 import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
+import { ReferenceKeeper } from '../organisation/reference-keeper.ts';
 import { HostPlacement } from '../placement/host-placement.ts';
 import type { RegisterNotes } from '../roles/register-notes.ts';
 import { sealSetting } from '../roles/sealed-setting.ts';
@@ -128,6 +129,7 @@ export class AdminService {
   readonly description: DescriptionKeeper;
   readonly audit: AuditLog;
   readonly arrivals: ArrivalKeeper;
+  readonly references: ReferenceKeeper;
   readonly placement: HostPlacement;
   readonly #options: AdminServiceOptions;
   readonly #probes: AdminContext['internet'];
@@ -150,6 +152,7 @@ export class AdminService {
       changeRegister: (change) => this.#changeRegister(change),
     });
     this.arrivals = new ArrivalKeeper(keeping);
+    this.references = new ReferenceKeeper({ ...keeping, context: () => this.#watchingContext() });
     const { config, dataFolder, links } = options;
     this.#probes = machineProbes(config, options.logger);
     this.internet = new InternetKeeper({ ...options, context: (onProgress) => this.#watchingContext(onProgress) });

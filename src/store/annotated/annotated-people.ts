@@ -79,6 +79,10 @@ export class AnnotatedPeople extends PeopleRows {
     return rows.filter(({ value }) => parsed<RecipientsHere>(value)?.takerIds.includes(id)).map((row) => row.mailboxId);
   }
 
+  whoSendElsewhere(): number[] {
+    return this.people.all(ELSEWHERE).map(({ mailboxId }) => mailboxId);
+  }
+
   sendersOf(id: number): readonly string[] {
     return parsed<string[]>(this.senders.get(id, SEND_AS)) ?? [];
   }

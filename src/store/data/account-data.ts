@@ -1,15 +1,17 @@
 /** The kinds of data that say whose a mailbox is, who gets into it, and who gets its mail (data-kind.ts). */
+
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import { canonicalAddress } from '../../mail/address.ts';
+import { idFor } from '../delivery/further-recipients.ts';
 import type { Fact } from '../facts.ts';
 import { tiedFolderCount } from '../keeping/folder-rights.ts';
 import { planMailboxSettings } from '../keeping/setting-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { planEndOfSessions, planLock } from '../people/plan-account.ts';
-import { recipientsSet } from '../people/plan-recipients.ts';
+import { recipientsSet, referencesTo } from '../people/plan-recipients.ts';
 import { BY_MAILBOX, type DataKind, ONLY_MOVED, part, type Revocation } from './data-kind.ts';
 
 const text = v.string();
@@ -196,13 +198,13 @@ export const forwarding: DataKind = {
       read: (source, mailbox: Mailbox) => {
         const [{ queries }, { id }] = [source, mailbox];
         const { keepsCopy = false, recipientIds = [], elsewhere = [] } = queries.people.recipientsOf(id) ?? {};
-        const sendsOnTo = [...recipientIds.flatMap((each) => queries.mailboxById(each)?.address ?? []), ...elsewhere];
+        const sendsOnTo = [...referencesTo(queries, recipientIds), ...elsewhere];
         return { keepsCopy, ties: { sendsOnTo, sharedFolders: tiedFolderCount(source, mailbox) } };
       },
       plan: ({ queries }, { id }, { keepsCopy, ties: { sendsOnTo } }) => {
         if (sendsOnTo.length === 0) return [];
-        const recipientIds = sendsOnTo.flatMap((address) => queries.mailboxByAddress(address)?.id ?? []);
-        const elsewhere = sendsOnTo.filter((address) => queries.mailboxByAddress(address) === undefined);
+        const recipientIds = sendsOnTo.flatMap((reference) => idFor(queries, reference) ?? []);
+        const elsewhere = sendsOnTo.filter((reference) => idFor(queries, reference) === undefined);
         return recipientsSet(id, { keepsCopy, recipientIds, elsewhere }, undefined);
       },
     }),

@@ -59,20 +59,15 @@ async function fill(world: World): Promise<Mailbox> {
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });
   const values = [{ name: '/comment', value: Buffer.from('ours') }];
   await settings.setAnnotations([{ place: { mailboxId: id, folderId: 0, owner: SHARED }, values }]);
-  await people.forward(id, { to: BO, keepsCopy: true });
+  await people.forward(id, { to: 'anna@far.test', elsewhere: ['anna@far.test'], keepsCopy: true });
   await people.setLocked(id, true);
   return mailbox;
 }
 
-/** Tables that a user's mailbox with forwarding to a neighbour does not use. Each has tests of its own. */
-const NOT_FILLED: readonly Table[] = [
-  'distribution_group',
-  'shared_mailbox',
-  'recipient_elsewhere',
-  'message_identity',
-];
+/** Tables that a user's mailbox with forwarding to another domain does not use. Each has tests of its own. */
+const NOT_FILLED: readonly Table[] = ['distribution_group', 'shared_mailbox', 'recipient', 'message_identity'];
 /** Columns and tables whose values hold within one storage group. */
-const LOCAL = ['checksum', 'mailbox.id', 'recipient.id', 'annotation.folder', 'folder_right'];
+const LOCAL = ['checksum', 'mailbox.id', 'annotation.folder', 'folder_right'];
 
 function rowsOf({ database }: World, table: Table, condition = 'true'): Record<string, unknown>[] {
   const select = database.connection.prepare(`SELECT * FROM ${table} WHERE ${condition}`);
@@ -115,6 +110,7 @@ test('mailbox data: moved: the target has the same rows, the sending limit still
   assert.deepEqual(ownRows(there, ANNA), before);
   const id = idOf(there, ANNA);
   await there.store.people.setLocked(id, false);
+  await there.store.people.forward(id, { to: null });
   assert.equal(await there.store.people.countSent(id, 1, LIMITS), 'later');
   await there.store.deliver(letter(2));
   assert.equal(outboxOf(there).length, 0);

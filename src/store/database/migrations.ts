@@ -64,6 +64,7 @@ const created = (name: MigratedTable, columns: string): string =>
 export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
 /** The step that moves users' rights out of `folder_right` (keeping/granted-rights.ts). */
 export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
+export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
 
 /** Versions and levels ascend. */
 export const MIGRATIONS: readonly Migration[] = [
@@ -207,6 +208,15 @@ ${created('passkey', 'mailbox INTEGER, id TEXT, name TEXT NOT NULL, site TEXT NO
 ${created('granted_right', 'folder INTEGER, guid TEXT, address TEXT NOT NULL, rights TEXT NOT NULL')}
 CREATE INDEX granted_right_guid ON granted_right (guid);
 CREATE TRIGGER granted_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM granted_right WHERE folder = old.id; END;
+`,
+  },
+  {
+    version: SCHEMA_VERSION_WITH_RECIPIENT_GUIDS,
+    level: neededLevel.recipientGuids,
+    tables: [],
+    // Only other storage groups know whose these addresses are: admin/people/reference-migration.ts asks them.
+    sql: `
+UPDATE recipient_elsewhere SET address = '? ' || address;
 `,
   },
 ];

@@ -1,8 +1,11 @@
 /** Whoever gets a message, as far as its recipients were looked at (plan-delivery.ts), and the records that say so. */
+
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type Delivery, deliveryLimits, maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import type { Fallback } from '../../mail/transit/fallbacks.ts';
+import { addressIn, keeperReference } from '../../mail/transit/recipient-reference.ts';
 import type { Fact } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
@@ -25,13 +28,19 @@ export interface Share {
   readonly fields: Buffer | undefined;
 }
 
+interface Onward {
+  /** By reference: what the envelope names instead. */
+  readonly names: Map<string, string>;
+  readonly fallbacks: Fallback<string>[];
+}
+
 export class Audience {
   readonly destinations: Destination[] = [];
   /** By mailbox. */
   readonly #shares = new Map<number, Share>();
-  /** Addresses of other storage groups, and those that scripts redirect to, with what the envelope names instead. */
-  readonly #elsewhere = new Map<string, string>();
-  readonly #redirected = new Map<string, string>();
+  /** By groups and forwardings to other storage groups and domains, and by the redirects of scripts. */
+  readonly #elsewhere: Onward = { names: new Map(), fallbacks: [] };
+  readonly #redirected: Onward = { names: new Map(), fallbacks: [] };
   readonly #replies: Delivery[] = [];
 
   has(mailboxId: number): boolean {
@@ -40,30 +49,34 @@ export class Audience {
 
   hasRoom({ formatLevel }: Present, mailboxes: number, away: readonly string[]): boolean {
     const maxInboxes = formatLevel >= neededLevel.largeGroups ? MAX_DELIVERY_INBOXES : EARLIER_DELIVERY_INBOXES;
-    const awayCount = this.#elsewhere.size + away.filter((address) => !this.#elsewhere.has(address)).length;
+    const { names } = this.#elsewhere;
+    const awayCount = names.size + away.filter((address) => !names.has(address)).length;
     return this.#shares.size + mailboxes <= maxInboxes && awayCount <= maxRecipientsAt(formatLevel);
   }
 
   /** For what scripts send. */
   room(): { replies: number; redirects: number } {
     const replies = MAX_DELIVERY_REPLIES - this.#replies.length;
-    return { replies, redirects: deliveryLimits.maxRecipients - this.#redirected.size };
+    return { replies, redirects: deliveryLimits.maxRecipients - this.#redirected.names.size };
   }
 
-  add(shares: readonly Share[], away: readonly string[], name: string): void {
+  add(shares: readonly Share[], away: readonly string[], name: string, fallbacks: readonly Fallback<string>[]): void {
     for (const share of shares) {
-      const { redirects, reply } = share.fate;
+      const { filed, redirects, reply } = share.fate;
       this.#shares.set(share.mailbox.id, share);
       this.destinations.push(...destinationsOf(share));
       for (const address of redirects) this.#sendOn(this.#redirected, address, name);
+      for (const address of filed.length === 0 ? redirects : [])
+        this.#redirected.fallbacks.push({ recipients: [address], keeper: keeperReference(share.mailbox) });
       if (reply !== undefined) this.#replies.push(reply);
     }
     for (const address of away) this.#sendOn(this.#elsewhere, address, name);
+    for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 
   facts(present: Present, delivery: Delivery): readonly Fact[] {
     const replies = this.#replies.map((reply): Leaving => ({ delivery: reply, originalId: reply.deliveryId }));
-    const onward = [...onwardOf(delivery, this.#elsewhere, 0), ...onwardOf(delivery, this.#redirected, 1)];
+    const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(present, delivery, each, hops));
     const facts = [...planLeaving(present, [...onward, ...replies])];
     const bodyId = present.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
     const marks = [...this.#shares.values()].flatMap(({ fate }) => fate.marks);
@@ -75,10 +88,10 @@ export class Audience {
     return [...facts, { type: 'MessageDelivered', ...message, targets }];
   }
 
-  #sendOn(addresses: Map<string, string>, address: string, via: string): void {
-    if (addresses.has(address)) return;
-    addresses.set(address, via);
-    this.destinations.push({ address, via, kind: 'onward' });
+  #sendOn({ names }: Onward, reference: string, via: string): void {
+    if (names.has(reference)) return;
+    names.set(reference, via);
+    this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
 
   #targets(firstHeadId: number): readonly DeliveryTarget[] {
@@ -116,7 +129,8 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
  * An id that follows from who is to have it: an attempt that comes again finds what the first one has left. One that
  * has been redirected since is another. `moreHops`: 1 for a redirect.
  */
-function onwardOf(delivery: Delivery, names: ReadonlyMap<string, string>, moreHops: number): readonly Leaving[] {
+function onwardOf(present: Present, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
+  const { names } = onward;
   if (names.size === 0) return [];
   const recipients = [...names.keys()].sort();
   const before = decodeTrace(delivery.trace);
@@ -124,6 +138,8 @@ function onwardOf(delivery: Delivery, names: ReadonlyMap<string, string>, moreHo
   const kind = redirects === 0 ? 'sent on' : `redirected ${redirects} ${moreHops}`;
   const about = Buffer.from([kind, ...recipients].join('\n'));
   const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
-  const trace = encodeTrace({ ...before, names, redirects });
-  return [{ delivery: { ...delivery, deliveryId, recipients, trace }, originalId: delivery.deliveryId }];
+  const byAddress = new Map(names.entries().map(([reference, via]) => [addressIn(reference), via]));
+  const trace = encodeTrace({ ...before, names: byAddress, redirects });
+  const fallbacks = present.formatLevel >= neededLevel.recipientGuids ? onward.fallbacks : undefined;
+  return [{ delivery: { ...delivery, deliveryId, recipients, trace }, originalId: delivery.deliveryId, fallbacks }];
 }

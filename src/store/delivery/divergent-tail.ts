@@ -6,7 +6,9 @@
  * Ids of mailboxes and folders that the tail itself made mean nothing in the new history, which gives the same numbers
  * to others. Such a place is known by its address and name only.
  */
+
 import { crc32 } from '../../base/checksum.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import type { Fact, FactOf } from '../facts.ts';
@@ -18,6 +20,7 @@ import { isAboutToldMessages } from '../messages/told-messages.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { AccessFact } from '../people/access-facts.ts';
 import type { Queries } from '../queries.ts';
+import { mailboxFor } from './further-recipients.ts';
 import { returnedTo } from './plan-return.ts';
 
 /** What is known of one message of the tail without its bytes. */
@@ -36,7 +39,9 @@ export interface TailMessage {
   readonly acceptedMs: number;
   readonly sender: string;
   /** Of a delivery. */
+  /** Their addresses, and the references by which a delivery finds them again. */
   readonly recipients: readonly string[];
+  readonly references: readonly string[];
   /** Where it was put, of what was added or had come back; undefined for a delivery. */
   readonly folderId: number | undefined;
   /** Of what had come back from a quarantine before: the record behind its own has them. */
@@ -170,7 +175,8 @@ export class DivergentTail {
       deliveryId: Buffer.from(deliveryId),
       acceptedMs,
       sender,
-      recipients: [...new Set(targets.map(({ recipient }) => recipient))],
+      recipients: [...new Set(targets.map(({ recipient }) => addressIn(recipient)))],
+      references: [...new Set(targets.map(({ recipient }) => recipient))],
       folderId: returned?.folderId,
       isRemoved: false,
     };
@@ -181,7 +187,7 @@ export class DivergentTail {
   #added(record: TailRecord, folderId: number, index: number, { uid, bytes }: AppendedMessage | MergedMessage): void {
     if (!this.#isKept()) return;
     const { lsn, fileCreatedMs: acceptedMs } = record;
-    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [] };
+    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [], references: [] };
     const message = { lsn, index, sizeBytes: bytes.length, crc32: crc32(bytes), ...known, folderId, isRemoved: false };
     this.messages.push(message);
     this.#put(message, folderId, uid);
@@ -326,10 +332,12 @@ function foldersOf(fact: Fact): readonly number[] {
 }
 
 /** Undefined when everybody has it who was to get it. */
-function recipientsAsked({ deliveryId, acceptedMs, recipients }: TailMessage, queries: Queries): Asked | undefined {
+function recipientsAsked({ deliveryId, acceptedMs, references }: TailMessage, queries: Queries): Asked | undefined {
   const served = mailboxesServed(queries.delivery(deliveryId), acceptedMs);
-  const missing = recipients.filter((recipient) => {
-    const mailbox = queries.mailboxByAddress(recipient);
+  // A mailbox that was created in the tail is lost with it. The one that is created in its place has another GUID.
+  const wanted = references.map((each) => (queries.mailboxByGuid(guidIn(each) ?? '') ? each : addressIn(each)));
+  const missing = wanted.filter((recipient) => {
+    const mailbox = mailboxFor(queries, recipient);
     return mailbox === undefined || !served.has(mailbox.id);
   });
   return missing.length === 0 ? undefined : { recipients: missing, place: undefined };

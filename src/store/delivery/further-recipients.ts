@@ -4,6 +4,14 @@
  * often a hub tries again, each has it once.
  */
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
+import { type Fallback, MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/fallbacks.ts';
+import {
+  addressIn,
+  guidIn,
+  keeperReference,
+  referenceOrAddress,
+  UNRESOLVED_GUID,
+} from '../../mail/transit/recipient-reference.ts';
 import { MAX_DELIVERY_INBOXES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
@@ -14,7 +22,7 @@ export interface FurtherRecipients {
   readonly keepsCopy: boolean;
   /** Ids of mailboxes and groups. */
   readonly recipientIds: readonly number[];
-  /** Addresses that another storage group had when they were named. */
+  /** References (mail/transit/recipient-reference.ts) to recipients that were not here when they were named. */
   readonly elsewhere: readonly string[];
 }
 
@@ -23,39 +31,84 @@ export const NO_RECIPIENTS: FurtherRecipients = { keepsCopy: true, recipientIds:
 export interface FoundRecipients {
   /** Whose inbox gets the mail. */
   readonly mailboxes: readonly Mailbox[];
-  /** Whom another storage group has: the mail goes there by way of the outbox. */
+  /** References to recipients in other storage groups or domains: the mail goes there by way of the outbox. */
   readonly elsewhere: readonly string[];
+  /** One for each mailbox that keeps no copy and forwards only to recipients elsewhere. */
+  readonly fallbacks: readonly Fallback<string>[];
+}
+
+/** The live mailbox or group of this storage group that a reference means. */
+export function mailboxFor(queries: Queries, reference: string): Mailbox | undefined {
+  const guid = guidIn(reference);
+  if (guid === undefined) return queries.mailboxByAddress(addressIn(reference));
+  const found = queries.mailboxByGuid(guid);
+  return found?.isRemoved === false ? found.mailbox : undefined;
 }
 
 /**
  * The mailboxes whose inbox gets what is sent to these mailboxes and groups, each once, however groups and forwardings
- * are nested. Whoever forwards to nobody who is there gets it himself. Undefined: they are too many for one message.
+ * are nested. A mailbox whose forwarding reaches nobody keeps the mail. Undefined: they are too many for one message.
  * `isSpam`: no mailbox forwards it.
  */
 export function recipientsOf(queries: Queries, ids: readonly number[], isSpam = false): FoundRecipients | undefined {
-  const found: Mailbox[] = [];
+  const mailboxes: Mailbox[] = [];
   const elsewhere = new Set<string>();
+  const fallbacks: Fallback<string>[] = [];
   const seen = new Set(ids);
   // Grows while it is walked.
-  for (const each of seen) {
-    const mailbox = queries.mailboxById(each);
+  for (const id of seen) {
+    const mailbox = queries.mailboxById(id);
     if (mailbox === undefined) continue;
-    const recipients =
-      isSpam && !queries.people.isGroup(each) ? NO_RECIPIENTS : (queries.people.recipientsOf(each) ?? NO_RECIPIENTS);
-    const present = idsHere(queries, recipients).filter((recipient) => queries.mailboxById(recipient) !== undefined);
-    const away = recipients.elsewhere.filter((address) => queries.mailboxByAddress(address) === undefined);
-    const isLast = present.length === 0 && away.length === 0;
-    if (!queries.people.isGroup(each) && (recipients.keepsCopy || isLast)) found.push(mailbox);
-    for (const address of away) elsewhere.add(address);
-    if (found.length > MAX_DELIVERY_INBOXES || elsewhere.size > deliveryLimits.maxRecipients) return undefined;
-    for (const recipient of present) seen.add(recipient);
+    const isGroup = queries.people.isGroup(id);
+    const recipients = (isSpam && !isGroup ? undefined : queries.people.recipientsOf(id)) ?? NO_RECIPIENTS;
+    const targets = targetsOf(queries, recipients);
+    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets);
+    if (relied?.length === 0) mailboxes.push(mailbox);
+    else if (relied !== undefined) fallbacks.push({ recipients: relied, keeper: keeperReference(mailbox) });
+    for (const reference of targets.away) elsewhere.add(reference);
+    if (mailboxes.length > MAX_DELIVERY_INBOXES || elsewhere.size > deliveryLimits.maxRecipients) return undefined;
+    for (const target of targets.ids) seen.add(target);
   }
-  return { mailboxes: found, elsewhere: [...elsewhere] };
+  return { mailboxes, elsewhere: [...elsewhere], fallbacks };
 }
 
-/** With those who have moved here since they were named. */
-function idsHere(queries: Queries, { recipientIds, elsewhere }: FurtherRecipients): readonly number[] {
-  return [...recipientIds, ...elsewhere.flatMap((address) => queries.mailboxByAddress(address)?.id ?? [])];
+interface Targets {
+  /** With those that have moved here since they were named, and those that are removed. */
+  readonly ids: readonly number[];
+  readonly away: readonly string[];
+}
+
+function targetsOf(queries: Queries, { recipientIds, elsewhere }: FurtherRecipients): Targets {
+  const [ids, away] = [[...recipientIds], [] as string[]];
+  for (const reference of elsewhere) {
+    const [id, guid] = [idFor(queries, reference), guidIn(reference)];
+    if (id !== undefined) ids.push(id);
+    else if (guid !== UNRESOLVED_GUID) away.push(referenceOrAddress(addressIn(reference), guid));
+  }
+  return { ids, away };
+}
+
+/** Also of a mailbox that was removed here; not of one that has left or is arriving. */
+export function idFor(queries: Queries, reference: string): number | undefined {
+  const guid = guidIn(reference);
+  if (guid === undefined) return mailboxFor(queries, reference)?.id;
+  const found = queries.mailboxByGuid(guid);
+  const isMoving = found?.isRemoved === true && queries.people.moveOf(found.mailbox.id).storageGroup !== undefined;
+  return isMoving ? undefined : found?.mailbox.id;
+}
+
+/** The first recipients elsewhere that the targets lead to. Undefined: they lead to a mailbox here. */
+function onlyElsewhere(queries: Queries, targets: Targets): readonly string[] | undefined {
+  const away = new Set(targets.away);
+  const seen = new Set(targets.ids);
+  for (const id of seen) {
+    if (queries.mailboxById(id) === undefined) continue;
+    if (!queries.people.isGroup(id)) return undefined;
+    const members = targetsOf(queries, queries.people.recipientsOf(id) ?? NO_RECIPIENTS);
+    for (const member of members.ids) seen.add(member);
+    for (const reference of members.away) away.add(reference);
+  }
+  return away.values().take(MAX_FALLBACK_RECIPIENTS).toArray();
 }
 
 /** Whether mail to `from` may come by `to`, also by way of those who are removed now and may come back. */
@@ -63,7 +116,7 @@ export function leadsTo(queries: Queries, from: readonly number[], to: number): 
   const seen = new Set(from);
   for (const each of seen) {
     if (each === to) return true;
-    for (const recipient of idsHere(queries, queries.people.recipientsOf(each) ?? NO_RECIPIENTS)) seen.add(recipient);
+    for (const id of targetsOf(queries, queries.people.recipientsOf(each) ?? NO_RECIPIENTS).ids) seen.add(id);
   }
   return false;
 }

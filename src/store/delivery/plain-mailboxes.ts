@@ -2,6 +2,7 @@
  * Mailboxes that take every message, and for themselves alone: no limit, no forwarding, no group. Most mail is for
  * such, and to find it out costs five queries. So it is remembered until a record comes that is not about messages.
  */
+
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { Fact, FactType } from '../facts.ts';
@@ -9,6 +10,7 @@ import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import { PLAIN_ADDRESSES_KEPT } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
+import { mailboxFor } from './further-recipients.ts';
 
 /** These change nothing of who takes which mail. */
 const OF_MESSAGES: ReadonlySet<FactType> = new Set([
@@ -33,7 +35,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
 export class PlainMailboxes {
   readonly #queries: Queries;
   readonly #keeping: KeepingQueries;
-  /** By the address as it was asked for. Undefined: it is none. */
+  /** By the address or reference as it was asked for. Undefined: it is none. */
   readonly #known = new Map<string, Mailbox | undefined>();
   readonly #listeners = new Set<() => void>();
 
@@ -69,7 +71,7 @@ export class PlainMailboxes {
 
   #find(address: string): Mailbox | undefined {
     const queries = this.#queries;
-    const mailbox = queries.mailboxByAddress(address);
+    const mailbox = mailboxFor(queries, address);
     if (mailbox === undefined || queries.people.recipientsOf(mailbox.id) !== undefined) return undefined;
     const { storageBytes, messages } = this.#keeping.quota(mailbox.id) ?? {};
     const isUnlimited = storageBytes === UNLIMITED && messages === UNLIMITED;

@@ -10,6 +10,7 @@
  * A log may end between two records, and then the hub tries again. So the records stand in an order in which that does
  * everything once: first the outbox, whose ids the next attempt finds; then the scripts' marks; last the delivery.
  */
+
 import { assert } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
@@ -24,7 +25,9 @@ import {
   sizeOf,
 } from '../../mail/transit/delivery.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { type Fallback, MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/fallbacks.ts';
 import { isTaggedForm } from '../../mail/transit/recipient-names.ts';
+import { addressIn, guidIn, isKeeper, referenceTo } from '../../mail/transit/recipient-reference.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
 import type { Fact } from '../facts.ts';
@@ -39,7 +42,7 @@ import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience, type Share } from './audience.ts';
 import { deliveredWithHeads } from './delivery-facts.ts';
-import { recipientsOf } from './further-recipients.ts';
+import { mailboxFor, recipientsOf } from './further-recipients.ts';
 
 const WHY = {
   MailboxFull: 'the mailbox is full',
@@ -91,7 +94,7 @@ export function planDelivery(present: Present, delivery: Delivery, fateOf: FateO
   const about = { sender, received, ...(present.formatLevel >= neededLevel.findings && found) };
   const isJunk = saysSpam(about.spam ?? '');
   const results = recipients.map((recipient) => {
-    const name = names.get(recipient) ?? recipient;
+    const name = names.get(addressIn(recipient)) ?? addressIn(recipient);
     const fields = withHeads ? printTraceHeader(traceFields({ ...about, recipient: name }), bytes) : undefined;
     const sizeBytes = messageBytes + (fields?.length ?? 0);
     return planRecipient(present, { recipient, name, fields, sizeBytes, isJunk, hops, fateOf }, served, audience);
@@ -131,8 +134,9 @@ function planRecipient(
 ): DeliveryResult {
   const { recipient, name, fields, sizeBytes, isJunk, hops } = incoming;
   const plain = present.plain.byAddress(recipient);
-  const named = plain ?? present.queries.mailboxByAddress(recipient);
-  const found = plain === undefined ? recipientsWithInbox(present, named, isJunk) : withInboxes(present, [plain], []);
+  const named = plain ?? mailboxFor(present.queries, recipient);
+  const isFinal = named !== undefined && (named === plain || isKeeper(recipient));
+  const found = isFinal ? withInboxes(present, [named]) : recipientsWithInbox(present, named, isJunk);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
   const { recipients, away } = found;
   if (recipients.length + away.length === 0) return withoutMailbox(present, recipient, served);
@@ -154,12 +158,31 @@ function planRecipient(
     const fate = incoming.fateOf(landing, { name, head: fields ?? NO_HEAD });
     room.redirects -= fate.redirects.length;
     if (fate.reply !== undefined) room.replies -= 1;
-    return { mailbox, fate, recipient: isNamed ? recipient : mailbox.address, name, fields };
+    return {
+      mailbox,
+      fate,
+      recipient: recordedAs(present, mailbox, isNamed ? recipient : mailbox.address),
+      name,
+      fields,
+    };
   });
   const reason = isForAll ? refusalBy(shares) : undefined;
   if (reason !== undefined) return { recipient, outcome: 'refused', code: REJECTED, message: reason };
-  audience.add(shares, away, name);
+  audience.add(shares, away, name, fallbacksOf(found));
   return { recipient, outcome: 'delivered' };
+}
+
+/** Mail that is returned from a lost tail of the log finds its mailbox by this. */
+function recordedAs({ formatLevel }: Present, { guid }: Mailbox, recipient: string): string {
+  const isAsGiven = formatLevel < neededLevel.recipientGuids || guidIn(recipient) !== undefined;
+  return isAsGiven ? recipient : referenceTo({ guid, address: recipient });
+}
+
+/** The sender is told when a group turns out to have no member left. */
+function fallbacksOf({ recipients, away, fallbacks }: Found): readonly Fallback<string>[] {
+  return recipients.length + fallbacks.length > 0
+    ? fallbacks
+    : [{ recipients: away.slice(0, MAX_FALLBACK_RECIPIENTS) }];
 }
 
 /** Mail that a group of another storage group has sent on names the member, and is still called by the group. */
@@ -182,12 +205,19 @@ function refusalBy(shares: readonly Share[]): string | undefined {
 
 /** A mailbox that went to another storage group: what it has from here it has there, and the rest goes after it. */
 function withoutMailbox({ queries }: Present, recipient: string, served: ReadonlySet<number>): DeliveryResult {
-  if (queries.people.isExpected(recipient))
-    throw temporaryProblem('Busy', `Cannot deliver to ${recipient}: the mailbox is just being moved here.`);
-  const departure = queries.people.departureOf(recipient);
+  const [address, guid] = [addressIn(recipient), guidIn(recipient)];
+  const departure = guid === undefined ? queries.people.departureOf(address) : departureByGuid(queries, guid);
+  if ((guid === undefined || departure !== undefined) && queries.people.isExpected(address))
+    throw temporaryProblem('Busy', `Cannot deliver to ${address}: the mailbox is just being moved here.`);
   if (departure === undefined) return refused(recipient, 'MailboxUnknown', WHY.MailboxUnknown);
   if (served.has(departure.mailboxId)) return { recipient, outcome: 'duplicate' };
   return { recipient, outcome: 'refused', code: MAILBOX_MOVED, message: departure.storageGroup };
+}
+
+function departureByGuid(queries: Present['queries'], guid: string) {
+  const found = queries.mailboxByGuid(guid);
+  const storageGroup = found?.isRemoved === true ? queries.people.moveOf(found.mailbox.id).storageGroup : undefined;
+  return found && storageGroup !== undefined ? { mailboxId: found.mailbox.id, storageGroup } : undefined;
 }
 
 /** What a recipient would hear of a message of this size now; undefined when it would be taken. */
@@ -208,24 +238,25 @@ function isElsewhere({ queries }: Present, recipient: string): boolean {
 
 interface Found {
   readonly recipients: readonly Recipient[];
-  /** Addresses of other storage groups. */
+  /** References to recipients in other storage groups and domains. */
   readonly away: readonly string[];
+  readonly fallbacks: readonly Fallback<string>[];
 }
 
 /** Undefined: they are too many. Most mail goes nowhere else: that costs one look. */
 function recipientsWithInbox(present: Present, named: Mailbox | undefined, isJunk = false): Found | undefined {
-  if (named === undefined) return { recipients: [], away: [] };
-  if (present.queries.people.recipientsOf(named.id) === undefined) return withInboxes(present, [named], []);
+  if (named === undefined) return withInboxes(present, []);
+  if (present.queries.people.recipientsOf(named.id) === undefined) return withInboxes(present, [named]);
   const found = recipientsOf(present.queries, [named.id], isJunk);
-  return found && withInboxes(present, found.mailboxes, found.elsewhere);
+  return found && { ...withInboxes(present, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
 }
 
-function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[], away: readonly string[]): Found {
+function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[]): Found {
   const recipients = mailboxes.flatMap((mailbox) => {
     const inbox = queries.folderByName(mailbox.id, INBOX);
     return inbox === undefined ? [] : { mailbox, inbox };
   });
-  return { recipients, away };
+  return { recipients, away: [], fallbacks: [] };
 }
 
 function withJunkFolder({ queries }: Present, { mailbox, inbox }: Recipient): Recipient {
@@ -247,5 +278,5 @@ function problemOfAll(
 }
 
 function refused(recipient: string, code: string, why: string): DeliveryResult {
-  return { recipient, outcome: 'refused', code, message: `Cannot deliver to ${recipient}: ${why}.` };
+  return { recipient, outcome: 'refused', code, message: `Cannot deliver to ${addressIn(recipient)}: ${why}.` };
 }

@@ -1,6 +1,8 @@
 /** Decides what is recorded of a message that goes into the outbox (outbox.ts). */
+
 import { assert } from '../../base/assert.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import type { Fallback } from '../../mail/transit/fallbacks.ts';
 import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { Plan } from '../bodies/large-messages.ts';
 import type { Fact, FactOf } from '../facts.ts';
@@ -20,6 +22,7 @@ export interface Leaving {
   readonly delivery: Delivery;
   /** Under which people of other storage groups get it; absent for mail to other domains. */
   readonly originalId?: Buffer | undefined;
+  readonly fallbacks?: readonly Fallback<string>[] | undefined;
 }
 
 export function planOutgoing(
@@ -71,13 +74,18 @@ export function outboxOf({ queries }: Present): Folder | undefined {
 
 function acceptance(
   present: Present,
-  { delivery, originalId }: Leaving,
+  { delivery, originalId, fallbacks }: Leaving,
   place: Pick<FactOf<'OutgoingAccepted'>, 'folderId' | 'uid' | 'bodyId'>,
 ): FactOf<'OutgoingAccepted'> {
   assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
   const message = { deliveryId, acceptedMs, sender, trace, structure, bytes };
   const times = settingsOf(present).find(({ name }) => name === TIMES_SETTING);
-  const state = newOutgoing(delivery, times && (JSON.parse(times.value.toString()) as SendingTimes), originalId);
+  const state = newOutgoing(
+    delivery,
+    times && (JSON.parse(times.value.toString()) as SendingTimes),
+    originalId,
+    fallbacks,
+  );
   return { type: 'OutgoingAccepted', ...message, ...place, state: encodeOutgoing(state) };
 }

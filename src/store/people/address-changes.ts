@@ -1,5 +1,7 @@
 /** Which addresses a change has added to a storage group and taken from it: for the front ends' lists. */
+import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import type { Fact } from '../facts.ts';
+import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 
 export interface AddressChange {
@@ -36,8 +38,14 @@ export class AddressChanges {
 
   #addressesOf(ids: readonly number[]): Set<string> {
     const present = ids.flatMap((id) => this.#queries.mailboxById(id) ?? []);
-    return new Set(present.flatMap(({ id, address }) => [address, ...this.#queries.people.addressesOf(id)]));
+    return new Set(present.flatMap((mailbox) => listEntriesOf(this.#queries, mailbox)));
   }
+}
+
+/** The addresses of a mailbox or group as the front ends' lists hold them: with its GUID from format level 8 on. */
+export function listEntriesOf(queries: Queries, { id, guid, address }: Mailbox): readonly string[] {
+  const addresses = [address, ...queries.people.addressesOf(id)];
+  return addresses.map((each) => referenceOrAddress(each, queries.hasRecipientGuids ? guid : undefined));
 }
 
 function whoIsNamedBy(fact: Fact): number | readonly never[] {

@@ -33,6 +33,8 @@ export abstract class PeopleRows {
   abstract recipientsOf(id: number): FurtherRecipients | undefined;
   /** Ids of the mailboxes and groups that send mail on to this one. */
   abstract whoSendOnTo(id: number): number[];
+  /** Ids of those that have recipients elsewhere, ascending. */
+  abstract whoSendElsewhere(): number[];
   /** GUIDs of those who may send as it: names change, and ids mean nothing in another storage group. */
   abstract sendersOf(id: number): readonly string[];
   /** Ids of the mailboxes and groups that the user with this GUID may send as. */

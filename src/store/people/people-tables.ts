@@ -80,6 +80,10 @@ export class PeopleTables extends PeopleRows {
     return [...new Set(this.#recipients.where('id = ?', id).map(([mailboxId]) => Number(mailboxId)))];
   }
 
+  whoSendElsewhere(): number[] {
+    return this.#elsewhere.where('place = 0').map(([mailboxId]) => Number(mailboxId));
+  }
+
   sendersOf(id: number): readonly string[] {
     return listOf<string>(this.#senders, id);
   }

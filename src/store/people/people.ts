@@ -13,7 +13,7 @@ import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { Account } from './account-facts.ts';
-import type { AddressChange } from './address-changes.ts';
+import { type AddressChange, listEntriesOf } from './address-changes.ts';
 import { type AddressClaims, StoredClaims } from './address-claims.ts';
 import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
@@ -22,7 +22,8 @@ import { MOVED_TO, peopleNote, sendersNote } from './people-notes.ts';
 import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
 import { type MailboxChange, planChange } from './plan-change.ts';
 import { planReturnOfMailbox } from './plan-people.ts';
-import { planForwarding, planGroup, planMembers } from './plan-recipients.ts';
+import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
+import { type References, StoredReferences } from './references.ts';
 
 /** What is left out stays. */
 export interface NameChange {
@@ -54,7 +55,7 @@ export interface NewGroup {
 export interface MembersChange {
   readonly added: readonly string[];
   readonly removed: readonly string[];
-  /** Those of `added` that another storage group has: no store can tell by itself. */
+  /** References to those of `added` that are not in this storage group: no store can tell by itself. */
   readonly elsewhere?: readonly string[];
   /**
    * Of an administrator who is bound to them. Somebody of another domain is kept by the address that was given, as if
@@ -75,6 +76,8 @@ export interface People {
   /** Who gets into them without their passwords. */
   readonly access: MailboxAccess;
   readonly claims: AddressClaims;
+  /** How storage groups refer to each other's mailboxes and groups. */
+  readonly references: References;
 
   /** Not one that was removed, or is on its way here. */
   withGuid(guid: string): Mailbox | undefined;
@@ -105,7 +108,7 @@ export interface People {
    */
   bringBack(mailboxId: number, address: string | null): Promise<Mailbox>;
 
-  /** Undefined: mail goes nowhere else. */
+  /** A recipient that has moved here since it was named is among the ids. Undefined: mail goes nowhere else. */
   recipients(mailboxId: number): FurtherRecipients | undefined;
   /** Problem('MailboxNotFound' | 'RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
   forward(mailboxId: number, change: ForwardingChange): Promise<void>;
@@ -124,6 +127,7 @@ export interface People {
   /** Whether any mailbox is on its way here. */
   expectsAny(): boolean;
   /** As of address-changes.ts. */
+  listEntries(mailbox: Mailbox): readonly string[];
   onAddresses(listener: (change: AddressChange) => void): void;
 
   isGroup(id: number): boolean;
@@ -148,6 +152,7 @@ export class StoredPeople implements People {
   readonly identities: Identities;
   readonly access: MailboxAccess;
   readonly claims: AddressClaims;
+  readonly references: References;
   readonly #port: ChangePort;
   readonly #random: Random;
 
@@ -156,6 +161,7 @@ export class StoredPeople implements People {
     this.identities = new StoredIdentities(port);
     this.access = new StoredAccess(port, random);
     this.claims = new StoredClaims(port);
+    this.references = new StoredReferences(port);
     this.#port = port;
     this.#random = random;
   }
@@ -243,7 +249,8 @@ export class StoredPeople implements People {
   }
 
   recipients(mailboxId: number): FurtherRecipients | undefined {
-    return this.#queries.people.recipientsOf(mailboxId);
+    const stored = this.#queries.people.recipientsOf(mailboxId);
+    return stored && settledRecipients(this.#port.present(), stored);
   }
 
   forward(mailboxId: number, change: ForwardingChange): Promise<void> {
@@ -281,6 +288,10 @@ export class StoredPeople implements People {
 
   expectsAny(): boolean {
     return this.#queries.people.expectsAny();
+  }
+
+  listEntries(mailbox: Mailbox): readonly string[] {
+    return listEntriesOf(this.#queries, mailbox);
   }
 
   onAddresses(listener: (change: AddressChange) => void): void {

@@ -8,7 +8,8 @@ import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
-import { type FurtherRecipients, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
+import { addressIn, guidIn, referenceTo, UNRESOLVED_GUID } from '../../mail/transit/recipient-reference.ts';
+import { type FurtherRecipients, idFor, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
@@ -61,12 +62,13 @@ export function planMembers(
   { added, removed, ...change }: MembersChange,
 ): readonly Fact[] {
   const before = present.queries.people.recipientsOf(group.id) ?? NO_RECIPIENTS;
-  const members = [...known(present, before.recipientIds), ...before.elsewhere];
+  const { recipientIds, elsewhere } = settledRecipients(present, before);
+  const members = [...known(present, recipientIds), ...elsewhere];
   const gone = new Set(removed.map((address) => memberNamed(present, members, address, change)));
   const left = members.filter((member) => !gone.has(member));
-  const came = added.map((address) => placeOf(present, address, change));
-  const all = new Set(left);
-  const twice = came.findIndex((member) => all.size === all.add(member).size);
+  const came = placesOf(present, added, change);
+  const all = new Set(left.map(identityOf));
+  const twice = came.findIndex((member) => all.size === all.add(identityOf(member)).size);
   if (twice >= 0) throw new Problem('MemberExists', `Cannot add ${added[twice]}: it is a member of ${group.address}.`);
   refuseLoop(present, group.id, came.filter(isHere));
   const after = sorted([...left, ...came]);
@@ -86,14 +88,15 @@ function refuseTooMany({ formatLevel }: Present, address: string, count: number)
 }
 
 /** Whoever sends mail on to a mailbox goes on with it when it is in another storage group. */
-export function planRecipientLeft(
-  { queries }: Pick<Present, 'queries'>,
-  { id, address }: Pick<Mailbox, 'id' | 'address'>,
-): readonly Fact[] {
+export function planRecipientLeft({ queries }: Pick<Present, 'queries'>, { id }: Pick<Mailbox, 'id'>): readonly Fact[] {
   return queries.people.whoSendOnTo(id).flatMap((source) => {
     const before = queries.people.recipientsOf(source) ?? NO_RECIPIENTS;
     const recipientIds = before.recipientIds.filter((each) => each !== id);
-    return recipientsSet(source, { ...before, recipientIds, elsewhere: [...before.elsewhere, address] }, before);
+    return recipientsSet(
+      source,
+      { ...before, recipientIds, elsewhere: [...before.elsewhere, ...referencesTo(queries, [id])] },
+      before,
+    );
   });
 }
 
@@ -126,16 +129,23 @@ function known({ queries }: Present, ids: readonly number[]): readonly number[] 
   return ids.filter((id) => removed.has(id) || queries.mailboxById(id) !== undefined);
 }
 
-function memberNamed(present: Present, members: readonly Place[], address: string, { domains }: Naming): Place {
+/** A reference with a GUID names exactly one member, also where a removed one had the same address. */
+function memberNamed(present: Present, members: readonly Place[], name: string, { domains }: Naming): Place {
+  const wanted = identityOf(settled(present, name));
+  const exact = guidIn(name) === undefined ? undefined : members.find((member) => identityOf(member) === wanted);
+  if (exact !== undefined) return exact;
+  const address = addressIn(name);
   const [here, key] = [present.queries.mailboxByAddress(address), canonicalAddress(address)];
   const isKnown = here !== undefined && (isInDomains(domains, here.address) || canonicalAddress(here.address) === key);
   if (isKnown && members.includes(here.id)) return here.id;
-  const elsewhere = members.find((member) => !isHere(member) && canonicalAddress(member) === key);
+  // A domain administrator knows a member outside her domains only by its stored address.
+  const byAddress = (member: string): Place => identityOf(isInDomains(domains, address) ? member : addressIn(member));
+  const elsewhere = members.find((member) => !isHere(member) && byAddress(member) === key);
   if (elsewhere !== undefined) return elsewhere;
   throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is no member.`);
 }
 
-/** An id of this storage group, or an address of another one. */
+/** An id of this storage group, or a reference to a recipient elsewhere. */
 type Place = number | string;
 
 type Naming = Pick<MembersChange, 'elsewhere' | 'domains'>;
@@ -150,14 +160,43 @@ function sorted(places: readonly Place[]): Taking {
 }
 
 function found(present: Present, addresses: readonly string[], change: Naming): Taking {
-  return sorted(addresses.map((address) => placeOf(present, address, change)));
+  return sorted(placesOf(present, addresses, change));
 }
 
-function placeOf({ queries }: Present, address: string, { elsewhere = [], domains }: Naming): Place {
-  const here = queries.mailboxByAddress(address);
-  if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
-  if (elsewhere.includes(address)) return address;
-  throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
+function placesOf(present: Present, addresses: readonly string[], { elsewhere = [], domains }: Naming): Place[] {
+  const references = new Map(elsewhere.map((reference) => [addressIn(reference), reference]));
+  return addresses.map((address) => {
+    const reference = references.get(address);
+    if (reference !== undefined && guidIn(reference) !== undefined && present.queries.hasRecipientGuids)
+      return settled(present, reference);
+    const here = present.queries.mailboxByAddress(address);
+    if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
+    if (reference !== undefined) return address;
+    throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
+  });
+}
+
+export function settledRecipients(present: Present, stored: FurtherRecipients): FurtherRecipients {
+  return { ...stored, ...sorted([...stored.recipientIds, ...stored.elsewhere.map((each) => settled(present, each))]) };
+}
+
+/** A GUID becomes an id once its mailbox is here. */
+function settled({ queries }: Present, reference: string): Place {
+  return (guidIn(reference) === undefined ? undefined : idFor(queries, reference)) ?? reference;
+}
+
+/** The same for two places that mean one recipient. */
+function identityOf(place: Place): Place {
+  if (isHere(place)) return place;
+  const guid = guidIn(place);
+  if (guid === UNRESOLVED_GUID) return `${guid} ${canonicalAddress(addressIn(place))}`;
+  return guid ?? canonicalAddress(addressIn(place));
+}
+
+/** How another storage group names these mailboxes and groups. By GUID, a removed mailbox can be named too. */
+export function referencesTo(queries: Present['queries'], ids: readonly number[]): readonly string[] {
+  if (!queries.hasRecipientGuids) return ids.flatMap((id) => queries.mailboxById(id)?.address ?? []);
+  return ids.flatMap((id) => queries.mailboxEvenIfRemoved(id) ?? []).map(referenceTo);
 }
 
 function refuseLoop({ queries }: Present, id: number, recipientIds: readonly number[]): void {

@@ -2,6 +2,7 @@
  * Turns what the scripts of a mailbox want into what the delivery records: folders and flags, what the outbox owes, and
  * marks. Whatever cannot be done leaves the message in the mailbox, and is told.
  */
+
 import { sha256 } from '../../base/checksum.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { parseFlag } from '../../mail/flags.ts';
@@ -26,6 +27,8 @@ import {
 } from '../../mail/sieve/replies.ts';
 import { ScriptError, shown } from '../../mail/sieve/script-error.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import { isInSite, type MailSite } from '../../mail/transit/site.ts';
 import { DELIVERY_MEMORY_MS, MAX_REDIRECT_HOPS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
@@ -243,12 +246,13 @@ class ActionPlan {
 
   /** Its id follows from the delivery and the mailbox, so another attempt finds it in the outbox. */
   #reply(print: (stamp: ReplyStamp) => Buffer): Delivery {
-    const { deliveryId: original, acceptedMs, sender } = this.#surroundings.delivery;
+    const { deliveryId: original, acceptedMs, sender, trace } = this.#surroundings.delivery;
     const about = Buffer.from(`reply\n${this.#landing.mailbox.guid}`);
     const deliveryId = sha256(original, about).subarray(0, deliveryLimits.idBytes);
     const bytes = print({ id: deliveryId.toString('hex'), nowMs: this.#present.wallMs });
     const structure = encodeStructure(parseMessage(bytes));
-    return { deliveryId, acceptedMs, sender: '', recipients: [sender], trace: '', bytes, structure };
+    const recipients = [referenceOrAddress(sender, decodeTrace(trace).senderGuid)];
+    return { deliveryId, acceptedMs, sender: '', recipients, trace: '', bytes, structure };
   }
 
   #answerer(): Answerer {

@@ -11,7 +11,7 @@ import type { DeliveryQueue } from './queue.ts';
 export interface LeftBehindOptions {
   /** Of the storage group that is gone. Nobody else works on it any more. */
   readonly queue: DeliveryQueue;
-  readonly directory: Pick<RecipientDirectory, 'locate'>;
+  readonly directory: Pick<RecipientDirectory, 'locateAll'>;
   readonly queueOf: (storageGroup: string) => DeliveryQueue | undefined;
 }
 
@@ -32,9 +32,10 @@ export async function passOnLeftBehind(options: LeftBehindOptions): Promise<void
 async function passOn(delivery: Delivery, { directory, queueOf }: LeftBehindOptions): Promise<boolean> {
   if (delivery.isOutgoing === true) return false;
   const byQueue = new Map<DeliveryQueue | undefined, string[]>();
-  for (const recipient of delivery.recipients) {
-    const answer = await directory.locate(recipient);
-    const queue = answer.outcome === 'known' ? queueOf(answer.storageGroup) : undefined;
+  const answers = await directory.locateAll(delivery.recipients);
+  for (const [index, recipient] of delivery.recipients.entries()) {
+    const answer = answers[index];
+    const queue = answer?.outcome === 'known' ? queueOf(answer.storageGroup) : undefined;
     byQueue.set(queue, [...(byQueue.get(queue) ?? []), recipient]);
   }
   for (const [queue, recipients] of byQueue) {

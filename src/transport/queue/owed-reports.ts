@@ -6,6 +6,7 @@
  * A report's id follows from what it says: one that is sent again, by this hub or by another that owes the same, comes
  * once.
  */
+
 import { sha256 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -21,6 +22,7 @@ import { printReport } from '../../mail/transit/delivery-report.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { departureOf } from '../../mail/transit/departure.ts';
 import { defaultSendingTimes, type OutgoingRecipient, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import { addressIn, referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import {
   noTracking,
   type RecipientOutcome,
@@ -35,7 +37,7 @@ import type { WaitingMessage } from './queued-message.ts';
 import type { OwedReport } from './standing.ts';
 
 export interface OwedReportsOptions {
-  readonly directory: Pick<RecipientDirectory, 'locate'>;
+  readonly directory: Pick<RecipientDirectory, 'locateAll'>;
   readonly relay?: Pick<InternalRelay, 'shares'>;
   /** The first is the main one. */
   readonly acceptedDomains: readonly string[];
@@ -81,7 +83,7 @@ export class OwedReports {
   /** False: not now. */
   async #send(finder: CopyFinder, report: Delivery): Promise<boolean> {
     const [sender = ''] = report.recipients;
-    const answer = await this.#options.directory.locate(sender);
+    const [answer = { outcome: 'undecided' }] = await this.#options.directory.locateAll([sender]);
     if (answer.outcome === 'known') {
       const all = [answer, ...(answer.others ?? [])];
       const taken = all.map(({ address, storageGroup, isOutgoing }) =>
@@ -122,11 +124,11 @@ function reportOn(
   { kind, messageId, acceptedMs, times, recipients }: OwedReport,
   { acceptedDomains, host, clock }: OwedReportsOptions,
 ): Delivery {
-  const { names } = decodeTrace(trace);
+  const { names, senderGuid } = decodeTrace(trace);
   const shown = recipients.map(({ address, state }): OutgoingRecipient => {
     const lastReply = state.kind === 'refused' ? `${state.reply.code} ${state.reply.text}` : '';
     // As the sender wrote it: whose mailbox is behind it is none of his business.
-    const name = names.get(address) ?? address;
+    const name = names.get(addressIn(address)) ?? addressIn(address);
     return { address: name, state: 'failed', attempts: 1, nextAttemptMs: 0, lastReply, told: 'nothing' };
   });
   const [domain = host] = acceptedDomains;
@@ -145,7 +147,7 @@ function reportOn(
     deliveryId: sha256(Buffer.from(about)).subarray(0, deliveryLimits.idBytes),
     acceptedMs: nowMs,
     sender: '',
-    recipients: [sender],
+    recipients: [referenceOrAddress(sender, senderGuid)],
     trace: '',
     bytes: text,
     structure: encodeStructure(parseMessage(text)),

@@ -3,6 +3,7 @@
  * its recipients, answered for each recipient. What is stored is exactly what is given; what a Received field would say
  * travels beside it.
  */
+
 import { createHash } from 'node:crypto';
 import { crc32, sha256 } from '../../base/checksum.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -13,6 +14,7 @@ import type { GiveWay } from '../../base/turns.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
@@ -79,7 +81,8 @@ export class Acceptance {
     const { sender, trace, bytes } = message;
     const { structure, coming, content } = found;
     const recipients = [...new Set(message.recipients.map((recipient) => recipient.address))];
-    const sending = { sender, recipients, bytes: content };
+    // A retry gets the same id whether or not the hub knew the GUIDs at the first attempt.
+    const sending = { sender, recipients: recipients.map(addressIn), bytes: content };
     const { deliveryId, isRetry } = ids.idOf(sending);
     const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };

@@ -7,8 +7,10 @@
  * exception: there a copy's answer may be lost with it, and the dumpster has to have the message (route.ts). It knows
  * messages by their ids, so there the way has one of its own.
  */
+
 import { type Clock, sleep } from '../../base/clock.ts';
 import { piecesOf } from '../../base/pieces.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
@@ -17,13 +19,14 @@ import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { asComing } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
 import type { HeldMessage } from '../reception/received-bytes.ts';
 import { isForGood, type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 
 export interface SendingOnOptions {
-  readonly directory: Pick<RecipientDirectory, 'locate' | 'namesFor'>;
+  readonly directory: Pick<RecipientDirectory, 'locateAll' | 'namesFor'>;
   /** By storage group. */
   readonly routes: ReadonlyMap<string, Route>;
   /** Waits a moment for a copy that can take it. */
@@ -40,6 +43,8 @@ interface Located {
   readonly mailboxes: readonly RecipientMailbox[];
 }
 
+const NO_MAILBOX = resultOf('', replies.recipient.unknown).reply;
+
 export class SendingOn {
   readonly #options: SendingOnOptions;
 
@@ -47,9 +52,9 @@ export class SendingOn {
     this.#options = options;
   }
 
-  /** Is the address in a domain of ours? */
+  /** Is it one of our mailboxes or groups, or an address in a domain of ours? */
   isOurs(address: string): boolean {
-    return this.#options.directory.namesFor(address).length > 0;
+    return guidIn(address) !== undefined || this.#options.directory.namesFor(address).length > 0;
   }
 
   /**
@@ -57,6 +62,15 @@ export class SendingOn {
    * be read; undefined when nobody can say that now.
    */
   async send(
+    mail: MailToPeople,
+    read: () => Promise<HeldMessage | string | undefined>,
+  ): Promise<readonly AttemptResult[]> {
+    const results = await this.#attempt(mail, read);
+    if (mail.arrival.hasFallbacks !== true) return results;
+    return results.map((each) => (each.reply === NO_MAILBOX ? { ...each, isGone: true } : each));
+  }
+
+  async #attempt(
     mail: MailToPeople,
     read: () => Promise<HeldMessage | string | undefined>,
   ): Promise<readonly AttemptResult[]> {
@@ -77,11 +91,15 @@ export class SendingOn {
   ): Promise<{ readonly located: readonly Located[]; readonly results: readonly AttemptResult[] }> {
     const located: Located[] = [];
     const results: AttemptResult[] = [];
-    for (const address of recipients) {
-      const answer = await this.#options.directory.locate(address);
+    const answers = await this.#options.directory.locateAll(recipients);
+    for (const [index, answer] of answers.entries()) {
+      const address = recipients[index] ?? '';
       if (answer.outcome === 'known') located.push({ address, mailboxes: [answer, ...(answer.others ?? [])] });
-      else results.push(resultOf(address, replies.recipient[answer.outcome]));
+      // Mail for a mailbox that is moving or offline waits without an attempt, so it neither backs off nor expires.
+      else if (answer.outcome !== 'undecided' || guidIn(address) === undefined)
+        results.push(resultOf(address, replies.recipient[answer.outcome]));
     }
+    if (located.length + results.length === 0) await sleep(this.#options.clock, directoryLimits.movingPauseMs);
     return { located, results };
   }
 
@@ -103,7 +121,7 @@ export class SendingOn {
     const { names, ...trace } = decodeTrace(arrival.trace);
     const nameOf = (address: string): string => (trace.redirects ? address : (names.get(address) ?? address));
     const named = located.flatMap(({ address, mailboxes }) =>
-      mailboxes.map((mailbox) => [mailbox.address, nameOf(address)] as const),
+      mailboxes.map((mailbox) => [addressIn(mailbox.address), nameOf(addressIn(address))] as const),
     );
     return {
       deliveryId: Buffer.from(arrival.deliveryId, 'hex'),

@@ -136,7 +136,7 @@ export class HubStory {
     shadows?.start();
     const client = new DeliveryClient({ finder, clock, limits: deliveryClientLimits });
     const route = new Route({ storageGroup: STORAGE_GROUP, client, queue, mode, clock, logger, secondDisk });
-    const directory = { locate: async (address: string) => this.#locate(address) };
+    const directory = { locateAll: async (all: readonly string[]) => all.map((address) => this.#locate(address)) };
     const reports = new OwedReports({ directory, acceptedDomains: ['example.com'], host, clock, logger });
     reports.routes.set(STORAGE_GROUP, route);
     const redelivery = new Redelivery({ queue, finder, clock, logger, reports });

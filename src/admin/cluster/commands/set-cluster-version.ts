@@ -1,4 +1,5 @@
 /** Set-ClusterVersion: the end of an update. From then on records are written that the version before does not read. */
+
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -10,9 +11,12 @@ import {
 } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
 import { takeDomainsOver } from '../../domains/accepted-domains.ts';
+import { storageGroupsOf } from '../../objects.ts';
 import { spreadOrganisation } from '../../organisation.ts';
 import { bindPostmaster } from '../../people/postmaster.ts';
+import { migrateReferences } from '../../people/reference-migration.ts';
 import { force } from '../../schemas.ts';
 import { untilServed } from '../../until-obeyed.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
@@ -54,8 +58,18 @@ export const setClusterVersion = declareCommand({
     await untilServed(context, Object.keys(document.storageGroups), document);
     if (level >= neededLevel.organisation) await spreadOrganisation(context);
     await bindPostmaster(context);
+    if (level >= neededLevel.recipientGuids) await bindReferences(context, document);
   },
 });
+
+async function bindReferences(context: AdminContext, document: RegisterDocument): Promise<void> {
+  const { isComplete, warnings } = await migrateReferences(context, storageGroupsOf(document));
+  for (const warning of warnings) context.reportProgress(warning);
+  if (isComplete) return;
+  context.reportProgress(
+    'Warning: some members and forwarding targets are still stored by address, because a storage group does not answer. They are converted when it does. Do not reuse an address until then.',
+  );
+}
 
 function refuseUnlessRise(document: RegisterDocument, level: number): void {
   const present = formatLevelOf(document);

@@ -1,14 +1,18 @@
 /** Get-DistributionGroupMember: who is in a group. */
+
 import { z } from 'zod';
 import type { AnswerOf } from '../../../base/wire/method.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { UNRESOLVED_GUID } from '../../../mail/transit/recipient-reference.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
 import { isOutside, peopleNamed } from '../further-recipients.ts';
 import { findGroup } from '../groups.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
+import { unresolvedWarning } from '../reference-migration.ts';
+import { currentRecipients } from '../references.ts';
 
-type MemberHere = Extract<AnswerOf<typeof peopleMethods.groupMembers>[number], { guid: string }>;
+type MemberHere = Extract<AnswerOf<typeof peopleMethods.groupMembers>[number], { isGroup: boolean }>;
 
 export const getDistributionGroupMember = declareCommand({
   name: 'Get-DistributionGroupMember',
@@ -24,7 +28,7 @@ export const getDistributionGroupMember = declareCommand({
       name: 'RecipientType',
       type: 'text',
       description:
-        'UserMailbox, MailUniversalDistributionGroup, or MailContact in another domain; null where nobody has the address any more.',
+        'UserMailbox, MailUniversalDistributionGroup, or MailContact in another domain; null where nobody has the address, or its storage group does not answer.',
     },
     { name: 'Guid', type: 'text', description: 'The same on every copy, for ever; null for who has no mailbox here.' },
   ],
@@ -33,13 +37,20 @@ export const getDistributionGroupMember = declareCommand({
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
     const members = await context.askActiveCopy(group.name, peopleMethods.groupMembers, { address: mailbox.address });
-    const away = members.filter((member) => 'isElsewhere' in member).map((member) => member.address);
-    const found = new Map((await peopleNamed(context, away)).map((person, index) => [away[index], person]));
-    return members.map((member) => {
+    const away = members.filter((member) => 'isElsewhere' in member);
+    const currentOf = await currentRecipients(context, away);
+    const unbound = away.flatMap(({ address, guid }) => (guid === undefined ? address : []));
+    const found = new Map((await peopleNamed(context, unbound)).map((person, index) => [unbound[index], person]));
+    return members.flatMap<Row>((member) => {
       if (!('isElsewhere' in member)) return row(member);
-      const { address } = member;
-      if (!isOutside(context, address)) return rowOf(address, found.get(address));
-      return { Name: address, PrimarySmtpAddress: address, RecipientType: 'MailContact', Guid: null };
+      const { address, guid } = member;
+      if (guid === undefined && !isOutside(context, address)) return rowOf(address, found.get(address));
+      if (guid === undefined) return { ...rowOf(address), RecipientType: 'MailContact' };
+      const current = currentOf(member);
+      if (current !== undefined) return current === 'gone' ? [] : row({ ...current, guid });
+      if (guid !== UNRESOLVED_GUID) return { ...rowOf(address), Guid: guid };
+      context.reportProgress(unresolvedWarning(mailbox.address, true, address));
+      return rowOf(address);
     });
   },
 });
@@ -54,7 +65,7 @@ function row({ guid, address, displayName, isGroup }: MemberHere): Row {
 }
 
 /** By the address that mail goes to, whatever the person is called by now. */
-function rowOf(address: string, person: FoundMailbox | undefined): Row {
+function rowOf(address: string, person?: FoundMailbox): Row {
   if (person === undefined) return { Name: address, PrimarySmtpAddress: address, RecipientType: null, Guid: null };
   const { guid, displayName } = person.mailbox;
   return row({ guid, address, displayName, isGroup: 'members' in person.mailbox });

@@ -1,5 +1,9 @@
 /** Get-DistributionGroup: the groups of the storage groups, asked of their active copies. */
+
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
+import { referenceTo } from '../../../mail/transit/recipient-reference.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { firstOf } from '../../cut-list.ts';
@@ -10,6 +14,7 @@ import { name } from '../../schemas.ts';
 import { peopleNamed } from '../further-recipients.ts';
 import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, noGroup } from '../groups.ts';
 import { addressesOf, selectNamed } from '../mailboxes.ts';
+import { withCurrentCounts } from '../references.ts';
 
 export const getDistributionGroup = declareCommand({
   name: 'Get-DistributionGroup',
@@ -47,8 +52,8 @@ export const getDistributionGroup = declareCommand({
     const named = identity === undefined ? groups : selectNamed(groups, identity);
     if (identity !== undefined && member === undefined && named.length === 0) throw noGroup(identity);
     const collator = new Intl.Collator('en', { numeric: true });
-    const rows = named
-      .filter((group) => text === undefined || contains(group, text))
+    const matching = named.filter((group) => text === undefined || contains(group, text));
+    const rows = (await withCurrentCounts(context, matching))
       .map(groupRow)
       .sort((left, right) => collator.compare(String(left['Name']), String(right['Name'])));
     const shown = firstOf(context, rows.slice(skip), { what: 'groups', limit });
@@ -56,10 +61,12 @@ export const getDistributionGroup = declareCommand({
   },
 });
 
-/** A group in another storage group may know the member by an earlier address, which is an alias now. */
+/** A group in another storage group knows the member by GUID, or by an earlier address, which is an alias now. */
 async function addressesOfMember(context: AdminContext, member: string): Promise<readonly string[]> {
   const [found] = await peopleNamed(context, [member]);
-  return found === undefined ? [member] : addressesOf(found.mailbox);
+  if (found === undefined) return [member];
+  const hasGuids = formatLevelOf(await context.register()) >= neededLevel.recipientGuids;
+  return [...addressesOf(found.mailbox), ...(hasGuids ? [referenceTo(found.mailbox)] : [])];
 }
 
 /** Müller is found by muller. */

@@ -19,6 +19,7 @@ import {
   selectNamed,
 } from '../mailboxes.ts';
 import { removedMailboxesIn } from '../people.ts';
+import { withCurrentForwarding } from '../references.ts';
 
 const userForwarding: Column = {
   name: 'UserForwardingAddresses',
@@ -66,7 +67,7 @@ export const getMailbox = declareCommand({
         ? await firstInUse(context, groups, limit)
         : firstOf(context, await named(context, groups, identity, isRemoved), { what: 'mailboxes', limit });
     const targets = await redirectTargets(context, isRemoved ? [] : found);
-    return found.map(({ group, mailbox }) => ({
+    return (await withCurrentForwarding(context, found)).map(({ group, mailbox }) => ({
       ...mailboxRow(group, mailbox),
       UserForwardingAddresses: targets.get(mailbox.guid) ?? null,
     }));

@@ -1,0 +1,91 @@
+/**
+ * Both ends of the references between storage groups (mail/transit/recipient-reference.ts): what a GUID means here, and
+ * which recipients elsewhere the mailboxes and groups of this storage group have.
+ */
+import { temporaryProblem } from '../../base/problem.ts';
+import { addressIn, awaitsMigration } from '../../mail/transit/recipient-reference.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { idFor, NO_RECIPIENTS } from '../delivery/further-recipients.ts';
+import { recipientsSet, referencesTo } from './plan-recipients.ts';
+
+export interface Referenced {
+  /** `moving`: it has left for another storage group, or has not arrived yet. */
+  readonly state: 'live' | 'removed' | 'moving';
+  readonly address: string;
+  readonly displayName: string;
+  readonly isGroup: boolean;
+}
+
+export interface ReferenceOwner {
+  readonly guid: string;
+  readonly address: string;
+  readonly isGroup: boolean;
+  readonly elsewhere: readonly string[];
+}
+
+export interface References {
+  find(guid: string): Referenced | undefined;
+  /** Where its mail goes. `address`: null for a removed mailbox, which forwards again once it is connected. */
+  targets(reference: string): { readonly address: string | null; readonly targets: readonly string[] } | undefined;
+  /** Owners of about `limit` references, removed ones included. Problem('Busy') before the schema is migrated. */
+  page(afterId: number, limit: number): { readonly owners: readonly ReferenceOwner[]; readonly next: number | null };
+  /** Replaces those of an owner that await the migration, each by the reference with the same address. */
+  migrate(guid: string, references: readonly string[]): Promise<void>;
+}
+
+export class StoredReferences implements References {
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  find(guid: string): Referenced | undefined {
+    const { queries } = this.#port.present();
+    const found = queries.mailboxByGuid(guid);
+    if (found === undefined) return undefined;
+    const { id, address, displayName } = found.mailbox;
+    const { people } = queries;
+    const state = !found.isRemoved ? 'live' : people.moveOf(id).storageGroup === undefined ? 'removed' : 'moving';
+    return { state, address, displayName, isGroup: people.isGroup(id) };
+  }
+
+  targets(reference: string): ReturnType<References['targets']> {
+    const { queries } = this.#port.present();
+    const id = idFor(queries, reference);
+    if (id === undefined) return undefined;
+    const { recipientIds, elsewhere } = queries.people.recipientsOf(id) ?? NO_RECIPIENTS;
+    const address = queries.mailboxById(id)?.address ?? null;
+    return { address, targets: [...referencesTo(queries, recipientIds), ...elsewhere] };
+  }
+
+  page(afterId: number, limit: number): ReturnType<References['page']> {
+    const { queries } = this.#port.present();
+    if (!queries.hasRecipientGuids)
+      throw temporaryProblem('Busy', 'Cannot list references: the storage group is not yet at format level 8.');
+    const owners: ReferenceOwner[] = [];
+    let count = 0;
+    for (const id of queries.people.whoSendElsewhere().filter((each) => each > afterId)) {
+      const owner = queries.mailboxEvenIfRemoved(id);
+      if (owner === undefined) continue;
+      const { elsewhere } = queries.people.recipientsOf(id) ?? NO_RECIPIENTS;
+      owners.push({ guid: owner.guid, address: owner.address, isGroup: queries.people.isGroup(id), elsewhere });
+      count += elsewhere.length;
+      if (count >= limit) return { owners, next: id };
+    }
+    return { owners, next: null };
+  }
+
+  async migrate(guid: string, references: readonly string[]): Promise<void> {
+    const byAddress = new Map(references.map((reference) => [addressIn(reference), reference]));
+    await this.#port.change(({ queries }) => {
+      const id = queries.mailboxByGuid(guid)?.mailbox.id;
+      const before = id === undefined ? undefined : queries.people.recipientsOf(id);
+      if (id === undefined || before === undefined) return;
+      const after = before.elsewhere.map((each) => (awaitsMigration(each) && byAddress.get(addressIn(each))) || each);
+      if (after.every((each, index) => each === before.elsewhere[index])) return;
+      this.#port.record(recipientsSet(id, { ...before, elsewhere: [...new Set(after)] }, before));
+    });
+    await this.#port.giveWay();
+  }
+}
