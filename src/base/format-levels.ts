@@ -115,6 +115,8 @@ export const neededLevel = {
   recipientGuids: 8,
   /** Front ends of an earlier version would not ask for the password again. */
   passwordConfirmation: 8,
+  /** A copy of an earlier version would write none after a failover. */
+  ownerNotices: 8,
   /** The configured postmaster is a mailbox, whatever its address. */
   postmasterGuid: 8,
   /** A move carries sending counts and what scripts remember, and jobs name their mailbox by GUID. */

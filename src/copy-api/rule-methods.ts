@@ -10,15 +10,15 @@ const since7 = { ...byCommands, level: 7 };
 const owner = v.nullable(address);
 const name = text(1_000);
 const script = v.object({ name, text: v.string(), isActive: v.boolean() });
+const scriptChange = v.strictObject({ owner, name, text: v.optional(v.string()), isActive: v.optional(v.boolean()) });
 const sieveConfig = v.strictObject({ redirectsOutside: v.boolean() });
 
 export const ruleMethods = {
   scripts: defineMethod('sieve-scripts', { ...since7, question: v.strictObject({ owner }), answer: v.array(script) }),
   /** What is left out stays as it is. */
-  setScript: defineMethod('set-sieve-script', {
-    ...since7,
-    question: v.strictObject({ owner, name, text: v.optional(v.string()), isActive: v.optional(v.boolean()) }),
-  }),
+  setScript: defineMethod('set-sieve-script', { ...since7, question: scriptChange }),
+  /** The same for a script from the user's previous server. She is not notified of its redirects. */
+  importScript: defineMethod('import-sieve-script', { ...byCommands, level: 8, question: scriptChange }),
   removeScript: defineMethod('remove-sieve-script', { ...since7, question: v.strictObject({ owner, name }) }),
   sieveConfig: defineMethod('sieve-config', { ...since7, answer: sieveConfig }),
   setSieveConfig: defineMethod('set-sieve-config', { ...since7, question: sieveConfig }),

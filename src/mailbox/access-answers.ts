@@ -15,9 +15,9 @@ export const accessAnswers: readonly CopyAnswer[] = [
   committed(accessMethods.appPasswords, (store, { address }) =>
     store.people.access.appPasswords(mailboxAt(store, address).id).map(({ name, createdMs }) => ({ name, createdMs })),
   ),
-  committed(accessMethods.addAppPassword, async (store, question) => {
+  committed(accessMethods.addAppPassword, async (store, question, { source }) => {
     const { id } = mailboxAt(store, question.address);
-    const { name, createdMs, password } = await store.people.access.addAppPassword(id, question.name);
+    const { name, createdMs, password } = await store.people.access.addAppPassword(id, question.name, source);
     return { name, createdMs, password };
   }),
   committed(accessMethods.removeAppPassword, (store, { address, name }) =>
@@ -28,8 +28,8 @@ export const accessAnswers: readonly CopyAnswer[] = [
     const mailbox = people.withGuid(guid);
     return mailbox === undefined ? null : { address: mailbox.address, passkeys: people.access.passkeys(mailbox.id) };
   }),
-  committed(accessMethods.addPasskey, (store, { address, ...passkey }) =>
-    store.people.access.addPasskey(mailboxAt(store, address).id, passkey),
+  committed(accessMethods.addPasskey, (store, { address, ...passkey }, { source }) =>
+    store.people.access.addPasskey(mailboxAt(store, address).id, passkey, source),
   ),
   committed(accessMethods.removePasskey, (store, { address, name }) =>
     store.people.access.removePasskey(mailboxAt(store, address).id, name),

@@ -1,9 +1,11 @@
 /** The rule of the mail service: no answer leaves before what it rests on is committed, and the lease still held. */
+
 import { Problem } from '../base/problem.ts';
 import { type Answering, answering, type Method } from '../base/wire/method.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { Track } from '../mail/transit/tracking.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
+import type { ChangeSource } from '../store/notices/notice-text.ts';
 import type { OutgoingWork } from './outgoing-work.ts';
 
 /** Of a mounted storage group, what mail from outside and administrators touch. */
@@ -44,6 +46,8 @@ export interface Served {
   readonly outgoing: () => OutgoingWork;
   /** The host that asks. */
   readonly caller: string;
+  /** Only administrators send changes, unless the request is wrapped for the owner (owner-answers.ts). */
+  readonly source: ChangeSource;
   readonly track: Track;
   readonly site?: MailSite | undefined;
 }

@@ -196,7 +196,14 @@ export class CopyService {
       throw temporaryProblem('NotActive', message);
     }
     const outgoing = (): OutgoingWork => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options }));
-    return { store, caller, outgoing, site: this.#options.site, track: this.#options.track ?? noTracking };
+    return {
+      store,
+      caller,
+      source: 'administrator',
+      outgoing,
+      site: this.#options.site,
+      track: this.#options.track ?? noTracking,
+    };
   }
 
   /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */

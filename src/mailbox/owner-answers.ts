@@ -24,7 +24,7 @@ export function ownerAnswer(answers: readonly CopyAnswer[]): CopyAnswer {
     }
     const { method, carryOut } = answer;
     const own = method.question.decode(encodeBody({ ...question, address: mailbox.address }));
-    return Buffer.from(method.answer.encode(await carryOut(own, served)));
+    return Buffer.from(method.answer.encode(await carryOut(own, { ...served, source: 'self-service' })));
   });
 }
 

@@ -39,14 +39,14 @@ export const peopleAnswers: readonly CopyAnswer[] = [
     const made = await admit(store, { ...names, room }, () => store.people.access.createShared(names));
     return { ...shownNames(made), isShared: true };
   }),
-  committed(peopleMethods.setCredential, async (store, { address, credential }) => {
-    await store.setCredential(mailboxAt(store, address).id, credential);
+  committed(peopleMethods.setCredential, async (store, { address, credential }, { source }) => {
+    await store.setCredential(mailboxAt(store, address).id, credential, source);
   }),
   committed(peopleMethods.renameMailbox, async (store, { address, change, room }) => {
     await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });
   }),
-  committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }) => {
-    await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere });
+  committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }, { source }) => {
+    await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere }, source);
   }),
   committed(peopleMethods.removeMailbox, async (store, { address }) => {
     await store.people.remove(mailboxAt(store, address).id);

@@ -1,5 +1,7 @@
 /** What the active copy answers about Sieve scripts (copy-api/rule-methods.ts). */
+
 import { Problem } from '../base/problem.ts';
+import type { QuestionOf } from '../base/wire/method.ts';
 import { ruleMethods } from '../copy-api/rule-methods.ts';
 import { parseAddress } from '../mail/address.ts';
 import { shown } from '../mail/sieve/script-error.ts';
@@ -15,16 +17,13 @@ import { domainOf } from '../mail/transit/outgoing.ts';
 import { isInSite } from '../mail/transit/site.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
+import type { ChangeSource } from '../store/notices/notice-text.ts';
 import { type CopyAnswer, type CopyStore, committed, given, mailboxAt, noMailbox, type Served } from './committed.ts';
 
 export const ruleAnswers: readonly CopyAnswer[] = [
   committed(ruleMethods.scripts, (store, { owner }) => store.scripts.of(idOf(store, owner))),
-  committed(ruleMethods.setScript, (store, { owner, name, text, isActive }) =>
-    store.scripts.change(idOf(store, owner), (before) => {
-      const scripts = text === undefined ? before : withScript(before, name, text);
-      return isActive === undefined ? scripts : activated(scripts, name, isActive);
-    }),
-  ),
+  committed(ruleMethods.setScript, (store, script, { source }) => setScript(store, script, source)),
+  committed(ruleMethods.importScript, (store, script) => setScript(store, script)),
   committed(ruleMethods.removeScript, (store, { owner, name }) =>
     store.scripts.change(idOf(store, owner), (scripts) => withoutScript(activated(scripts, name, false), name)),
   ),
@@ -39,13 +38,23 @@ export const ruleAnswers: readonly CopyAnswer[] = [
   committed(ruleMethods.setSimpleRules, (store, { address, absence, ...parts }, served) => {
     const mailbox = personAt(store, address);
     if (parts.forwarding?.isOn === true) checkForwarding(served, mailbox, parts.forwarding);
-    return store.scripts.change(mailbox.id, (scripts) => {
+    const next = (scripts: ScriptSet): ScriptSet => {
       const before = readSimpleRules(scripts).rules;
       const note = absence && checked({ ...before.absence, ...given(absence), domains: domainsOf(store, mailbox) });
       return withSimpleRules(scripts, { ...before, ...given(parts), absence: note ?? before.absence });
-    });
+    };
+    return store.scripts.change(mailbox.id, next, served.source);
   }),
 ];
+
+function setScript(store: CopyStore, script: QuestionOf<typeof ruleMethods.setScript>, source?: ChangeSource) {
+  const { owner, name, text, isActive } = script;
+  const next = (before: ScriptSet): ScriptSet => {
+    const scripts = text === undefined ? before : withScript(before, name, text);
+    return isActive === undefined ? scripts : activated(scripts, name, isActive);
+  };
+  return store.scripts.change(idOf(store, owner), next, source);
+}
 
 function activated(scripts: ScriptSet, name: string, isActive: boolean): ScriptSet {
   const script = scriptCalled(scripts, name);

@@ -107,6 +107,10 @@ export const MAX_DELEGATES = 1_000;
 /** Of one mailbox. */
 export const MAX_APP_PASSWORDS = 25;
 export const MAX_PASSKEYS = 10;
+/** Notices to the owner of one mailbox, for each kind of change and each source. They bypass the quota. */
+export const MAX_NOTICES_A_DAY = 10;
+/** The changes that one notice lists. */
+export const MAX_NOTICE_LINES = 20;
 /** Of an app password or a passkey. */
 export const MAX_DEVICE_NAME_CHARACTERS = 64;
 

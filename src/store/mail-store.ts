@@ -9,6 +9,7 @@
  * nothing may be answered: the connection is closed without a word (the outcome is unknown to the client). Where what
  * leaves depends on one mailbox alone, `settled(mailboxId)` does not wait for the mail of others.
  */
+
 import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
@@ -25,6 +26,7 @@ import type { StoredMessages } from './messages/stored-messages.ts';
 import type { ToldMessages } from './messages/told-messages.ts';
 import type { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
 import type { DepartingMailboxes } from './moving/departing-mailboxes.ts';
+import type { ChangeSource } from './notices/notice-text.ts';
 import type { Outbox } from './outbox/outbox.ts';
 import type { People } from './people/people.ts';
 import type { Scripts } from './rules/scripts.ts';
@@ -162,7 +164,7 @@ export interface MailStore {
   mailboxByAddress(address: string): Mailbox | undefined;
   /** Problem('MailboxExists') · with INBOX, Drafts, Sent, Trash, Junk, Archive, in one record. */
   createMailbox(request: { address: string; displayName: string; credential: string | null }): Promise<Mailbox>;
-  setCredential(mailboxId: number, credential: string | null): Promise<void>;
+  setCredential(mailboxId: number, credential: string | null, source?: ChangeSource): Promise<void>;
 
   folders(mailboxId: number): readonly Folder[];
   folderById(folderId: number): Folder | undefined;

@@ -6,6 +6,7 @@
  * If anything goes wrong between applying and appending, the database is ahead of the log. Then this object refuses
  * everything, for good; whoever mounted it makes a Replayer of the same database, which goes back to the last commit.
  */
+
 import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
@@ -82,6 +83,8 @@ import { StoredMessages } from './messages/stored-messages.ts';
 import { ToldMessages } from './messages/told-messages.ts';
 import { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
 import { DepartingMailboxes } from './moving/departing-mailboxes.ts';
+import type { ChangeSource } from './notices/notice-text.ts';
+import { withNotice } from './notices/plan-notice.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
 import { refuseExpected } from './people/address-claims.ts';
 import { type People, StoredPeople } from './people/people.ts';
@@ -255,10 +258,8 @@ export class StorageGroup implements MailStore {
     });
   }
 
-  setCredential(mailboxId: number, credential: string | null): Promise<void> {
-    return this.#change(() => {
-      this.#record([planCredential(this.#present(), mailboxId, credential)]);
-    });
+  setCredential(mailboxId: number, credential: string | null, source?: ChangeSource): Promise<void> {
+    return this.#change(() => void this.#port.record([planCredential(this.#present(), mailboxId, credential)], source));
   }
 
   folders(mailboxId: number): readonly Folder[] {
@@ -428,7 +429,8 @@ export class StorageGroup implements MailStore {
       present: () => this.#present(),
       change: (step) => this.#change(() => step(this.#present())),
       bringIn: (messages, plan) => this.#large.bringIn(messages, plan),
-      record: (facts) => this.#record(facts),
+      record: (facts, source) =>
+        this.#record(source ? withNotice(this.#present(), facts, source, this.scripts) : facts),
       committed: (lsn) => this.#journal.committed(lsn),
       giveWay: () => this.#giveWay(),
     };

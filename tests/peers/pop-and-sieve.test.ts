@@ -264,7 +264,7 @@ test('pop3: the password is changed: the session ends, with nothing deleted', as
   await ask('DELE 1');
   await demo.cmdlet('Set-Mailbox', { Identity: user(4), Password: 'a new password' });
   assert.match(await socket.readLine(), /^-ERR \[SYS\/TEMP\] The account has changed/);
-  assert.equal((await demo.cmdlet('Get-Mailbox', { Identity: user(4) }))[0]?.['ItemCount'], 1);
+  assert.equal((await demo.cmdlet('Get-Mailbox', { Identity: user(4) }))[0]?.['ItemCount'], 2, 'with the notice');
 });
 
 test('pop3: turned off, and on while another program has its port: IMAP stays, status says so, and it opens later', async () => {

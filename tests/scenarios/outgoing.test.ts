@@ -171,7 +171,11 @@ function assertFiledOnce({ active }: Stage, count: number): void {
   const store = present(active.serving, 'It serves').store;
   const folders = store.folders(store.mailboxByAddress(RITA)?.id ?? 0).filter(({ messageCount }) => messageCount > 0);
   const counts = folders.map(({ name, messageCount, unseenCount }) => `${name} ${messageCount} ${unseenCount}`);
-  assert.deepEqual(counts.sort(), [`Filed ${count} 0`, `INBOX ${count} ${count}`]);
+  assert.deepEqual(
+    counts.sort(),
+    [`Filed ${count} 0`, `INBOX ${count + 1} ${count + 1}`],
+    'with the notice of the redirect',
+  );
 }
 
 /** Returns what came more than once. */

@@ -50,6 +50,12 @@ const changes: readonly (readonly [string, number, (story: Story) => Promise<unk
   ['removed', 6, ({ store, id }) => store.people.remove(id)],
   ['locked', 7, ({ store, id }) => store.people.setLocked(id, true)],
   [
+    'unlinked from its directory entry',
+    7,
+    ({ store: { people }, id }) =>
+      people.identities.bind(ADDRESS, 'x').then(() => people.change(id, { unbinds: true })),
+  ],
+  [
     'locked and unlocked',
     7,
     ({ store: { people }, id }) => people.setLocked(id, true).then(() => people.setLocked(id, false)),

@@ -120,8 +120,13 @@ export function printFailureNotice(address: string, about: Answered, reason: str
     '',
     'Correct the rule. You get at most one such notice a day.',
   ];
+  return printNotice(address, 'Your mail rules failed', text, stamp);
+}
+
+/** A plain-text message from the server to the owner of `address`. */
+export function printNotice(address: string, subject: string, text: readonly string[], stamp: ReplyStamp): Buffer {
   const from = { name: 'Mail Delivery System', address: `postmaster@${address.slice(address.lastIndexOf('@') + 1)}` };
-  const head = ownHeader(from, address, 'Your mail rules failed', stamp);
+  const head = ownHeader(from, address, subject, stamp);
   return Buffer.from([...head, 'Auto-Submitted: auto-generated', ...textEntity(text.join(CRLF))].join(CRLF));
 }
 
@@ -170,7 +175,7 @@ function messageIds(fields: Fields, lowerName: string): readonly string[] {
   return fields.written(lowerName)[0]?.match(/<[!-;=?-~]{1,250}>/g) ?? [];
 }
 
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   const short = cutText(text, MAX_SUBJECT_CHARACTERS).toWellFormed();
   return short.replace(/[\p{Cc}\u2028\u2029]+/gu, ' ').trim();
 }

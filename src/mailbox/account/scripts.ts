@@ -56,6 +56,6 @@ export class AccountScripts {
 
   /** In one record. Problem('FormatLevelTooLow') before Set-ClusterVersion. */
   change(next: (scripts: ScriptSet) => ScriptSet): Promise<void> {
-    return this.#store.scripts.change(this.#mailboxId, next);
+    return this.#store.scripts.change(this.#mailboxId, next, 'managesieve');
   }
 }

@@ -11,6 +11,6 @@ export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandl
   return handlersOf(
     copyAnswers,
     () => undefined,
-    (caller) => ({ store, caller, track: noTracking, outgoing }),
+    (caller) => ({ store, caller, source: 'administrator' as const, track: noTracking, outgoing }),
   );
 }

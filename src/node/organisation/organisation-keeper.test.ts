@@ -70,6 +70,7 @@ class Organisation {
       caller: '',
       track: noTracking,
       outgoing: assert.fail as () => never,
+      source: 'administrator' as const,
     };
     const answer = await settingsAnswers.find((each) => each.method === method)?.carryOut(question, served);
     if (this.fails()) throw away;

@@ -10,15 +10,21 @@ import type { Folder, ReturnedMessage } from '../mail-store.ts';
 import { planFirstCount, rememberedFromMs } from '../messages/delivery-memory.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { planAppend } from '../messages/plan-messages.ts';
+import type { Growth } from '../messages/room.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import type { DeliveryTarget } from './delivery-facts.ts';
 
 /** Undefined when it came back already. Problem('MailboxFull' | 'FolderFull' | 'MessageTooLarge') */
-export function planReturn(present: Present, folder: Folder, message: ReturnedMessage): readonly Fact[] | undefined {
+export function planReturn(
+  present: Present,
+  folder: Folder,
+  message: ReturnedMessage,
+  freed?: Growth,
+): readonly Fact[] | undefined {
   const { queries } = present;
   const { returnId: deliveryId, source } = message;
   if (queries.delivery(deliveryId) !== undefined) return undefined;
-  const [planned] = planAppend(present, folder, [message]).messages;
+  const [planned] = planAppend(present, folder, [message], freed).messages;
   const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes } = mustBe(planned, 'One message was planned');
   const mailbox = mustBe(queries.mailboxById(folder.mailboxId), 'A folder has a mailbox');
   const delivered: Fact = {

@@ -2,6 +2,7 @@
  * Who gets into a mailbox without its password: delegates, who have full access to it and log in with their own, and
  * its owner's devices, each with an app password or a passkey. A shared mailbox is one that has delegates only.
  */
+
 import { present as mustBe } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
@@ -11,6 +12,7 @@ import type { Fact } from '../facts.ts';
 import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSKEYS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { type Present, planMailbox } from '../messages/plan-folders.ts';
+import type { ChangeSource } from '../notices/notice-text.ts';
 import type { AppPassword, Passkey } from './access-facts.ts';
 import { refuseExpected } from './address-claims.ts';
 import { hashOfAppPassword, newAppPassword } from './app-password-text.ts';
@@ -42,13 +44,17 @@ export interface MailboxAccess {
    * Nobody can tell `password` a second time.
    * Problem('MailboxIsShared' | 'AppPasswordNameInvalid' | 'AppPasswordExists' | 'TooManyAppPasswords')
    */
-  addAppPassword(mailboxId: number, name: string): Promise<AppPassword & { readonly password: string }>;
+  addAppPassword(
+    mailboxId: number,
+    name: string,
+    source?: ChangeSource,
+  ): Promise<AppPassword & { readonly password: string }>;
   /** `name` null: all that there are. Problem('AppPasswordNotFound') */
   removeAppPassword(mailboxId: number, name: string | null): Promise<void>;
 
   passkeys(mailboxId: number): readonly Passkey[];
   /** Problem('PasskeyRefused') */
-  addPasskey(mailboxId: number, passkey: Omit<Passkey, 'createdMs'>): Promise<void>;
+  addPasskey(mailboxId: number, passkey: Omit<Passkey, 'createdMs'>, source?: ChangeSource): Promise<void>;
   /** `name` null: all that there are. Problem('PasskeyNotFound') */
   removePasskey(mailboxId: number, name: string | null): Promise<void>;
 }
@@ -118,14 +124,22 @@ export class StoredAccess implements MailboxAccess {
     return this.#rows.appPasswordsOf(mailboxId);
   }
 
-  async addAppPassword(mailboxId: number, name: string): Promise<AppPassword & { readonly password: string }> {
+  async addAppPassword(
+    mailboxId: number,
+    name: string,
+    source?: ChangeSource,
+  ): Promise<AppPassword & { readonly password: string }> {
     const password = newAppPassword(this.#random);
     const hash = mustBe(hashOfAppPassword(password), 'It was just made as one');
     const added = { name: name.trim(), hash, createdMs: Math.floor(this.#port.present().wallMs) };
-    await this.#change(mailboxId, (_state, mailbox) => {
-      this.#checkNew(mailbox, added.name);
-      return [{ type: 'AppPasswordAdded', mailboxId, ...added }];
-    });
+    await this.#change(
+      mailboxId,
+      (_state, mailbox) => {
+        this.#checkNew(mailbox, added.name);
+        return [{ type: 'AppPasswordAdded', mailboxId, ...added }];
+      },
+      source,
+    );
     return { ...added, password };
   }
 
@@ -142,13 +156,19 @@ export class StoredAccess implements MailboxAccess {
     return this.#rows.passkeysOf(mailboxId);
   }
 
-  addPasskey(mailboxId: number, passkey: Omit<Passkey, 'createdMs'>): Promise<void> {
-    return this.#change(mailboxId, ({ wallMs }) => {
-      const name = passkey.name.trim();
-      const fault = this.isShared(mailboxId) ? 'it is a shared mailbox' : passkeyFault(this.passkeys(mailboxId), name);
-      if (fault !== undefined) throw new Problem('PasskeyRefused', `Cannot add the passkey: ${fault}.`);
-      return [{ type: 'PasskeyAdded', mailboxId, ...passkey, name, createdMs: Math.floor(wallMs) }];
-    });
+  addPasskey(mailboxId: number, passkey: Omit<Passkey, 'createdMs'>, source?: ChangeSource): Promise<void> {
+    return this.#change(
+      mailboxId,
+      ({ wallMs }) => {
+        const name = passkey.name.trim();
+        const fault = this.isShared(mailboxId)
+          ? 'it is a shared mailbox'
+          : passkeyFault(this.passkeys(mailboxId), name);
+        if (fault !== undefined) throw new Problem('PasskeyRefused', `Cannot add the passkey: ${fault}.`);
+        return [{ type: 'PasskeyAdded', mailboxId, ...passkey, name, createdMs: Math.floor(wallMs) }];
+      },
+      source,
+    );
   }
 
   removePasskey(mailboxId: number, name: string | null): Promise<void> {
@@ -175,13 +195,17 @@ export class StoredAccess implements MailboxAccess {
       throw refusal('TooManyAppPasswords', `it has ${MAX_APP_PASSWORDS} already. Remove one first.`);
   }
 
-  #change(mailboxId: number, plan: (state: Present, mailbox: Mailbox) => readonly Fact[]): Promise<void> {
+  #change(
+    mailboxId: number,
+    plan: (state: Present, mailbox: Mailbox) => readonly Fact[],
+    source?: ChangeSource,
+  ): Promise<void> {
     return this.#port.change((state) => {
       const mailbox = state.queries.mailboxById(mailboxId);
       if (mailbox === undefined || state.queries.people.isGroup(mailboxId))
         throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
       const facts = plan(state, mailbox);
-      if (facts.length > 0) this.#port.record(facts);
+      if (facts.length > 0) this.#port.record(facts, source);
     });
   }
 }

@@ -12,6 +12,7 @@ import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
+import type { ChangeSource } from '../notices/notice-text.ts';
 import type { Account } from './account-facts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
 import { type AddressClaims, StoredClaims } from './address-claims.ts';
@@ -111,7 +112,7 @@ export interface People {
   /** A recipient that has moved here since it was named is among the ids. Undefined: mail goes nowhere else. */
   recipients(mailboxId: number): FurtherRecipients | undefined;
   /** Problem('MailboxNotFound' | 'RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
-  forward(mailboxId: number, change: ForwardingChange): Promise<void>;
+  forward(mailboxId: number, change: ForwardingChange, source?: ChangeSource): Promise<void>;
   /** What a recipient would hear of a message of this size now. */
   refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal>;
   /** True: nothing is refused to this recipient until `onChange` is called, which is once at most. */
@@ -188,7 +189,7 @@ export class StoredPeople implements People {
       const { names: _, ...others } = change;
       if (Object.values(others).some((each) => each !== undefined)) mailboxOrProblem(state, mailboxId);
       const facts = planChange(state, mailboxId, change);
-      if (facts.length > 0) this.#port.record(facts);
+      if (facts.length > 0) this.#port.record(facts, 'administrator');
     });
   }
 
@@ -253,10 +254,10 @@ export class StoredPeople implements People {
     return stored && settledRecipients(this.#port.present(), stored);
   }
 
-  forward(mailboxId: number, change: ForwardingChange): Promise<void> {
+  forward(mailboxId: number, change: ForwardingChange, source?: ChangeSource): Promise<void> {
     return this.#port.change((state) => {
       mailboxOrProblem(state, mailboxId);
-      this.#port.record(planForwarding(state, mailboxId, change));
+      this.#port.record(planForwarding(state, mailboxId, change), source);
     });
   }
 

@@ -9,7 +9,7 @@ import type { MailboxLimits } from '../mailbox-keeping.ts';
 import { type Present, planCredential } from '../messages/plan-folders.ts';
 import { planType } from './mailbox-access.ts';
 import type { ForwardingChange, NameChange } from './people.ts';
-import { planLock } from './plan-account.ts';
+import { planEndOfSessions, planLock } from './plan-account.ts';
 import { planNames } from './plan-people.ts';
 import { planForwarding } from './plan-recipients.ts';
 
@@ -32,7 +32,9 @@ export function planChange(present: Present, mailboxId: number, change: MailboxC
   const { isLocked, isShared, credential, limits, settings, forwarding, names } = change;
   const { queries, wallMs } = present;
   const facts: Fact[] = [];
-  // A conversion records the account's old lock state, so it comes before the lock.
+  const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;
+  // Another person may be bound next. This and a conversion record the old lock state, so they come first.
+  if (unbinds) facts.push(...planEndOfSessions(present, mailboxId));
   if (isShared !== undefined) facts.push(...planType(present, mailboxId, isShared));
   // A failover may keep only the first records. The old password must not open the account in any such state.
   if (isLocked === true) facts.push(...planLock(present, mailboxId, Math.floor(wallMs)));
@@ -42,8 +44,7 @@ export function planChange(present: Present, mailboxId: number, change: MailboxC
   if (settings !== undefined)
     facts.push(...planMailboxSettings(present, mailboxId, { ...queries.settings.of(mailboxId), ...settings }));
   if (forwarding !== undefined) facts.push(...planForwarding(present, mailboxId, forwarding));
-  if (change.unbinds && queries.identities.identityOf(mailboxId) !== undefined)
-    facts.push({ type: 'IdentityBound', mailboxId, identity: null });
+  if (unbinds) facts.push({ type: 'IdentityBound', mailboxId, identity: null });
   const named = names && planNames(present, mailboxId, names);
   return named === undefined ? facts : [...facts, named];
 }

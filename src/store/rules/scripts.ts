@@ -2,6 +2,7 @@
  * The Sieve scripts of a mounted storage group: those of its mailboxes, and the organisation's, which stand among its
  * settings and so are the same in all storage groups. Every delivery asks for some, so they are cached as parsed.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseScript } from '../../mail/sieve/parse.ts';
@@ -15,13 +16,14 @@ import { SCRIPT_CACHE } from '../limits.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';
+import type { ChangeSource } from '../notices/notice-text.ts';
 import { CONNECTOR_SETTING, planSetting, settingsOf } from '../outbox/organisation-settings.ts';
 
 export interface Scripts {
   /** In the order of their names. ALL_MAILBOXES: of the organisation, whose active script runs before everybody's. */
   of(ownerId: number): ScriptSet;
   /** Problem('MailboxNotFound' | 'FormatLevelTooLow'), and what `next` throws. */
-  change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet): Promise<void>;
+  change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void>;
   /** Whether scripts may redirect to other domains: those of this mailbox, or of all that have no setting for it. */
   redirectsOutside(ownerId: number): boolean;
   setRedirectsOutside(isAllowed: boolean): Promise<void>;
@@ -68,13 +70,13 @@ export class StoredScripts implements Scripts {
       : this.#port.present().queries.rules.scriptsOf(ownerId);
   }
 
-  change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet): Promise<void> {
+  change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void> {
     return this.#record((present) => {
       const wanted = next(this.of(ownerId)).toSorted((one, other) => (one.name < other.name ? -1 : 1));
       if (ownerId === ALL_MAILBOXES) return planSetting(present, SCRIPTS_SETTING, Buffer.from(JSON.stringify(wanted)));
       quotaOf(present, ownerId); // Problem('MailboxNotFound')
       return planScripts(present, ownerId, wanted);
-    });
+    }, source);
   }
 
   redirectsOutside(ownerId: number): boolean {
@@ -110,11 +112,11 @@ export class StoredScripts implements Scripts {
     }
   }
 
-  #record(plan: (present: Present) => readonly Fact[]): Promise<void> {
+  #record(plan: (present: Present) => readonly Fact[], source?: ChangeSource): Promise<void> {
     return this.#port.change((present) => {
       if (present.formatLevel < neededLevel.rules) throw levelTooLow();
       const facts = plan(present);
-      if (facts.length > 0) this.#port.record(facts);
+      if (facts.length > 0) this.#port.record(facts, source);
     });
   }
 

@@ -56,7 +56,7 @@ test("import: Dovecot's home with scripts: they come along, the linked one runs,
   const folder = folderWith({
     'cur/1700000000.1.host:2,S': mail('old'),
     'sieve/broken.sieve': 'keep;\nnonsense;',
-    'sieve/roundcube.sieve': '\ufeffkeep;\n',
+    'sieve/roundcube.sieve': '\ufeffredirect "home@far.test";\n',
     'sieve/roundcube.svbin': '\0\0',
     'sieve/spare.sieve': 'discard;',
   });

@@ -54,7 +54,14 @@ export class SieveFiles {
     if (known?.text === text) return `the mailbox has this script already, as ${name}`;
     if (known !== undefined) return `this script was not imported: the mailbox has another one called ${name}`;
     const isActive = path === this.#active() && !scripts.some((each) => each.isActive);
-    await patiently(port.rest, () => call(port, ruleMethods.setScript, { owner, name, text, isActive }));
+    const script = { owner, name, text, isActive };
+    await patiently(port.rest, () =>
+      call(port, ruleMethods.importScript, script).catch((error: unknown) => {
+        if (!isProblem(error, 'UnknownMethod')) throw error;
+        // A copy of the previous release writes no notices.
+        return call(port, ruleMethods.setScript, script);
+      }),
+    );
     return `this script was imported as ${name}, and is ${isActive ? 'active' : 'not active'}`;
   }
 

@@ -74,7 +74,8 @@ export const rules: Feature = async ({ t, demo, dkimRecord }) => {
       const isDone = sink.accepted.length >= SENDERS && (await demo.cmdlet('Get-Message')).length === 0;
       return isDone || undefined;
     });
-    assert.deepEqual([await countOf(ANNA), await countOf(EVA)], [SENDERS + 1, SENDERS + 1]);
+    // Anna also has the notice of her redirect.
+    assert.deepEqual([await countOf(ANNA), await countOf(EVA)], [SENDERS + 2, SENDERS + 1]);
     const answered = Array.from({ length: SENDERS }, (_, number) => `s${number}@senders.test`);
     assert.deepEqual(sink.accepted.flatMap(({ recipients }) => recipients).sort(), answered.sort());
     const { results } = await dkimVerify(sink.accepted[0]?.text ?? '', {

@@ -1,0 +1,88 @@
+/** Finds the facts that open a new way into or out of a mailbox: credentials, forwardings and redirects. */
+import { canonicalAddress } from '../../mail/address.ts';
+import { sieveLimits } from '../../mail/sieve/limits.ts';
+import { outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
+import type { ScriptSet } from '../../mail/sieve/script-set.ts';
+import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
+import type { Fact, FactOf } from '../facts.ts';
+import { ELSEWHERE, isAboutPeople, type RecipientsElsewhere } from '../people/people-notes.ts';
+import type { Queries } from '../queries.ts';
+
+export interface AccessChange {
+  /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */
+  readonly kind: 'password' | 'app-password' | 'passkey' | 'forwarding' | 'computed' | 'large';
+  /** The name of the credential, or the target. Never a secret. */
+  readonly detail: string;
+}
+
+const MAY_REDIRECT = /redirect|:global/i;
+/** Scripts without these words neither redirect nor assign a target. */
+const MAY_CHANGE_TARGET = /redirect|\bset\b/i;
+
+/** `queries` shows the state before the fact. `global` are the organisation's scripts, which a user's may include. */
+export function accessChangesOf(queries: Queries, fact: Fact, global: ScriptSet): readonly AccessChange[] {
+  switch (fact.type) {
+    case 'CredentialSet':
+      return replacesPassword(queries, fact) ? [{ kind: 'password', detail: '' }] : [];
+    case 'AppPasswordAdded':
+      return [{ kind: 'app-password', detail: fact.name }];
+    case 'PasskeyAdded':
+      return [{ kind: 'passkey', detail: fact.name }];
+    case 'ScriptsChanged':
+      return newRedirects(queries.rules.scriptsOf(fact.mailboxId), fact, global);
+    case 'TakersSet':
+    case 'AnnotationsSet':
+      return newTargets(queries, fact).map((detail) => ({ kind: 'forwarding', detail }));
+    default:
+      return [];
+  }
+}
+
+/** The first password of a mailbox that nobody could log in to completes its creation. */
+function replacesPassword(queries: Queries, { mailboxId, credential }: FactOf<'CredentialSet'>): boolean {
+  const before = queries.mailboxById(mailboxId)?.credential ?? null;
+  const hadLogin = before !== null || queries.identities.identityOf(mailboxId) !== undefined;
+  return hadLogin && credential !== null && credential !== before;
+}
+
+function newTargets(queries: Queries, fact: FactOf<'TakersSet' | 'AnnotationsSet'>): readonly string[] {
+  const before = queries.people.recipientsOf(fact.mailboxId) ?? NO_RECIPIENTS;
+  if (fact.type === 'TakersSet') {
+    const added = fact.recipientIds.filter((id) => !before.recipientIds.includes(id));
+    return added.flatMap((id) => queries.mailboxById(id)?.address ?? []);
+  }
+  const note = isAboutPeople(fact) ? fact.values.find(({ name }) => name === ELSEWHERE)?.value : undefined;
+  const targets = note ? (JSON.parse(note.toString()) as RecipientsElsewhere).addresses : [];
+  return targets.filter((target) => !before.elsewhere.includes(target));
+}
+
+function newRedirects(before: ScriptSet, fact: FactOf<'ScriptsChanged'>, global: ScriptSet): readonly AccessChange[] {
+  const kept = before.filter(({ name }) => !fact.scripts.some((each) => each.name === name));
+  const after = [...kept, ...fact.scripts].flatMap(({ name, text }) =>
+    text === null ? [] : { name, text, isActive: name === fact.active },
+  );
+  if (fact.active === null || !after.some(({ text }) => MAY_REDIRECT.test(text))) return [];
+  if (isTooLarge(after)) return [{ kind: 'large', detail: '' }];
+  const redirects = redirectsOf(after, global);
+  if (redirects.size === 0) return [];
+  const known = redirectsOf(isTooLarge(before) ? [] : before, global);
+  // The same expression yields another address once its variables are assigned differently.
+  const mayDiffer = fact.scripts.some(({ text }) => MAY_CHANGE_TARGET.test(text ?? ''));
+  return [...redirects].flatMap(([key, each]) =>
+    !known.has(key) || (each.kind === 'computed' && mayDiffer) ? each : [],
+  );
+}
+
+/** Parsing runs on the thread that serves everybody, and a short command triggers it. */
+function isTooLarge(scripts: ScriptSet): boolean {
+  return scripts.reduce((sum, { text }) => sum + text.length, 0) > sieveLimits.scriptBytes;
+}
+
+function redirectsOf(personal: ScriptSet, global: ScriptSet): ReadonlyMap<string, AccessChange> {
+  const found = new Map<string, AccessChange>();
+  for (const { kind, target } of outgoingActions({ personal, global }, 'personal')) {
+    if (kind === 'computed') found.set(target, { kind, detail: target });
+    if (kind === 'redirect') found.set(canonicalAddress(target), { kind: 'forwarding', detail: target });
+  }
+  return found;
+}

@@ -1,0 +1,67 @@
+/** The message that tells an owner what has changed, when, by which way, and what to do about it. */
+import { formatMessageDate } from '../../mail/internal-date.ts';
+import { oneLine, printNotice, type ReplyStamp } from '../../mail/sieve/replies.ts';
+import { MAX_NOTICE_LINES } from '../limits.ts';
+import type { AccessChange } from './access-changes.ts';
+
+/** The interface through which a user or an administrator has made a change. */
+export type ChangeSource = 'administrator' | 'self-service' | 'managesieve';
+
+export interface Notice {
+  readonly address: string;
+  readonly changes: readonly [AccessChange, ...AccessChange[]];
+  readonly source: ChangeSource;
+  /** The day's limit is reached with this notice. */
+  readonly isLast: boolean;
+}
+
+const SUBJECTS = {
+  password: 'Your password was changed',
+  'app-password': 'An app password was added to your account',
+  passkey: 'A passkey was added to your account',
+  forwarding: 'Your mail is forwarded to a new address',
+  computed: 'Your mail is forwarded to a new address',
+  large: 'Your mail may be forwarded to a new address',
+};
+
+const SOURCES = {
+  administrator: 'by an administrator',
+  'self-service': 'on the self-service page, after a login to your account',
+  managesieve: 'by a program that edits mail rules (ManageSieve), after a login to your account',
+};
+
+const LAST = 'Further changes of this kind will not be reported until midnight UTC. Check your settings then.';
+
+/** It contains no link, so that users need not tell it from phishing by a link's target. */
+export function printOwnerNotice({ address, changes, source, isLast }: Notice, stamp: ReplyStamp): Buffer {
+  const more = changes.length - MAX_NOTICE_LINES;
+  const advice =
+    source === 'administrator'
+      ? ['If you did not expect this, ask your administrator about it.']
+      : [
+          'If this was you, there is nothing to do. If not, somebody else has access to your account:',
+          'tell your administrator at once. A new password alone does not remove app passwords, passkeys or forwardings.',
+        ];
+  const text = [
+    `The account ${address} was changed:`,
+    '',
+    ...changes.slice(0, MAX_NOTICE_LINES).map((change) => `- ${sentenceOf(change)}`),
+    ...(more > 0 ? [`- Mail can be forwarded to ${more} more addresses.`] : []),
+    '',
+    `When: ${formatMessageDate(stamp.nowMs)}`,
+    `How: ${SOURCES[source]}`,
+    '',
+    ...advice,
+    ...(isLast ? ['', LAST] : []),
+  ];
+  return printNotice(address, SUBJECTS[changes[0].kind], text, stamp);
+}
+
+function sentenceOf({ kind, detail }: AccessChange): string {
+  const text = oneLine(detail);
+  if (kind === 'password') return 'A new password was set.';
+  if (kind === 'forwarding') return `New mail can be forwarded to <${text}>.`;
+  if (kind === 'large') return 'Your rules were changed. They can forward mail, and are too large to list the targets.';
+  if (kind === 'computed') return `A rule can forward new mail to an address that it computes: ${text}`;
+  return `${kind === 'passkey' ? 'A passkey' : 'An app password'} named ${JSON.stringify(text)} was added.`;
+}
