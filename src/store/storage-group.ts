@@ -15,10 +15,9 @@ import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { messageOf, type Problem, temporaryProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
-import { MAX_UID } from '../mail/limits.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
-import { UidSet } from '../mail/uid-set.ts';
+import type { UidSet } from '../mail/uid-set.ts';
 import { Applier } from './apply.ts';
 import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
 import type { Packs } from './bodies/packs.ts';
@@ -29,7 +28,6 @@ import type { ChangePort } from './database/change-port.ts';
 import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
 import { planMigrations } from './database/migrations.ts';
-import { runsOf } from './database/uid-ranges.ts';
 import { Deliverer } from './delivery/deliver.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
@@ -39,7 +37,7 @@ import type { ContentIndex, FolderAnswer, TextQuestion } from './index/content-i
 import { StoredDeletedItems } from './keeping/deleted-items.ts';
 import { KeepingQueries } from './keeping/keeping-queries.ts';
 import { StoredSettings } from './keeping/mailbox-settings.ts';
-import { CHANGE_SLICE_MESSAGES, MAX_TEXT_QUESTIONS, PIECE_SIZES } from './limits.ts';
+import { MAX_TEXT_QUESTIONS, PIECE_SIZES } from './limits.ts';
 import type {
   AppendResult,
   CopyHow,
@@ -65,6 +63,7 @@ import { changeFlags } from './messages/changed-flags.ts';
 import type { CommandAnswer } from './messages/command-facts.ts';
 import { knownAnswer, type Once } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
+import { expungeMessages } from './messages/expunged-messages.ts';
 import { type FolderChanges, StoredChanges } from './messages/folder-changes.ts';
 import { FolderKeywords } from './messages/folder-keywords.ts';
 import { LastChanges } from './messages/last-changes.ts';
@@ -78,7 +77,6 @@ import {
   planRenewal,
   planSubscription,
 } from './messages/plan-folders.ts';
-import { planRemoval } from './messages/plan-messages.ts';
 import { StoredMessages } from './messages/stored-messages.ts';
 import { ToldMessages } from './messages/told-messages.ts';
 import { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
@@ -102,8 +100,6 @@ export interface StorageGroupOptions {
   /** Where they are not those of limits.ts: for tests, so that short messages come in pieces. */
   readonly pieceSizes?: PieceSizes | undefined;
 }
-
-const ALL_UIDS = new UidSet().add(1, MAX_UID);
 
 export class StorageGroup implements MailStore {
   readonly #database: Database;
@@ -359,21 +355,8 @@ export class StorageGroup implements MailStore {
     return copyOrMove(this.#port, 'MessagesMoved', { ...how, folderId, uids, targetFolderId });
   }
 
-  async expunge(folderId: number, uids: UidSet = ALL_UIDS): Promise<readonly number[]> {
-    const folder = folderOrProblem(this.#present(), folderId);
-    const removed: number[] = [];
-    for (let after = 0; after < MAX_UID; ) {
-      if (after > 0) await this.#giveWay();
-      await this.#change(() => {
-        const marked = this.#queries.deletedUids(folderId, after, CHANGE_SLICE_MESSAGES);
-        after = marked.length < CHANGE_SLICE_MESSAGES ? MAX_UID : (marked.at(-1) ?? MAX_UID);
-        const slice = uids.select(marked);
-        if (slice.length === 0) return;
-        this.#record([planRemoval(this.#present(), folder, runsOf(slice))]);
-        removed.push(...slice);
-      });
-    }
-    return removed;
+  expunge(folderId: number, uids?: UidSet): Promise<readonly number[]> {
+    return expungeMessages(this.#port, folderId, uids);
   }
 
   deliver(delivery: Delivery, how?: DeliveryHow): Promise<readonly DeliveryResult[]> {
