@@ -1,13 +1,17 @@
 /**
- * Several changes to one mailbox or group as a single request, which the active copy accepts or refuses as a whole.
+ * Requests that select a mailbox or group by GUID, after a command has resolved its name.
+ *
+ * `changeMailbox` is several changes as a single request, which the active copy accepts or refuses as a whole.
  * Each part is the request of a method that also exists alone. A part therefore has one schema and one confinement
  * rule, and a copy of the previous release can be sent the parts one by one.
  */
 import * as v from 'valibot';
-import { defineMethod, encodeBody, type Method, type QuestionOf } from '../base/wire/method.ts';
+import { BYTES, defineMethod, encodeBody, type Method, type QuestionOf } from '../base/wire/method.ts';
 import { mailAddress, text } from '../base/wire/schemas.ts';
 import { accessMethods } from './access-methods.ts';
+import { messageMethods } from './message-methods.ts';
 import { peopleMethods, since8 } from './people-methods.ts';
+import { ruleMethods } from './rule-methods.ts';
 
 /**
  * In the order in which they are sent one by one. The old password opens nothing between a lock and an unlock, and the
@@ -54,4 +58,35 @@ export function requestsOf(parts: ChangeParts): readonly PartRequest[] {
   return Object.entries(partMethods)
     .map(([name, method]) => ({ name, method, question: parts[name as PartName] }))
     .filter(({ question }) => question !== undefined);
+}
+
+/** The requests that name a mailbox or group by `address` or `owner`, and change it or show what it holds. */
+export const PINNED_METHODS: readonly Method[] = [
+  peopleMethods.removeMailbox,
+  peopleMethods.forwardMailbox,
+  peopleMethods.setSenders,
+  peopleMethods.changeMembers,
+  peopleMethods.removeGroup,
+  accessMethods.setDelegate,
+  accessMethods.addAppPassword,
+  accessMethods.removeAppPassword,
+  accessMethods.removePasskey,
+  messageMethods.deletedItems,
+  messageMethods.restoreItems,
+  ruleMethods.scripts,
+  ruleMethods.setScript,
+  ruleMethods.removeScript,
+  ruleMethods.simpleRules,
+  ruleMethods.setSimpleRules,
+];
+
+/** Wraps one of those, so that `guid` selects the mailbox instead of the address. The response is that of `method`. */
+export const pinnedRequest = defineMethod('pinned-request', {
+  ...since8,
+  question: v.strictObject({ guid: text(64), method: text(64), question: v.record(v.string(), v.unknown()) }),
+  answer: BYTES,
+});
+
+export function addressFieldOf(question: object): 'owner' | 'address' {
+  return 'owner' in question ? 'owner' : 'address';
 }

@@ -2,6 +2,7 @@
 
 import { Problem } from '../base/problem.ts';
 import { type Answering, answering, type Method } from '../base/wire/method.ts';
+import { domainOf } from '../mail/transit/outgoing.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { Track } from '../mail/transit/tracking.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
@@ -74,9 +75,14 @@ export function noMailbox(wanted: string): never {
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${JSON.stringify(wanted)}: there is none here.`);
 }
 
-/** For a request about a mailbox that a command has found at `address` a moment ago. */
-export function changedMeanwhile(address: string): Problem {
-  return new Problem(
+/**
+ * The mailbox or group that a command has found at `address` a moment ago. It must still be in that domain, for which
+ * the caller's rights and the limits were checked. Problem('MailboxNotFound')
+ */
+export function resolvedMailbox(store: CopyStore, guid: string, address: string): Mailbox {
+  const mailbox = store.people.withGuid(guid);
+  if (mailbox !== undefined && domainOf(mailbox.address) === domainOf(address)) return mailbox;
+  throw new Problem(
     'MailboxNotFound',
     `Cannot continue with ${address}: it was renamed, moved or removed while the command ran. Check it with Get-Mailbox, then run the command again.`,
   );

@@ -35,7 +35,7 @@ import { exportAnswer } from './message-export.ts';
 import { outgoingAnswers } from './outgoing-answers.ts';
 import { OutgoingWork } from './outgoing-work.ts';
 import { ownerAnswer } from './owner-answers.ts';
-import { peopleAnswers } from './people-answers.ts';
+import { peopleAnswers, pinnedAnswer } from './people-answers.ts';
 import { placementAnswers } from './placement-answers.ts';
 import { referenceAnswers } from './reference-answers.ts';
 import { renewalAnswer, returnAnswer } from './returned-mail.ts';
@@ -69,6 +69,14 @@ export const copyAnswers: readonly CopyAnswer[] = [
   ...ruleAnswers,
   ...deletedItemAnswers,
   ownerAnswer([...peopleAnswers, ...accessAnswers, ...ruleAnswers, ...deletedItemAnswers]),
+  pinnedAnswer([
+    ...peopleAnswers,
+    ...groupAnswers,
+    ...sendAsAnswers,
+    ...accessAnswers,
+    ...ruleAnswers,
+    ...deletedItemAnswers,
+  ]),
   ...mergeAnswers,
   exportAnswer,
   returnAnswer,

@@ -1,7 +1,14 @@
 /** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
 
 import { Problem } from '../base/problem.ts';
-import { type ChangeParts, changeMailbox } from '../copy-api/mailbox-change.ts';
+import { answering, encodeBody } from '../base/wire/method.ts';
+import {
+  addressFieldOf,
+  type ChangeParts,
+  changeMailbox,
+  PINNED_METHODS,
+  pinnedRequest,
+} from '../copy-api/mailbox-change.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { parseAddress } from '../mail/address.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
@@ -11,11 +18,12 @@ import type { MailboxChange } from '../store/people/plan-change.ts';
 import {
   type CopyAnswer,
   type CopyStore,
-  changedMeanwhile,
   committed,
   given,
   mailboxAt,
   noMailbox,
+  resolvedMailbox,
+  type Served,
 } from './committed.ts';
 import { describeAnswer, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
 import { admit, changeWithin, domainUseAnswer } from './within-room.ts';
@@ -24,9 +32,7 @@ export const peopleAnswers: readonly CopyAnswer[] = [
   describeAnswer,
   domainUseAnswer,
   committed(changeMailbox, async (store, { guid, address, parts }) => {
-    const mailbox = store.people.withGuid(guid);
-    // The caller's rights and the domain's limits were checked for the domain of `address`.
-    if (mailbox === undefined || domainOf(mailbox.address) !== domainOf(address)) throw changedMeanwhile(address);
+    const mailbox = resolvedMailbox(store, guid, address);
     const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
     await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
   }),
@@ -81,6 +87,19 @@ export const peopleAnswers: readonly CopyAnswer[] = [
     else await store.settings.setLimits(idOrAll(store, address), given(limits));
   }),
 ];
+
+/** `answers`: those that a pinned request may wrap are taken from them. */
+export function pinnedAnswer(answers: readonly CopyAnswer[]): CopyAnswer {
+  const allowed = answers.filter(({ method }) => PINNED_METHODS.includes(method));
+  return answering(pinnedRequest, async ({ guid, method: name, question }, served: Served) => {
+    const answer = allowed.find(({ method }) => method.name === name);
+    if (answer === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
+    const field = addressFieldOf(question);
+    const { address } = resolvedMailbox(served.store, guid, String(question[field]));
+    const current = answer.method.question.decode(encodeBody({ ...question, [field]: address }));
+    return Buffer.from(answer.method.answer.encode(await answer.carryOut(current, served)));
+  });
+}
 
 function changeOf({
   lock,

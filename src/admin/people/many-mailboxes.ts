@@ -21,6 +21,7 @@ import {
   type FoundMailbox,
   type ListedMailbox,
   mailboxesIn,
+  mayLogIn,
   setLimits,
 } from './mailboxes.ts';
 import { type ListedPerson, readPeopleList, refusePeople } from './people-list.ts';
@@ -122,9 +123,27 @@ async function planOf(
     }
   });
   refusePeople(faults);
+  await refuseHiddenOwners(
+    context,
+    wanted.filter((each) => !owners.has(canonicalAddress(each))),
+  );
   const fresh = plans.filter(({ known }) => known === undefined);
   const places = new Map((await planPlaces(context, document, fresh)).map((place, index) => [fresh[index], place]));
   return plans.map((plan) => ({ ...plan, ...(places.get(plan) ?? { group: plan.group!, isChosen: false }) }));
+}
+
+/**
+ * A domain administrator's lists lack the recipients of other domains, which may have an alias in hers. A silent
+ * storage group was checked by the hubs' caches. Problem('ListInvalid')
+ */
+async function refuseHiddenOwners(context: AdminContext, addresses: readonly string[]): Promise<void> {
+  if (context.caller.domains === undefined) return;
+  const { answers } = await askEach(storageGroupsOf(await context.register()), async (group) => {
+    const taken: string[] = [];
+    for (const address of addresses) if ((await mayLogIn(context, group, address)) !== undefined) taken.push(address);
+    return taken;
+  });
+  refusePeople(answers.flat().map((address) => `${address} is in use`));
 }
 
 function hasOtherLimits({ person: { limits }, known }: Plan): boolean {

@@ -17,6 +17,7 @@ import {
 import { adminLimits } from '../../admin/limits.ts';
 import { openSessionsMethod } from '../../admin/people/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/people/login-methods.ts';
+import { pinningRecipients } from '../../admin/people/pinned-recipients.ts';
 import { type AdminAnswer, execute, isAllowed } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
 import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
@@ -339,8 +340,10 @@ export class AdminService {
     report: (line: string) => void,
   ): Promise<AdminAnswer> {
     const isDenied = ({ permission }: Command): boolean => !isAllowed(permission, caller.permission);
+    const whole = this.context(report);
+    const context = { ...whole, askActiveCopy: pinningRecipients(whole.askActiveCopy.bind(whole)) };
     return auditedCommand({ ...this.#auditing(origin), isDenied, warn: report }, request, () =>
-      execute({ ...this.context(report), caller }, request, caller.permission),
+      execute({ ...context, caller }, request, caller.permission),
     );
   }
 

@@ -79,3 +79,13 @@ test("names: the owner's storage group is silent: a display name elsewhere does 
   await callMax('Max @ Sales');
   await assert.rejects(hoster('Remove-Mailbox', { Identity: 'Max @ Sales' }), { code: 'ParameterInvalid' });
 });
+
+test("names: a customer's list has an address that is an alias outside her domains: nothing is created", async () => {
+  for (const home of [GROUP, 'Second']) {
+    const { hoster, customer, column } = await twoCustomers(home);
+    await hoster('Set-Mailbox', { Identity: ANNA, AddEmailAddress: ['help@own.test'] });
+    const list = 'EmailAddress;OtherAddresses\nbo@own.test;help@own.test\n';
+    await assert.rejects(customer('New-Mailbox', { FromCsv: list }), { code: 'ListInvalid', message: /help@own/ });
+    assert.equal((await column('Identity', 'Get-Mailbox', {})).length, 3);
+  }
+});

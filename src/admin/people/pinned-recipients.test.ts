@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Problem } from '../../base/problem.ts';
+import { call } from '../../base/wire/method.ts';
+import { PINNED_METHODS, pinnedRequest } from '../../copy-api/mailbox-change.ts';
+import { handlersOver } from '../../mailbox/testing/handlers.ts';
+import { GROUP } from '../testing/fake-cluster.ts';
+import { hostingWorld } from '../testing/hosting-world.ts';
+import { pinningRecipients } from './pinned-recipients.ts';
+
+const [ANNA, BO] = ['anna@own.test', 'bo@own.test'];
+
+/** `run` gives Anna's address to a newcomer just after the command has found her, by `free`. */
+async function changingHands(isPreviousRelease = false) {
+  const { cluster, hoster, first, second } = hostingWorld(8);
+  for (const address of [ANNA, BO]) await hoster('New-Mailbox', { Identity: address, StorageGroup: GROUP });
+  const id = first.mailboxByAddress(ANNA)?.id ?? 0;
+  const run = (command: string, parameters: object, free?: () => Promise<void>) => {
+    let meanwhile = free;
+    cluster.askActiveCopy = pinningRecipients(async (group, method, question) => {
+      if (isPreviousRelease && method.name === pinnedRequest.name) throw new Problem('UnknownMethod', 'Unknown.');
+      const handlers = handlersOver(group === GROUP ? first : second);
+      const ask = async (name: string, body: Uint8Array) =>
+        Buffer.from((await handlers[name]?.(Buffer.from(body), 'node1')) ?? []);
+      const answer = await call({ ask }, method, question);
+      if (meanwhile === undefined || group !== GROUP || method.name !== 'named-mailboxes') return answer;
+      await meanwhile();
+      meanwhile = undefined;
+      await first.createMailbox({ address: ANNA, displayName: '', credential: null });
+      return answer;
+    });
+    return hoster(command, { ...parameters });
+  };
+  const rename = () => first.people.rename(id, { address: 'berg@own.test', removed: [ANNA] });
+  return { first, id, run, rename };
+}
+
+test('pinned recipients: an address changes hands during a command: it acts on the mailbox that it has found', async () => {
+  const commands = [
+    ['Add-MailboxPermission', { Identity: ANNA, User: BO }],
+    ['Add-ADPermission', { Identity: ANNA, User: BO }],
+    ['New-AppPassword', { Identity: ANNA, Name: 'Phone' }],
+    ['Set-SieveScript', { Identity: 'main', Mailbox: ANNA, Script: 'keep;' }],
+    ['Remove-Mailbox', { Identity: ANNA }],
+  ] as const;
+  for (const [command, parameters] of commands) {
+    const { first, id, run, rename } = await changingHands();
+    const { people, scripts } = first;
+    const changes = (each: number): number =>
+      [people.access.delegates(each), people.senders(each), people.access.appPasswords(each), scripts.of(each)].flat()
+        .length + Number(first.mailboxById(each) === undefined);
+    await run(command, parameters, rename);
+    assert.deepEqual([changes(id), changes(first.mailboxByAddress(ANNA)?.id ?? 0)], [1, 0], command);
+  }
+});
+
+test('pinned recipients: the mailbox is removed during a command: it is refused, and the newcomer stays', async () => {
+  const { first, id, run } = await changingHands();
+  const removal = run('Remove-Mailbox', { Identity: ANNA }, () => first.people.remove(id));
+  await assert.rejects(removal, { code: 'MailboxNotFound', message: /while the command ran/ });
+  assert.ok(first.mailboxByAddress(ANNA));
+});
+
+test('pinned recipients: a copy of the previous release: it gets the plain request', async () => {
+  const { first, run } = await changingHands(true);
+  await run('Remove-Mailbox', { Identity: ANNA });
+  assert.equal(first.mailboxByAddress(ANNA), undefined);
+});
+
+test('pinned recipients: the wrapper opens no method to a role that may not call it directly', () => {
+  for (const { name, callers } of PINNED_METHODS) assert.deepEqual(callers, pinnedRequest.callers, name);
+});

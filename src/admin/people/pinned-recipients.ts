@@ -1,0 +1,38 @@
+/**
+ * A command finds a mailbox with one request and acts on it with further ones, which name it by address. The address
+ * may change hands in between. So the GUID that each address had at first is remembered until the command ends, and is
+ * sent with those requests.
+ */
+import { isProblem } from '../../base/problem.ts';
+import type { Method } from '../../base/wire/method.ts';
+import { addressFieldOf, PINNED_METHODS, pinnedRequest } from '../../copy-api/mailbox-change.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import type { AdminContext } from '../context.ts';
+
+type Ask = AdminContext['askActiveCopy'];
+
+/** The responses by which findMailbox and findGroup resolve a name. */
+const LOOKUPS: readonly Method[] = [peopleMethods.namedMailboxes, peopleMethods.groups];
+
+/** For one command. */
+export function pinningRecipients(ask: Ask): Ask {
+  const guids = new Map<string, string>();
+  return async <Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> => {
+    const keyOf = (address: unknown): string => JSON.stringify([storageGroup, address]);
+    const fields = PINNED_METHODS.includes(method) ? (question as Record<string, unknown>) : undefined;
+    const guid = fields && guids.get(keyOf(fields[addressFieldOf(fields)]));
+    try {
+      if (fields !== undefined && guid !== undefined) {
+        const wrapper = { ...pinnedRequest, timeoutMs: method.timeoutMs };
+        return method.answer.decode(await ask(storageGroup, wrapper, { guid, method: method.name, question: fields }));
+      }
+    } catch (error) {
+      // A copy of the previous release gets the plain request.
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+    }
+    const answer = await ask(storageGroup, method, question);
+    const found = LOOKUPS.includes(method) ? (answer as readonly { address: string; guid: string }[]) : [];
+    for (const each of found) if (!guids.has(keyOf(each.address))) guids.set(keyOf(each.address), each.guid);
+    return answer;
+  };
+}
