@@ -7,7 +7,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
-import { isUniqueName } from '../../copy-api/mailbox-names.ts';
+import { aliasOf, foldedName, isUniqueName } from '../../copy-api/mailbox-names.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
@@ -249,7 +249,13 @@ class PeopleOfAll {
     }
     if (isOutside(this.#context, identity)) return undefined;
     for (const group of this.#groups) {
-      const found = selectNamed(await this.#listOf(group), identity);
+      const here = selectNamed(await this.#listOf(group), identity);
+      // A local part counts in the first storage group that has it. A display name must not outrank one in a later one.
+      const isDisplayName =
+        !isUniqueName(identity) &&
+        here.some(({ mailbox }) => foldedName(aliasOf(mailbox.address)) !== foldedName(identity));
+      const lists = isDisplayName ? await Promise.all(this.#groups.map((each) => this.#listOf(each))) : [here];
+      const found = selectNamed(lists.flat(), identity);
       if (found.length === 1) return found[0];
       if (found.length > 1) throw unclear(identity, 'there are several');
     }

@@ -89,3 +89,11 @@ test("names: a customer's list has an address that is an alias outside her domai
     assert.equal((await column('Identity', 'Get-Mailbox', {})).length, 3);
   }
 });
+
+test("names: a display name equals a local part in another storage group: it does not capture a group's mail", async () => {
+  const { hoster, callMax } = await twoCustomers('Second');
+  await callMax('Anna');
+  const unclear = { code: 'RecipientNotFound', message: /several/ };
+  await assert.rejects(hoster('Add-DistributionGroupMember', { Identity: TEAM, Member: ['anna'] }), unclear);
+  await assert.rejects(hoster('Set-Mailbox', { Identity: INFO, ForwardingAddress: 'anna' }), unclear);
+});
