@@ -41,6 +41,8 @@ const entrySchema = v.object({
   guid: v.optional(v.string()),
   /** The user who holds a folder right. */
   granteeGuid: v.optional(v.string()),
+  /** Whether the user may grant rights on one of the other mailbox's folders. */
+  mayShare: v.optional(v.boolean()),
   details: v.optional(v.string()),
   sinceMs: v.optional(count),
   /** Whether mail can leave the caller's domains this way. Absent if the entry sends no mail on. */

@@ -149,7 +149,15 @@ function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly Acc
     const folders = rights.map((each) => ({ ...each, folder: each.folder.name }));
     const address = store.mailboxById(ownerId)?.address;
     if (address === undefined || !isInDomains(request.domains, address)) return [];
-    return { type: 'CanOpenFolder', mailbox: address, name: address, details: folderList(folders), ...suspension };
+    const mayShare = folders.some((each) => each.rights.includes('a'));
+    return {
+      type: 'CanOpenFolder',
+      mailbox: address,
+      name: address,
+      details: folderList(folders),
+      mayShare,
+      ...suspension,
+    };
   });
 }
 

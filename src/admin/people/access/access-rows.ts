@@ -3,8 +3,18 @@ import type { AccessEntry, AccessType } from '../../../copy-api/review-methods.t
 import type { Column, Row } from '../../command.ts';
 import { isoTime } from '../../objects.ts';
 
-/** `mailbox` is the one that the entry belongs to, `user` the one that was asked about. All are quoted for a shell. */
-type Ending = (words: { readonly mailbox: string; readonly user: string; readonly name: string }) => string;
+/** The parts of a command line, quoted for a shell. */
+interface Words {
+  /** The mailbox that the entry belongs to. */
+  readonly mailbox: string;
+  /** The mailbox that was asked about. */
+  readonly user: string;
+  readonly name: string;
+  readonly guid: string | undefined;
+}
+
+/** Returns null if no command ends the entry without harm to another user. */
+type Ending = (words: Words) => string | null;
 
 const revoke: Ending = ({ mailbox }) => `Revoke-MailboxAccess ${mailbox}`;
 
@@ -13,7 +23,7 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Password: ({ mailbox }) => `Set-Mailbox ${mailbox} -AccountDisabled:true`,
   AppPassword: revoke,
   Passkey: revoke,
-  Session: revoke,
+  Session: (words) => (words.guid ? `Remove-MailboxPermission ${words.mailbox} -User ${words.guid}` : revoke(words)),
   FullAccess: ({ mailbox, name }) => `Remove-MailboxPermission ${mailbox} -User ${name}`,
   FolderRight: revoke,
   SendAs: ({ mailbox, name }) => `Remove-ADPermission ${mailbox} -User ${name}`,
@@ -24,7 +34,7 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Script: revoke,
   OrganizationRedirect: () => 'Set-SieveScript',
   CanOpen: ({ mailbox, user }) => `Remove-MailboxPermission ${mailbox} -User ${user}`,
-  CanOpenFolder: revoke,
+  CanOpenFolder: () => null,
   CanSendAs: ({ mailbox, user }) => `Remove-ADPermission ${mailbox} -User ${user}`,
   DelegatedRule: revoke,
   MemberOf: ({ mailbox, user }) => `Remove-DistributionGroupMember ${mailbox} -Member ${user}`,
@@ -48,7 +58,11 @@ export const accessEntryColumns: readonly Column[] = [
       "Why it has no effect at present: AccountDisabled, ExternalRedirect, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
   },
   { name: 'Since', type: 'time', description: 'When the credential was created or the session began.' },
-  { name: 'EndWith', type: 'text', description: 'The command that ends it.' },
+  {
+    name: 'EndWith',
+    type: 'text',
+    description: "The command that ends it; null for rights on another user's folders.",
+  },
 ];
 
 const settingNames = { lock: 'AccountDisabled', policy: 'ExternalRedirect', absence: 'StorageGroup' };
@@ -67,8 +81,8 @@ export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {
   };
 }
 
-export function endingOf({ type, mailbox, name, includedScript }: AccessEntry, user: string): string {
-  const words = { mailbox: shellWord(mailbox), user: shellWord(user), name: shellWord(name) };
+export function endingOf({ type, mailbox, name, guid, includedScript }: AccessEntry, user: string): string | null {
+  const words = { mailbox: shellWord(mailbox), user: shellWord(user), name: shellWord(name), guid };
   if (includedScript === undefined) return endings[type](words);
   return `Remove-SieveScript ${shellWord(includedScript)} -Mailbox ${words.mailbox}`;
 }

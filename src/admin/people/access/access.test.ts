@@ -34,8 +34,8 @@ async function story() {
       if (id !== undefined && isActive) await store.scripts.change(id, (all) => withActive(all, name));
     }
   };
-  const share = (owner: string, granteeId: number) =>
-    first.settings.setRights(first.folderByName(mailbox(owner).id, 'INBOX')?.id ?? 0, { granteeId, rights: 'lr' });
+  const share = (owner: string, granteeId: number, rights = 'lr') =>
+    first.settings.setRights(first.folderByName(mailbox(owner).id, 'INBOX')?.id ?? 0, { granteeId, rights });
   const warningsOf = async (command: string, parameters: Record<string, unknown>): Promise<string> => {
     const lines: string[] = [];
     cluster.onProgress = (line) => void lines.push(line);
@@ -56,7 +56,7 @@ async function compromised() {
   await first.people.access.addPasskey(id, { id: 'k', name: 'Laptop', site: 'own.test', publicKey: 'key' });
   await share(ANNA, ANYONE);
   await share(ANNA, mailbox(BO).id);
-  await share(BO, id);
+  await share(BO, id, 'lra');
   await script(ANNA, 'hidden', `set "to" "eve@far.test"; redirect "$\{to}"; vacation "Away";`);
   await script(ANNA, 'mine', 'include "hidden"; redirect "bo@own.test";', true);
   const forwarding = { isOn: true, to: ['thief@far.test'], keepsCopy: true };
@@ -124,7 +124,9 @@ test("mailbox access: a compromised account: everything is listed, and a revocat
 test('mailbox access: the command in EndWith: ends its entry', async () => {
   const { hoster } = await compromised();
   const next = async () =>
-    (await hoster('Get-MailboxAccess', { Identity: ANNA })).filter((row) => row['Type'] !== 'Password');
+    (await hoster('Get-MailboxAccess', { Identity: ANNA })).filter(
+      (row) => row['Type'] !== 'Password' && row['EndWith'] !== null,
+    );
   for (let rows = await next(); rows[0] !== undefined; ) {
     const [command = '', Identity, option, value] = String(rows[0]['EndWith']).split(' ');
     await hoster(command, { Identity, ...(option && { [option.slice(1)]: option === '-Member' ? [value] : value }) });
@@ -158,13 +160,22 @@ test('mailbox access: a lock, reset, conversion or revocation: its warnings name
   await check('Set-Mailbox', { Type: 'Regular', Password: 'z', PrimarySmtpAddress: 'a@own.test' }, [/of a@own.test/]);
   assert.equal(await check('Set-Mailbox', { DisplayName: 'Anna' }, []), '');
   assert.doesNotMatch(
-    await check('Revoke-MailboxAccess', {}, [...granted, delegated, /password .* can still log in/]),
+    await check('Revoke-MailboxAccess', {}, [
+      ...granted,
+      delegated,
+      /share folders of bo@/,
+      /password .* can still log in/,
+    ]),
     /thief/,
   );
 });
 
-test('mailbox access: a forwarding or a delegate is removed: the warnings name what looks ended and is not', async () => {
-  const { warningsOf } = await compromised();
+test('mailbox access: a mailbox is undeleted, or a forwarding, reply or delegate removed: the warnings name what looks ended and is not', async () => {
+  const { warningsOf, desk } = await compromised();
+  await desk('Remove-Mailbox', { Identity: ANNA });
+  assert.match(await warningsOf('Connect-Mailbox', { Identity: ANNA }), /thief@far.test/);
+  const noReplies = { Identity: ANNA, AutoReplyState: 'Disabled' };
+  assert.match(await warningsOf('Set-MailboxAutoReplyConfiguration', noReplies), /automatic replies .* stay on/);
   assert.match(await warningsOf('Set-Mailbox', { Identity: ANNA, ForwardingAddress: 'none' }), /thief@far.test/);
   assert.match(
     await warningsOf('Remove-MailboxPermission', { Identity: INFO, User: ANNA, SendAs: true }),
@@ -230,7 +241,9 @@ test('mailbox access: a domain administrator: sees and ends nothing of another c
     await assert.rejects(customer(command, { Identity: BOSS }), { code: 'MailboxNotFound' });
   }
   assert.doesNotMatch(JSON.stringify(seen), new RegExp(`rival|home@|192.0.2.9|${mailbox(BOSS).guid}`));
-  assert.ok((await access(ANNA)).includes('Session IMAP from 192.0.2.9'));
+  const open = (await hoster('Get-MailboxAccess', { Identity: ANNA })).find((row) => row['Type'] === 'Session');
+  assert.equal(open?.['EndWith'], `Remove-MailboxPermission ${ANNA} -User ${mailbox(BOSS).guid}`);
+  assert.deepEqual(await hoster('Revoke-MailboxAccess', { Identity: ANNA }), [], "a delegate's session stays open");
   assert.deepEqual(await access(), ['Redirect home@far.test']);
 });
 

@@ -64,7 +64,7 @@ async function memberships(context: AdminContext, { mailbox }: FoundMailbox): Pr
   return groups.map(({ mailbox: { address } }) => ({ type: 'MemberOf', mailbox: address, name: address }));
 }
 
-/** An entry's `mailbox` and `guid` are those of the user who logged in, because a revocation there ends the session. */
+/** The entry of a delegate's session in this mailbox has the delegate's `guid`. */
 export async function sessionEntries(
   context: AdminContext,
   { mailbox }: FoundMailbox,
@@ -78,8 +78,8 @@ export async function sessionEntries(
   return [...byHost].flatMap(([host, sessions]) =>
     sessions.map((session) => ({
       type: 'Session',
-      mailbox: session.userGuid === mailbox.guid ? mailbox.address : session.user,
-      guid: session.userGuid,
+      mailbox: mailbox.address,
+      guid: session.userGuid === mailbox.guid ? undefined : session.userGuid,
       name: `${session.protocol} from ${session.from}`,
       details: sessionDetails(host, session),
       sinceMs: session.sinceMs,

@@ -27,6 +27,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   Redirect: (mailbox, names) => `rules of ${mailbox} still redirect mail to ${names}`,
   AutoReply: (mailbox) => `the automatic replies of ${mailbox} stay on`,
   Script: (mailbox, names) => `the rules of ${mailbox} still run (script ${names})`,
+  CanOpenFolder: (mailbox) => `the user could share folders of ${mailbox}. Get-MailboxAccess shows who can read them`,
   DelegatedRule: (mailbox, names) => `the user could change the rules of ${mailbox}, which still send mail (${names})`,
 };
 
@@ -39,7 +40,14 @@ const suspensions = {
 const credentials: readonly AccessType[] = ['AppPassword', 'Passkey'];
 const userForwardings: readonly AccessType[] = ['UserForwarding', 'Redirect'];
 const rules: readonly AccessType[] = [...userForwardings, 'AutoReply'];
-const setByUser: readonly AccessType[] = [...credentials, 'FolderRight', ...rules, 'Script', 'DelegatedRule'];
+const setByUser: readonly AccessType[] = [
+  ...credentials,
+  'FolderRight',
+  ...rules,
+  'Script',
+  'CanOpenFolder',
+  'DelegatedRule',
+];
 const everything: readonly AccessType[] = [...setByUser, 'FullAccess', 'SendAs', 'Forwarding'];
 
 /** The types that an administrator may wrongly believe to have ended, for each kind of change. */
@@ -49,6 +57,7 @@ export const accessAfter = {
   credentialRemoval: setByUser,
   forwardingRemoval: userForwardings,
   ruleChange: rules,
+  replyRemoval: ['AutoReply'],
 } satisfies Record<string, readonly AccessType[]>;
 
 export async function warnOfRemainingAccess(
@@ -56,11 +65,8 @@ export async function warnOfRemainingAccess(
   found: FoundMailbox,
   types: readonly AccessType[],
 ): Promise<void> {
-  warn(
-    context,
-    found,
-    (await remaining(context, found)).filter(({ type }) => types.includes(type)),
-  );
+  const isRelevant = ({ type, mayShare }: AccessEntry) => types.includes(type) && mayShare !== false;
+  warn(context, found, (await remaining(context, found)).filter(isRelevant));
 }
 
 /** A delegate can have changed the mailbox's rules, and can hold folder rights besides full access. */
@@ -69,13 +75,9 @@ export async function warnOfFormerDelegate(
   opened: FoundMailbox,
   userGuid: string,
 ): Promise<void> {
-  const isHeld = ({ type, name, granteeGuid }: AccessEntry) =>
-    type === 'FolderRight' && (name === 'anyone' || granteeGuid === userGuid);
-  warn(
-    context,
-    opened,
-    (await remaining(context, opened)).filter((entry) => rules.includes(entry.type) || isHeld(entry)),
-  );
+  const isRelevant = ({ type, name, granteeGuid }: AccessEntry) =>
+    type === 'FolderRight' ? name === 'anyone' || granteeGuid === userGuid : rules.includes(type);
+  warn(context, opened, (await remaining(context, opened)).filter(isRelevant));
 }
 
 function warn(context: AdminContext, { mailbox: { address } }: FoundMailbox, entries: readonly AccessEntry[]): void {
@@ -86,9 +88,10 @@ function warn(context: AdminContext, { mailbox: { address } }: FoundMailbox, ent
     const [first] = group;
     if (first === undefined) continue;
     const state = sentences[first.type]?.(first.mailbox, namesOf(group));
-    const suspension = first.suspendedBy === undefined ? '' : suspensions[first.suspendedBy];
+    const suspension = first.suspendedBy === undefined || first.mayShare ? '' : suspensions[first.suspendedBy];
     const ending = endingOf(group.length > 1 ? { ...first, name: 'USER' } : first, address);
-    context.reportProgress(printable(`Warning: ${state}${suspension}. To end that, run ${ending}`));
+    const next = ending === null ? '' : `. To end that, run ${ending}`;
+    context.reportProgress(printable(`Warning: ${state}${suspension}${next}`));
   }
 }
 

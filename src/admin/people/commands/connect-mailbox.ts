@@ -7,6 +7,7 @@ import { declareCommand } from '../../command.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { roomFor } from '../../hosting/domain-use.ts';
 import { mailAddress, name } from '../../schemas.ts';
+import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
 import { type FoundRemoved, removedMailboxesIn } from '../people.ts';
 import { connectRemoved, moveSourcesIn, refuseLiveTwin, refuseUnlessLost } from '../removed-mailboxes.ts';
@@ -51,6 +52,7 @@ export const connectMailbox = declareCommand({
     for (const lost of await connectRemoved(context, chosen, { guid: mailbox.guid, address, ...within }))
       context.reportProgress(`Warning: the alias ${lost} is no longer available, and was not restored.`);
     const found = await findMailbox(context, mailbox.guid);
+    await warnOfRemainingAccess(context, found, accessAfter.accountChange);
     return [mailboxRow(found.group, found.mailbox)];
   },
 });

@@ -31,7 +31,7 @@ export const revokeMailboxAccess = declareCommand({
     const found = await findMailbox(context, identity);
     const { guid } = found.mailbox;
     // The sessions are listed first, because the revocation closes them. Those of delegates stay open.
-    const sessions = (await sessionEntries(context, found)).filter((session) => session.guid === guid);
+    const sessions = (await sessionEntries(context, found)).filter((session) => session.guid === undefined);
     const ended = await context.askActiveCopy(found.group.name, reviewMethods.revoke, { guid, ...scopeOf(context) });
     await warnOfRemainingAccess(context, found, accessAfter.revocation);
     return inListingOrder([...ended, ...sessions]).map((entry) => {

@@ -1,9 +1,11 @@
 /** Set-MailboxAutoReplyConfiguration: the absence note of somebody who could not set it himself. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { ruleMethods } from '../../../copy-api/rule-methods.ts';
 import { simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
 import { declareCommand } from '../../command.ts';
+import { accessAfter, warnOfRemainingAccess } from '../../people/access/remaining-access.ts';
 import { findMailbox } from '../../people/mailboxes.ts';
 import { DAY_MS, parseDay, parseTime } from '../../quantities.ts';
 import { lineOfText, name } from '../../schemas.ts';
@@ -63,6 +65,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
       answersOthers: audience && audience === 'All',
     };
     await context.askActiveCopy(group.name, ruleMethods.setSimpleRules, { address, absence });
+    if (state === 'Disabled') await warnOfRemainingAccess(context, { group, mailbox }, accessAfter.replyRemoval);
   },
 });
 

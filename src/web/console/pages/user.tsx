@@ -103,7 +103,11 @@ function Account({ user }: { user: Row }) {
 
 function AutoReply({ user }: { user: Row }) {
   const current = useQuery('Get-MailboxAutoReplyConfiguration', { Identity: user['Identity'] }).answer?.rows[0];
-  return current ? <SettingsPanel title="Automatic replies" task={editAutoReply(current)} /> : null;
+  if (current === undefined) return null;
+  // A script from a mail program can send replies while this state is Disabled.
+  const script = textOf(current['OtherScript']);
+  const before = script === '' ? {} : { "User's own script": script };
+  return <SettingsPanel title="Automatic replies" task={editAutoReply(current)} before={before} />;
 }
 
 function Delegates({ mailbox }: { mailbox: Row }) {

@@ -75,7 +75,7 @@ export function lockUser(user?: Row): Task {
     label,
     intro: isLocked
       ? 'The user can log in again.'
-      : 'The user cannot log in, open sessions end, and queued outbound mail is held. Incoming mail is still delivered.',
+      : "The user cannot log in, open sessions end, and queued outbound mail is held. Incoming mail is still delivered, and an administrator's forwarding continues.",
     fixed: { ...(user && onObject(user).fixed), AccountDisabled: !isLocked },
     submit: label,
     done: isLocked ? 'Account unlocked.' : 'Account locked.',
