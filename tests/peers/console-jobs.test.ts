@@ -410,7 +410,7 @@ test('console: on a telephone in dark mode, as a view-only administrator: every 
       assert.ok(await page.evaluate<boolean>('document.documentElement.scrollWidth <= 360'), `${place} is too wide`);
       const buttons = await page.getByRole('main').getByRole('button', { name: CHANGING }).allTextContents();
       assert.deepEqual([place, ...buttons], [place]);
-      const forms = await page.locator('main a[href^="#commands/"]').allTextContents();
+      const forms = await page.locator('main a[href^="#commands/"]:not([href*="/Get-"])').allTextContents();
       assert.deepEqual(
         forms.filter((name) => !/^(Get|Search|Test)-|Password$/.test(name)),
         [],

@@ -122,7 +122,7 @@ test('documents: every other use of the program: has words that it knows', async
 test('documents: every script and group of tests that is named: exists', () => {
   const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
   const named = ['README.md', 'STYLE.md', 'docs/testing.md', 'docs/performance.md', 'docs/install.md'].flatMap((path) =>
-    [...readFileSync(path, 'utf8').matchAll(/npm run ([a-z:]+)/g)].map(([, name = '']) => name),
+    [...readFileSync(path, 'utf8').matchAll(/npm run ([a-z:-]+)/g)].map(([, name = '']) => name),
   );
   assert.deepEqual(
     named.filter((name) => !Object.hasOwn(scripts, name)),
