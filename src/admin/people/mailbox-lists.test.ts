@@ -14,14 +14,14 @@ class Crowded extends FakeCluster {
   readonly store = makeWorld().store;
   readonly #handlers = handlersOver(this.store);
   isOfLastRelease = false;
-  /** How many mailboxes each answer had. */
+  /** How many mailboxes each answer of a listing had. */
   told: number[] = [];
 
   override askActiveCopy<Q, A>(_storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
     const ask = async (name: string, body: Uint8Array): Promise<Buffer> => {
       if (this.isOfLastRelease && method.level > 6) throw new Problem('UnknownMethod', `There is no ${name}`);
       const answer = Buffer.from((await this.#handlers[name]?.(Buffer.from(body), 'hub')) ?? '');
-      this.told.push(String(answer).split('"guid"').length - 1);
+      if (name !== 'redirect-targets') this.told.push(String(answer).split('"guid"').length - 1);
       return answer;
     };
     return call({ ask }, method, question);
@@ -66,7 +66,11 @@ test('lists of mailboxes: the active copy is of the last release: the same rows'
     cluster.isOfLastRelease = false;
     const rows = await cluster.rows(command, parameters);
     cluster.isOfLastRelease = true;
-    assert.deepEqual(await cluster.rows(command, parameters), rows);
+    const unknown = command === 'Get-Mailbox' && { UserForwardingAddresses: null };
+    assert.deepEqual(
+      await cluster.rows(command, parameters),
+      rows.map((row) => ({ ...row, ...unknown })),
+    );
     assert.ok(rows.length > 0 && rows.every((row) => row['ItemCount'] === 0));
   }
 });
