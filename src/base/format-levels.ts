@@ -109,6 +109,8 @@ export const neededLevel = {
   comparedVotes: 8,
   /** Branches in the archive, and checksums and clock readings in its names. */
   archiveBranches: 8,
+  /** Hubs ask a sender's storage group by GUID whether the account is locked, and count forwarded recipients there. */
+  senderAccounts: 8,
   /** The rights of a user on a folder refer to that user's GUID, and move with the folder. */
   grantedRights: 8,
   /** Members, forwarding targets and queued mail name their recipients by GUID. */

@@ -4,6 +4,10 @@ export const directoryLimits = {
   maxAccountsAtOnce: 250,
   /** Messages of locked accounts that one question of a hub passes over. */
   maxLockedPassedOver: 500,
+  /** How long a copy trusts a hub's report that an account in another storage group is locked. */
+  reportedHoldMs: 30_000,
+  /** How often a submission follows groups and forwardings into further storage groups to count its recipients. */
+  maxTargetRounds: 8,
   connectTimeoutMs: 1_000,
   /** A lost channel is tried again after this, doubled with every failure up to the next bound. */
   reconnectMinMs: 50,

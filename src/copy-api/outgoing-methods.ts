@@ -5,9 +5,10 @@ import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, text } from '../base/wire/schemas.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
 import { outgoingLimits } from '../mail/transit/outgoing.ts';
-import { byCommands, byHubs, byNodes } from './copy-protocol.ts';
+import { byCommands, byHubs, byNodes, mailboxGuid } from './copy-protocol.ts';
 import { domainList } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
+import { holdReason } from './sender-methods.ts';
 import { connectorSchema, signingKeySchema } from './settings-methods.ts';
 
 /** A hub asks every second; a takeover in between, and a busy machine, must not cost it its work. */
@@ -41,6 +42,14 @@ const workSchema = v.strictObject({
   recipients: list(v.string(), deliveryLimits.maxRecipients),
   /** Of mail without `arrival` that was not written here, from format level 7 on. */
   trace: v.optional(v.string()),
+  /** What the hub checks before it sends to external recipients (sender-methods.ts), from format level 8 on. */
+  checks: v.optional(
+    v.strictObject({
+      /** Accounts of other storage groups whose lock holds the message. */
+      accounts: v.array(mailboxGuid),
+      countsFor: v.optional(v.strictObject({ guid: mailboxGuid, messageKey: v.string() })),
+    }),
+  ),
   /** How it arrives in mailboxes here; absent when it is for other domains only. */
   arrival: v.optional(
     v.strictObject({
@@ -130,6 +139,9 @@ export const outgoingMethods = {
         sender: v.string(),
         acceptedMs: v.number(),
         sizeBytes: v.number(),
+        hold: v.optional(holdReason),
+        /** Accounts of other storage groups whose lock holds the message. */
+        accountsElsewhere: v.optional(v.array(mailboxGuid)),
         recipients: v.array(
           v.object({
             address: v.string(),

@@ -4,9 +4,14 @@
  */
 import type { QuestionOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
+import { senderMethods } from '../copy-api/sender-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
+import { deliveryLimits } from '../mail/transit/delivery.ts';
+import { addressIn } from '../mail/transit/recipient-reference.ts';
 import type { SendingVerdict } from '../store/people/plan-account.ts';
+import { listedMailbox } from './locator.ts';
 
 /**
  * A message that no copy can count is allowed: it goes into the hub's queue as ever. That is one for each connection,
@@ -17,4 +22,32 @@ export async function askToCountSent(
   question: QuestionOf<typeof mailMethods.countSent>,
 ): Promise<SendingVerdict> {
   return (await tryActive(finder, mailMethods.countSent, question))?.verdict ?? 'allowed';
+}
+
+/**
+ * The external addresses that local recipients reach by groups and forwardings, across storage groups. It does not wait
+ * for a storage group: a recipient that is missed here is counted before the message leaves.
+ */
+export async function askForExternalTargets(
+  finders: readonly CopyFinder[],
+  recipients: readonly string[],
+  isOurs: (address: string) => boolean,
+): Promise<readonly string[]> {
+  const seen = new Set(recipients);
+  let local = [...seen];
+  for (let round = 0; round < directoryLimits.maxTargetRounds && local.length > 0; round++) {
+    const byFinder = Map.groupBy(local, (recipient) => listedMailbox(finders, addressIn(recipient))?.finder);
+    const responses = await Promise.all([...byFinder].map(([finder, some]) => askForTargets(finder, some)));
+    const found = [...new Set(responses.flat()).difference(seen)].slice(0, deliveryLimits.maxRecipients);
+    for (const target of found) seen.add(target);
+    local = found.filter((target) => isOurs(addressIn(target)));
+  }
+  return [...seen.difference(new Set(recipients))].filter((target) => !isOurs(addressIn(target)));
+}
+
+async function askForTargets(finder: CopyFinder | undefined, all: readonly string[]): Promise<readonly string[]> {
+  // The copy has already said of most mailboxes that they forward nothing.
+  const recipients = all.filter((recipient) => finder?.active()?.takingEverything.has(addressIn(recipient)) === false);
+  if (recipients.length === 0) return [];
+  return (await tryActive(finder, senderMethods.targets, { recipients }))?.recipients ?? [];
 }

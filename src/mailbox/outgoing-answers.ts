@@ -29,9 +29,10 @@ export const outgoingAnswers: readonly CopyAnswer[] = [
   committed(outgoingMethods.results, (_, { id, results }, { outgoing }) => outgoing().results(id, results)),
   committed(outgoingMethods.queues, (_, __, { outgoing }) => outgoing().queues.queues()),
   committed(outgoingMethods.queuesOfSenders, (_, senders, { outgoing }) => outgoing().queues.queues(senders)),
-  committed(outgoingMethods.messages, (_, { limit, ...selection }, { outgoing }) =>
-    outgoing().queues.messages(selection, limit),
-  ),
+  committed(outgoingMethods.messages, async (_, { limit, ...selection }, { outgoing }) => {
+    const { queues, held } = outgoing();
+    return await queues.messages(selection, limit, (id, message) => held.describe(id, message));
+  }),
   committed(outgoingMethods.export, async (_, { messageId, from }, { outgoing }) => {
     const work = outgoing();
     const id = await work.queues.idOf(messageId);
@@ -40,7 +41,8 @@ export const outgoingAnswers: readonly CopyAnswer[] = [
     throw new Problem('MessageNotFound', `Cannot read message ${messageId}: it does not wait any more.`);
   }),
   committed(outgoingMethods.change, async (_, { action, ...selection }, { outgoing }) => {
-    const { queues } = outgoing();
+    const { queues, held } = outgoing();
+    if (action === 'retry') held.forgetReports();
     const changed = action === 'retry' ? queues.retry(selection) : queues.remove(selection, action === 'return');
     return { changed: await changed };
   }),

@@ -5,6 +5,7 @@
 
 import { type Clock, sleep } from '../base/clock.ts';
 import type { AnswerOf } from '../base/wire/method.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 import type { outgoingMethods } from '../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
@@ -86,9 +87,20 @@ export class OutgoingQueues {
     });
   }
 
-  async messages(selection: Selection, limit: number): Promise<readonly OutgoingMessage[]> {
-    const ids = (await this.#select(selection)).slice(0, limit);
-    return ids.flatMap((id) => this.#outbox.message(id) ?? []).map(withAddresses);
+  /** `describe` adds fields to each. */
+  async messages(
+    selection: Selection,
+    limit: number,
+    describe?: (id: number, message: OutgoingMessage) => object,
+  ): Promise<readonly OutgoingMessage[]> {
+    const messages: OutgoingMessage[] = [];
+    for (const id of (await this.#select(selection)).slice(0, limit)) {
+      const message = this.#outbox.message(id);
+      if (message !== undefined) messages.push({ ...withAddresses(message), ...describe?.(id, message) });
+      // Describing a message reads it from disk.
+      if (messages.length % directoryLimits.describedATurn === 0) await sleep(this.#clock, 0);
+    }
+    return messages;
   }
 
   /** In the outbox. */

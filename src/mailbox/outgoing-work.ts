@@ -17,7 +17,7 @@ import { parseMessage } from '../mail/message/mime.ts';
 import { encodeStructure } from '../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, MAILBOX_MOVED, REJECTED } from '../mail/transit/delivery.ts';
 import { asNamed, printReport } from '../mail/transit/delivery-report.ts';
-import { type DeliveryTrace, decodeTrace, hasAllNames } from '../mail/transit/delivery-trace.ts';
+import { type DeliveryTrace, decodeTrace, hasAllNames, responseTrace } from '../mail/transit/delivery-trace.ts';
 import { departureOf, namedDomain } from '../mail/transit/departure.ts';
 import { missingFields } from '../mail/transit/missing-fields.ts';
 import { originOf } from '../mail/transit/origin.ts';
@@ -38,7 +38,7 @@ import type { MailSite } from '../mail/transit/site.ts';
 import { printTraceHeader } from '../mail/transit/trace-header.ts';
 import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
 import type { MailStore } from '../store/mail-store.ts';
-import { isOfLockedAccount } from './held-mail.ts';
+import { HeldMail } from './held-mail.ts';
 import { OutgoingIndex } from './outgoing-index.ts';
 import { OutgoingLeases } from './outgoing-leases.ts';
 import { isBacklog, OutgoingPace } from './outgoing-pace.ts';
@@ -74,6 +74,7 @@ export class OutgoingWork {
   readonly #index: OutgoingIndex;
   readonly #pace = new OutgoingPace();
   readonly queues: OutgoingQueues;
+  readonly held: HeldMail;
 
   /** When the copy begins to serve. */
   constructor(options: OutgoingWorkOptions) {
@@ -85,11 +86,13 @@ export class OutgoingWork {
       clock,
       freeFromMs: (id) => this.#leases.formerlyUntilMs(id),
     });
+    this.held = new HeldMail(store, clock);
     this.queues = new OutgoingQueues(store.outbox, this.#index, clock, (id) => this.#trackRemoval(id));
   }
 
   async take(hub: string, request: TakeRequest): Promise<{ kept: readonly number[]; work: OutgoingWorkItem[] }> {
     this.#index.readOn();
+    await this.held.storeSubmitters();
     await this.#report();
     const { kept, freed } = this.#leases.claim(hub, request.holding);
     for (const id of freed) this.#index.free(id);
@@ -110,17 +113,18 @@ export class OutgoingWork {
       const message = this.#leases.isFree(id) ? this.#options.store.outbox.message(id) : undefined;
       if (message === undefined) continue;
       const due = recipientsDue(message, this.#timeOf(message));
-      const recipients = due.filter((address) => places.isFree(domainOf(address)));
-      const isLocked = isOfLockedAccount(this.#options.store, id, message);
-      if (isLocked) locked += 1;
-      if (isLocked || recipients.length === 0) {
+      const free = due.filter((address) => places.isFree(domainOf(address)));
+      const released = this.held.release(id, message, free);
+      const { recipients } = released;
+      if (recipients.length < free.length) locked += 1;
+      if (recipients.length === 0) {
         this.#index.lookAgain(id);
         continue;
       }
       this.#leases.grant(hub, id);
       this.#pace.give(domain, waiting);
       const { id: messageId, sender } = message;
-      work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, recipients, ...this.#arrivalOf(id, message) });
+      work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, ...released, ...this.#arrivalOf(id, message) });
       places.take([...new Set(recipients.map(domainOf))]);
       leftBytes -= step.sizeBytes;
     }
@@ -270,7 +274,7 @@ export class OutgoingWork {
       acceptedMs: nowMs,
       sender: '',
       recipients: [referenceOrAddress(message.sender, trace.senderGuid)],
-      trace: '',
+      trace: responseTrace(trace),
       bytes,
       structure: encodeStructure(parseMessage(bytes)),
     };

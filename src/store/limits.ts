@@ -207,5 +207,7 @@ export const MAX_REDIRECT_HOPS = 10;
 export const MAX_MARK_MS = 61 * 24 * HOUR_MS;
 /** A move carries so many marks of a mailbox, those that last longest. */
 export const MAX_MOVED_MARKS = 20_000;
+/** How long an account remembers which recipients of a message it has counted: beyond the default retries. */
+export const COUNTED_MARK_MS = 3 * 24 * HOUR_MS;
 /** Ended marks that one record clears away, beyond as many as it brings. */
 export const MARKS_PURGED_AT_ONCE = 8;

@@ -33,11 +33,18 @@ import { passOnLeftBehind } from './queue/left-behind.ts';
 import { OwedReports } from './queue/owed-reports.ts';
 import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue/queue.ts';
 import { Redelivery } from './queue/redelivery.ts';
-import { Acceptance, type AcceptedRecipient, type IncomingMessage, type Verdict } from './reception/acceptance.ts';
+import {
+  Acceptance,
+  type AcceptanceOptions,
+  type AcceptedRecipient,
+  type IncomingMessage,
+  type Verdict,
+} from './reception/acceptance.ts';
 import { DeliveryIds } from './reception/delivery-id.ts';
 import { InternalRelay } from './reception/internal-relay.ts';
-import { refusalByLimits } from './reception/sending-limit.ts';
+import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
+import { Clearance } from './sending/clearance.ts';
 import { Departures } from './sending/departures.ts';
 import type { MailSigner } from './sending/mail-signer.ts';
 import { OutgoingSender, type OutgoingTransport } from './sending/outgoing-sender.ts';
@@ -151,8 +158,15 @@ export class HubCore {
     this.#options = options;
     this.#directory = directory;
     this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
-    this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn, departures, relay };
-    this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), clock, logger });
+    const finders = () => [...this.#ways.values()].map(({ finder }) => finder);
+    const limits = () => options.settings?.().sendingLimits ?? noSendingLimits;
+    const clearance = new Clearance({ finders, limits });
+    this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn, departures, clearance, relay };
+    const knowsGuids = () => (options.formatLevel?.() ?? 0) >= neededLevel.senderAccounts;
+    const rules = { finders, limits, knowsGuids, isOurs: (address: string) => sendingOn.isOurs(address) };
+    const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
+      refusalOfSubmission(message, delivery, rules);
+    this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), refusalOf, clock, logger });
   }
 
   /** `mayRelay`: the sender has logged in. */
@@ -210,11 +224,6 @@ export class HubCore {
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {
-    const finderOf = (storageGroup: string) => this.#ways.get(storageGroup)?.finder;
-    const limits =
-      message.login === undefined ? undefined : (this.#options.settings?.().sendingLimits ?? noSendingLimits);
-    const refusal = limits && (await refusalByLimits(message, limits, finderOf));
-    if (refusal !== undefined) return refusal;
     const verdict = await this.#acceptance.accept(this.#withGuids(message));
     const groups = new Set(message.recipients.flatMap((each) => (each.isOutgoing ? each.storageGroup : [])));
     for (const storageGroup of groups) this.#ways.get(storageGroup)?.sender?.wake();
@@ -323,13 +332,14 @@ interface Common {
   readonly reports: OwedReports;
   readonly sendingOn: SendingOn;
   readonly departures: Departures;
+  readonly clearance: Clearance;
   readonly relay: InternalRelay;
 }
 
 async function openWay(
   group: HubStorageGroup,
   options: HubCoreOptions,
-  { queues, shadows, reports, sendingOn, departures, relay }: Common,
+  { queues, shadows, reports, sendingOn, departures, clearance, relay }: Common,
 ): Promise<Way> {
   const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
@@ -360,7 +370,18 @@ async function openWay(
     finder,
     sender:
       transport &&
-      new OutgoingSender({ finder, transport, sendingOn, departures, relay, signer, openFile, clock, logger }),
+      new OutgoingSender({
+        finder,
+        transport,
+        sendingOn,
+        departures,
+        clearance,
+        relay,
+        signer,
+        openFile,
+        clock,
+        logger,
+      }),
   };
 }
 

@@ -17,6 +17,7 @@ import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { reviewMethods } from '../../copy-api/review-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
+import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { Claim } from '../../store/people/address-claims.ts';
@@ -213,6 +214,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   withDomains(people.changeMembers),
   rule(queues, (_, ask, { domains }) => ask(queuesOfSenders, domains)),
   rule(messages, (question, ask, { domains }) => ask(messages, { ...question, senders: domains })),
+  // Get-Message asks about the GUIDs in the response above, and the response names no address.
+  rule(senderMethods.states, (question, ask) => ask(senderMethods.states, question)),
   rule(change, (question, ask, { domains }) => ask(change, { ...question, senders: domains })),
   rule(placementMethods.claimPlaces, (wishes, ask, view) => {
     mustBeOwn(view, ...wishes.map(({ address }) => address));

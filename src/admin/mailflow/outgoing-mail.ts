@@ -9,6 +9,7 @@ import { isoTime, quoted, type StorageGroup, storageGroupsOf } from '../objects.
 import { changeOrganisation } from '../organisation.ts';
 import { printSize } from '../quantities.ts';
 import { isDomain, name } from '../schemas.ts';
+import { holdTexts, withHolds } from './held-messages.ts';
 
 type Queue = AnswerOf<typeof outgoingMethods.queues>[number];
 type Message = AnswerOf<typeof outgoingMethods.messages>[number];
@@ -61,7 +62,7 @@ export async function listMessages(
   const groups = storageGroupsOf(await context.register());
   const ask = asking(context, outgoingMethods.messages, { ...selection, limit });
   const all = await listEach(context, groups, ask);
-  return all.toSorted((left, right) => left.acceptedMs - right.acceptedMs).slice(0, limit);
+  return await withHolds(context, all.toSorted((left, right) => left.acceptedMs - right.acceptedMs).slice(0, limit));
 }
 
 /** The storage group whose outbox has it. Problem('MessageNotFound') */
@@ -135,9 +136,10 @@ export const messageColumns: readonly Column[] = [
   { name: 'DateReceived', type: 'time', description: 'When it was accepted.' },
   { name: 'NextRetryTime', type: 'time', description: 'The time of its next retry.' },
   { name: 'LastError', type: 'text', description: 'The last reply for a pending recipient.' },
+  { name: 'HoldReason', type: 'text', description: 'Why it is held for some or all recipients; null if it is not.' },
 ];
 
-export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs }: Message): Row {
+export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs, hold }: Message): Row {
   const waiting = recipients.filter(({ state }) => state === 'waiting');
   const tried = waiting.filter(({ attempts }) => attempts > 0);
   const nextMs = tried.length === 0 ? null : Math.min(...tried.map(({ nextAttemptMs }) => nextAttemptMs));
@@ -150,5 +152,6 @@ export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs }: Me
     DateReceived: isoTime(acceptedMs),
     NextRetryTime: isoTime(nextMs),
     LastError: lastReply ?? null,
+    HoldReason: hold === undefined ? null : holdTexts[hold],
   };
 }

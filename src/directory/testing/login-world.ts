@@ -103,6 +103,6 @@ export async function moveMailbox(guid: string, from: StorageGroup, to: StorageG
   await to.migrate();
   await to.arriving.prepare(mailbox, 'First');
   assert.ok(await from.departing.leave(guid, digest, 'Second'));
-  await to.arriving.arrive(mailbox);
+  await to.arriving.arrive(from.departing.describe(guid).mailbox);
   return to.mailboxByAddress(mailbox.address)?.id ?? assert.fail();
 }

@@ -9,7 +9,13 @@
 import { domainToASCII } from 'node:url';
 import { formatMessageDate } from '../internal-date.ts';
 import { findHeaderEnd } from '../message/header.ts';
-import { type OutgoingMessage, type OutgoingRecipient, type ReportDue, timesOf } from './outgoing.ts';
+import {
+  type OutgoingMessage,
+  type OutgoingRecipient,
+  OVER_SENDING_LIMIT,
+  type ReportDue,
+  timesOf,
+} from './outgoing.ts';
 import { addressIn } from './recipient-reference.ts';
 
 export interface ReportFacts {
@@ -44,6 +50,7 @@ export function asNamed(
   const shown = recipients.map((each) => {
     const address = nameOf(addressIn(each.address));
     if (address === undefined) return { ...each, address: addressIn(each.address) };
+    if (each.lastReply === OVER_SENDING_LIMIT) return { ...each, address };
     const codes = CODES.exec(each.lastReply)?.[0] ?? '';
     return { ...each, address, lastReply: `${codes.replace('-', ' ').trim()} ${PASSED_ON}`.trim() };
   });

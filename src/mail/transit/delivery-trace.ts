@@ -21,7 +21,7 @@ export interface DeliveryTrace {
   readonly redirects?: number | undefined;
   /**
    * The GUID of the account that logged in to submit the message; for a delegate, the delegate's own. It stays with the
-   * message through groups, forwardings and redirects. Absent without a login, below format level 7, and in mail that
+   * message through groups, forwardings and redirects (see also responseTrace). Absent without a login, below format level 7, and in mail that
    * an earlier version accepted or forwarded.
    */
   readonly submitter?: string | undefined;
@@ -61,6 +61,11 @@ export function encodeTrace(trace: DeliveryTrace): string {
     if (isLine && Buffer.byteLength(text + line) <= deliveryLimits.maxTraceBytes) text += line;
   }
   return text;
+}
+
+/** The trace of a bounce or an automatic reply. It keeps the submitter, so that its redirects count for her. */
+export function responseTrace({ submitter }: DeliveryTrace): string {
+  return encodeTrace({ received: '', names: new Map(), submitter });
 }
 
 /** False where a name may have been left out. */

@@ -47,3 +47,16 @@ export function withFallbacks(
   const recipients = skipped.map((each, index) => (bounced.has(index) ? { ...each, told: 'nothing' as const } : each));
   return { ...message, recipients: [...recipients, ...keepers.values().map(newRecipient)], fallbacks: pending };
 }
+
+/** A mailbox that kept no copy gets the message after all when a sending limit has stopped one of its `targets`. */
+export function withKeepers(
+  message: OutgoingMessage,
+  targets: ReadonlySet<string>,
+  newRecipient: (address: string) => OutgoingRecipient,
+): OutgoingMessage {
+  if (message.fallbacks === undefined || targets.size === 0) return message;
+  const addresses = message.recipients.map(({ address }) => address);
+  const due = message.fallbacks.filter(({ recipients }) => recipients.some((at) => targets.has(addresses[at] ?? '')));
+  const keepers = new Set(due.flatMap(({ keeper }) => keeper ?? [])).difference(new Set(addresses));
+  return { ...message, recipients: [...message.recipients, ...keepers.values().map(newRecipient)] };
+}

@@ -9,7 +9,7 @@
 
 import { canonicalDomain } from '../address.ts';
 import { type Delivery, deliveryLimits, sizeOf } from './delivery.ts';
-import { type Fallback, indexFallbacks, withFallbacks } from './fallbacks.ts';
+import { type Fallback, indexFallbacks, withFallbacks, withKeepers } from './fallbacks.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -34,6 +34,10 @@ export const defaultSendingTimes: SendingTimes = { delayedAfterMs: 4 * HOUR_MS, 
 
 export const AT_ONCE = 0;
 
+/** The result for recipients that a group, a forwarding or a redirect has added beyond the submitter's limits. */
+export const OVER_SENDING_LIMIT =
+  "550 5.7.1 Not forwarded: the sender's account has reached its limit of external recipients";
+
 export interface OutgoingRecipient {
   /** A reference (recipient-reference.ts). */
   readonly address: string;
@@ -47,6 +51,8 @@ export interface OutgoingRecipient {
   readonly told: 'nothing' | 'delayed' | 'failed';
   /** It has failed because no mailbox or group answers to it any more (fallbacks.ts). */
   readonly isGone?: true;
+  /** The GUID of the mailbox whose script has queued the redirect or reply, from format level 8 on. */
+  readonly ruleOwner?: string;
 }
 
 export interface OutgoingMessage {
@@ -64,6 +70,8 @@ export interface OutgoingMessage {
    * one under which the message came here, so nobody has it twice who was also named besides.
    */
   readonly originalId?: string;
+  /** The submitter's GUID, for held mail whose trace has none (mailbox/held-mail.ts). */
+  readonly submitter?: string;
   /** Of mail that groups, forwardings and redirects pass on, from format level 8 on. */
   readonly fallbacks?: readonly Fallback[];
 }
@@ -116,7 +124,8 @@ export function afterAttempt(
     return result === undefined ? recipient : afterResult(recipient, result, message, nowMs);
   });
   const gone = new Set(results.flatMap(({ address, isGone }) => (isGone ? address : [])));
-  return withFallbacks({ ...message, recipients }, gone, newRecipient);
+  const limited = new Set(results.flatMap(({ address, reply }) => (reply === OVER_SENDING_LIMIT ? address : [])));
+  return withFallbacks(withKeepers({ ...message, recipients }, limited, newRecipient), gone, newRecipient);
 }
 
 function afterResult(

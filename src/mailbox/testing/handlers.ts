@@ -5,9 +5,10 @@ import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
 import type { CopyStore } from '../committed.ts';
 import { copyAnswers } from '../copy-service.ts';
+import type { OutgoingWork } from '../outgoing-work.ts';
 
-export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandler>> {
-  const outgoing = () => assert.fail('mail that leaves needs a CopyService');
+export function handlersOver(store: CopyStore, work?: OutgoingWork): Readonly<Record<string, RpcHandler>> {
+  const outgoing = () => work ?? assert.fail('mail that leaves needs a CopyService');
   return handlersOf(
     copyAnswers,
     () => undefined,

@@ -99,6 +99,7 @@ export class MemoryStore implements CopyStore {
       page: () => ({ owners: [], next: null }),
       migrate: async () => undefined,
     },
+    sending: { find: () => undefined, ownerAt: () => undefined, count: async () => 'allowed', targetsOf: () => [] },
     withGuid: () => undefined,
     change: async () => undefined,
     addressesOf: () => [],

@@ -32,6 +32,7 @@ interface Onward {
   /** By reference: what the envelope names instead. */
   readonly names: Map<string, string>;
   readonly fallbacks: Fallback<string>[];
+  readonly ruleOwners?: Map<string, string>;
 }
 
 export class Audience {
@@ -40,11 +41,14 @@ export class Audience {
   readonly #shares = new Map<number, Share>();
   /** By groups and forwardings to other storage groups and domains, and by the redirects of scripts. */
   readonly #elsewhere: Onward = { names: new Map(), fallbacks: [] };
-  readonly #redirected: Onward = { names: new Map(), fallbacks: [] };
-  readonly #replies: Delivery[] = [];
+  readonly #redirected: Onward = { names: new Map(), fallbacks: [], ruleOwners: new Map() };
+  /** By mailbox. */
+  readonly #replies = new Map<number, Leaving>();
 
-  has(mailboxId: number): boolean {
-    return this.#shares.has(mailboxId);
+  /** One that only forwards the message can still get it as a keeper. */
+  has(mailboxId: number, orForwards = false): boolean {
+    const share = this.#shares.get(mailboxId);
+    return share !== undefined && (orForwards || share.fate.forwarding !== 'only');
   }
 
   hasRoom({ formatLevel }: Present, mailboxes: number, away: readonly string[]): boolean {
@@ -56,28 +60,29 @@ export class Audience {
 
   /** For what scripts send. */
   room(): { replies: number; redirects: number } {
-    const replies = MAX_DELIVERY_REPLIES - this.#replies.length;
+    const replies = MAX_DELIVERY_REPLIES - this.#replies.size;
     return { replies, redirects: deliveryLimits.maxRecipients - this.#redirected.names.size };
   }
 
   add(shares: readonly Share[], away: readonly string[], name: string, fallbacks: readonly Fallback<string>[]): void {
     for (const share of shares) {
-      const { filed, redirects, reply } = share.fate;
-      this.#shares.set(share.mailbox.id, share);
+      const { filed, redirects, ownRedirects = [], reply, forwarding } = share.fate;
+      const { id, guid } = share.mailbox;
+      this.#shares.set(id, share);
       this.destinations.push(...destinationsOf(share));
       for (const address of redirects) this.#sendOn(this.#redirected, address, name);
-      for (const address of filed.length === 0 ? redirects : [])
+      for (const address of ownRedirects) this.#redirected.ruleOwners?.set(address, guid);
+      for (const address of filed.length === 0 && forwarding !== 'only' ? redirects : [])
         this.#redirected.fallbacks.push({ recipients: [address], keeper: keeperReference(share.mailbox) });
-      if (reply !== undefined) this.#replies.push(reply);
+      if (reply !== undefined) this.#replies.set(id, leavingReply(reply, guid));
     }
     for (const address of away) this.#sendOn(this.#elsewhere, address, name);
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 
   facts(present: Present, delivery: Delivery): readonly Fact[] {
-    const replies = this.#replies.map((reply): Leaving => ({ delivery: reply, originalId: reply.deliveryId }));
     const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(present, delivery, each, hops));
-    const facts = [...planLeaving(present, [...onward, ...replies])];
+    const facts = [...planLeaving(present, [...onward, ...this.#replies.values()])];
     const bodyId = present.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
     const marks = [...this.#shares.values()].flatMap(({ fate }) => fate.marks);
     if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(present.wallMs), marks });
@@ -115,9 +120,15 @@ export class Audience {
   }
 }
 
+function leavingReply(reply: Delivery, guid: string): Leaving {
+  const ruleOwners = new Map(reply.recipients.map((recipient) => [recipient, guid]));
+  return { delivery: reply, originalId: reply.deliveryId, ruleOwners };
+}
+
 function destinationsOf({ mailbox: { address }, fate, name: via }: Share): readonly Destination[] {
-  const { filed, redirects, rejection, notes } = fate;
-  const dropped = filed.length + redirects.length === 0 ? [rejection ? 'rejected' : 'discarded'] : [];
+  const { filed, redirects, rejection, notes, forwarding } = fate;
+  const isDropped = filed.length + redirects.length === 0 && forwarding !== 'only';
+  const dropped = isDropped ? [rejection ? 'rejected' : 'discarded'] : [];
   return [
     ...notes.map((detail) => ({ address, via, kind: 'note', detail }) as const),
     ...filed.map(({ folder }) => ({ address, via, kind: 'filed', folder: folder.name }) as const),
@@ -130,7 +141,7 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
  * has been redirected since is another. `moreHops`: 1 for a redirect.
  */
 function onwardOf(present: Present, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
-  const { names } = onward;
+  const { names, ruleOwners } = onward;
   if (names.size === 0) return [];
   const recipients = [...names.keys()].sort();
   const before = decodeTrace(delivery.trace);
@@ -141,5 +152,12 @@ function onwardOf(present: Present, delivery: Delivery, onward: Onward, moreHops
   const byAddress = new Map(names.entries().map(([reference, via]) => [addressIn(reference), via]));
   const trace = encodeTrace({ ...before, names: byAddress, redirects });
   const fallbacks = present.formatLevel >= neededLevel.recipientGuids ? onward.fallbacks : undefined;
-  return [{ delivery: { ...delivery, deliveryId, recipients, trace }, originalId: delivery.deliveryId, fallbacks }];
+  return [
+    {
+      delivery: { ...delivery, deliveryId, recipients, trace },
+      originalId: delivery.deliveryId,
+      fallbacks,
+      ruleOwners,
+    },
+  ];
 }

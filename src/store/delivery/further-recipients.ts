@@ -37,6 +37,9 @@ export interface FoundRecipients {
   readonly fallbacks: readonly Fallback<string>[];
 }
 
+/** Asked once for each mailbox with a forwarding. `isKept`: it gets the message itself too. */
+export type ForwardingGate = (mailbox: Mailbox, isKept: boolean) => boolean;
+
 /** The live mailbox or group of this storage group that a reference means. */
 export function mailboxFor(queries: Queries, reference: string): Mailbox | undefined {
   const guid = guidIn(reference);
@@ -48,9 +51,14 @@ export function mailboxFor(queries: Queries, reference: string): Mailbox | undef
 /**
  * The mailboxes whose inbox gets what is sent to these mailboxes and groups, each once, however groups and forwardings
  * are nested. A mailbox whose forwarding reaches nobody keeps the mail. Undefined: they are too many for one message.
- * `isSpam`: no mailbox forwards it.
+ * `isSpam`: no mailbox forwards it. A mailbox for which `mayForward` is false gets the mail itself.
  */
-export function recipientsOf(queries: Queries, ids: readonly number[], isSpam = false): FoundRecipients | undefined {
+export function recipientsOf(
+  queries: Queries,
+  ids: readonly number[],
+  isSpam = false,
+  mayForward?: ForwardingGate,
+): FoundRecipients | undefined {
   const mailboxes: Mailbox[] = [];
   const elsewhere = new Set<string>();
   const fallbacks: Fallback<string>[] = [];
@@ -63,7 +71,12 @@ export function recipientsOf(queries: Queries, ids: readonly number[], isSpam = 
     const recipients = (isSpam && !isGroup ? undefined : queries.people.recipientsOf(id)) ?? NO_RECIPIENTS;
     const targets = targetsOf(queries, recipients);
     const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets);
-    if (relied?.length === 0) mailboxes.push(mailbox);
+    const isKept = relied?.length === 0;
+    if (!isGroup && recipients !== NO_RECIPIENTS && mayForward?.(mailbox, isKept) === false) {
+      mailboxes.push(mailbox);
+      continue;
+    }
+    if (isKept) mailboxes.push(mailbox);
     else if (relied !== undefined) fallbacks.push({ recipients: relied, keeper: keeperReference(mailbox) });
     for (const reference of targets.away) elsewhere.add(reference);
     if (mailboxes.length > MAX_DELIVERY_INBOXES || elsewhere.size > deliveryLimits.maxRecipients) return undefined;

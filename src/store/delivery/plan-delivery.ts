@@ -42,7 +42,7 @@ import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience, type Share } from './audience.ts';
 import { deliveredWithHeads } from './delivery-facts.ts';
-import { mailboxFor, recipientsOf } from './further-recipients.ts';
+import { type ForwardingGate, mailboxFor, recipientsOf } from './further-recipients.ts';
 
 const WHY = {
   MailboxFull: 'the mailbox is full',
@@ -132,44 +132,80 @@ function planRecipient(
   served: ReadonlySet<number>,
   audience: Audience,
 ): DeliveryResult {
-  const { recipient, name, fields, sizeBytes, isJunk, hops } = incoming;
+  const { recipient, name, sizeBytes, isJunk } = incoming;
   const plain = present.plain.byAddress(recipient);
   const named = plain ?? mailboxFor(present.queries, recipient);
   const isFinal = named !== undefined && (named === plain || isKeeper(recipient));
-  const found = isFinal ? withInboxes(present, [named]) : recipientsWithInbox(present, named, isJunk);
+  const planner = new SharePlanner(present, incoming, named, audience.room());
+  const found = isFinal
+    ? withInboxes(present, [named])
+    : recipientsWithInbox(present, named, isJunk, planner.mayForward);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
   const { recipients, away } = found;
   if (recipients.length + away.length === 0) return withoutMailbox(present, recipient, served);
   const missing = recipients.filter(({ mailbox }) => !served.has(mailbox.id));
-  if (missing.length + away.length === 0) return { recipient, outcome: 'duplicate' };
+  const forwarding = planner.onlyForwarding.filter(({ mailbox: { id } }) => !served.has(id) && !audience.has(id, true));
+  if (missing.length + away.length === 0) {
+    if (audience.hasRoom(present, forwarding.length, [])) audience.add(forwarding, [], name, []);
+    return { recipient, outcome: 'duplicate' };
+  }
   const added = missing.filter(({ mailbox }) => !audience.has(mailbox.id));
-  if (!audience.hasRoom(present, added.length, away)) return refused(recipient, 'TooManyAtOnce', WHY.TooManyAtOnce);
+  if (!audience.hasRoom(present, added.length + forwarding.length, away))
+    return refused(recipient, 'TooManyAtOnce', WHY.TooManyAtOnce);
   const isForAll = added.length === recipients.length && away.length === 0;
   const problem = isForAll && plain === undefined ? problemOfAll(present, added, sizeBytes) : undefined;
   if (problem !== undefined) return refused(recipient, problem, WHY[problem]);
   const whyNot = away.length === 0 ? undefined : whyNotOut(present, sizeBytes);
   if (whyNot !== undefined) return { recipient, outcome: 'refused', ...whyNot };
-  const room = audience.room();
-  const shares = added.map((each): Share => {
-    const { mailbox, inbox: folder } = isJunk ? withJunkFolder(present, each) : each;
-    const isNamed = mailbox.id === named?.id;
-    const namedAs = isNamed && isOwnName(present, mailbox, name) ? name : undefined;
-    const landing = { mailbox, folder, namedAs, sizeBytes, isJunk, hops, room };
-    const fate = incoming.fateOf(landing, { name, head: fields ?? NO_HEAD });
-    room.redirects -= fate.redirects.length;
-    if (fate.reply !== undefined) room.replies -= 1;
-    return {
-      mailbox,
-      fate,
-      recipient: recordedAs(present, mailbox, isNamed ? recipient : mailbox.address),
-      name,
-      fields,
-    };
-  });
+  const shares = added.map((each) => planner.shareOf(each));
   const reason = isForAll ? refusalBy(shares) : undefined;
   if (reason !== undefined) return { recipient, outcome: 'refused', code: REJECTED, message: reason };
-  audience.add(shares, away, name, fallbacksOf(found));
+  audience.add([...forwarding, ...shares], away, name, fallbacksOf(found));
   return { recipient, outcome: 'delivered' };
+}
+
+/** Runs the scripts of each mailbox that one envelope recipient reaches, once. */
+class SharePlanner {
+  /** Of the mailboxes that forward the message and keep no copy. */
+  readonly onlyForwarding: Share[] = [];
+  readonly #shares = new Map<number, Share>();
+  readonly #present: Present;
+  readonly #incoming: Incoming;
+  readonly #named: Mailbox | undefined;
+  readonly #room: ReturnType<Audience['room']>;
+
+  constructor(present: Present, incoming: Incoming, named: Mailbox | undefined, room: ReturnType<Audience['room']>) {
+    this.#present = present;
+    this.#incoming = incoming;
+    this.#named = named;
+    this.#room = room;
+  }
+
+  /** The organisation's script runs before an administrator's forwarding, and can stop it. */
+  readonly mayForward: ForwardingGate = (mailbox, isKept) => {
+    const [recipient] = withInboxes(this.#present, [mailbox]).recipients;
+    const share = recipient && this.shareOf(recipient, isKept ? 'copy' : 'only');
+    if (share?.fate.forwarding === 'only') this.onlyForwarding.push(share);
+    return share?.fate.forwarding !== 'stopped';
+  };
+
+  shareOf(each: Recipient, forwarding?: Landing['forwarding']): Share {
+    const known = this.#shares.get(each.mailbox.id);
+    if (known !== undefined) return known;
+    const [present, room] = [this.#present, this.#room];
+    const { recipient, name, fields, sizeBytes, isJunk, hops, fateOf } = this.#incoming;
+    const { mailbox, inbox: folder } = isJunk ? withJunkFolder(present, each) : each;
+    const isNamed = mailbox.id === this.#named?.id;
+    const namedAs = isNamed && isOwnName(present, mailbox, name) ? name : undefined;
+    const landing = { mailbox, folder, namedAs, sizeBytes, isJunk, hops, room, forwarding };
+    const fate = fateOf(landing, { name, head: fields ?? NO_HEAD });
+    room.redirects -= fate.redirects.length;
+    if (fate.reply !== undefined) room.replies -= 1;
+    const recorded = recordedAs(present, mailbox, isNamed ? recipient : mailbox.address);
+    const share = { mailbox, fate, recipient: recorded, name, fields };
+    this.#shares.set(mailbox.id, share);
+    return share;
+  }
 }
 
 /** Mail that is returned from a lost tail of the log finds its mailbox by this. */
@@ -244,10 +280,15 @@ interface Found {
 }
 
 /** Undefined: they are too many. Most mail goes nowhere else: that costs one look. */
-function recipientsWithInbox(present: Present, named: Mailbox | undefined, isJunk = false): Found | undefined {
+function recipientsWithInbox(
+  present: Present,
+  named: Mailbox | undefined,
+  isJunk = false,
+  mayForward?: ForwardingGate,
+): Found | undefined {
   if (named === undefined) return withInboxes(present, []);
   if (present.queries.people.recipientsOf(named.id) === undefined) return withInboxes(present, [named]);
-  const found = recipientsOf(present.queries, [named.id], isJunk);
+  const found = recipientsOf(present.queries, [named.id], isJunk, mayForward);
   return found && { ...withInboxes(present, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
 }
 

@@ -1,6 +1,7 @@
 /** Decides what is recorded of a message that goes into the outbox (outbox.ts). */
 
 import { assert } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import type { Fallback } from '../../mail/transit/fallbacks.ts';
 import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';
@@ -23,6 +24,8 @@ export interface Leaving {
   /** Under which people of other storage groups get it; absent for mail to other domains. */
   readonly originalId?: Buffer | undefined;
   readonly fallbacks?: readonly Fallback<string>[] | undefined;
+  /** By recipient: the GUID of the mailbox whose script has queued it. */
+  readonly ruleOwners?: ReadonlyMap<string, string> | undefined;
 }
 
 export function planOutgoing(
@@ -74,7 +77,7 @@ export function outboxOf({ queries }: Present): Folder | undefined {
 
 function acceptance(
   present: Present,
-  { delivery, originalId, fallbacks }: Leaving,
+  { delivery, originalId, ruleOwners, fallbacks }: Leaving,
   place: Pick<FactOf<'OutgoingAccepted'>, 'folderId' | 'uid' | 'bodyId'>,
 ): FactOf<'OutgoingAccepted'> {
   assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
@@ -87,5 +90,9 @@ function acceptance(
     originalId,
     fallbacks,
   );
-  return { type: 'OutgoingAccepted', ...message, ...place, state: encodeOutgoing(state) };
+  const recipients = state.recipients.map((each) => {
+    const ruleOwner = present.formatLevel < neededLevel.senderAccounts ? undefined : ruleOwners?.get(each.address);
+    return ruleOwner === undefined ? each : { ...each, ruleOwner };
+  });
+  return { type: 'OutgoingAccepted', ...message, ...place, state: encodeOutgoing({ ...state, recipients }) };
 }

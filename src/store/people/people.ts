@@ -25,6 +25,7 @@ import { type MailboxChange, planChange } from './plan-change.ts';
 import { planReturnOfMailbox } from './plan-people.ts';
 import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
 import { type References, StoredReferences } from './references.ts';
+import { type SenderAccounts, senderAccounts } from './sender-accounts.ts';
 
 /** What is left out stays. */
 export interface NameChange {
@@ -76,6 +77,8 @@ export interface People {
   readonly identities: Identities;
   /** Who gets into them without their passwords. */
   readonly access: MailboxAccess;
+  /** Their locks and sending limits, for outgoing mail. */
+  readonly sending: SenderAccounts;
   readonly claims: AddressClaims;
   /** How storage groups refer to each other's mailboxes and groups. */
   readonly references: References;
@@ -154,6 +157,7 @@ export class StoredPeople implements People {
   readonly access: MailboxAccess;
   readonly claims: AddressClaims;
   readonly references: References;
+  readonly sending: SenderAccounts;
   readonly #port: ChangePort;
   readonly #random: Random;
 
@@ -163,6 +167,7 @@ export class StoredPeople implements People {
     this.access = new StoredAccess(port, random);
     this.claims = new StoredClaims(port);
     this.references = new StoredReferences(port);
+    this.sending = senderAccounts(port);
     this.#port = port;
     this.#random = random;
   }

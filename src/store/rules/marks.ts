@@ -1,14 +1,14 @@
 /**
  * What the scripts of one mailbox remember from one message to the next: whom they answered, which ids they saw, and
- * which messages they redirected. The count of notices to the owner is a mark too. Keys are hashes, so the table
- * shows no address.
+ * which messages they redirected. The count of notices to the owner is a mark too, and so is each recipient that the
+ * sending limits have counted. Keys are hashes, so the table shows no address.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { MAX_MARK_MS } from '../limits.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
 
-export type MarkName = readonly ['answered' | 'seen' | 'redirected' | 'notified', ...string[]];
+export type MarkName = readonly ['answered' | 'seen' | 'redirected' | 'notified' | 'counted' | 'submitted', ...string[]];
 
 /** By which the clocks of two copies may differ. */
 const CLOCK_TOLERANCE_MS = 5 * 60_000;

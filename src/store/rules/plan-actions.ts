@@ -7,6 +7,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { parseFlag } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { INBOX } from '../../mail/mailbox-name.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import {
@@ -27,7 +28,7 @@ import {
 } from '../../mail/sieve/replies.ts';
 import { ScriptError, shown } from '../../mail/sieve/script-error.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
-import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { decodeTrace, responseTrace } from '../../mail/transit/delivery-trace.ts';
 import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import { isInSite, type MailSite } from '../../mail/transit/site.ts';
 import { DELIVERY_MEMORY_MS, MAX_REDIRECT_HOPS } from '../limits.ts';
@@ -50,6 +51,13 @@ export interface Filed {
 export interface Fate {
   readonly filed: readonly Filed[];
   readonly redirects: readonly string[];
+  /** The external ones among `redirects` that the user's script has asked for. A later lock holds them. */
+  readonly ownRedirects?: readonly string[];
+  /**
+   * Of a mailbox whose mail an administrator forwards. `stopped`: by the organisation's script. `only`: the mailbox
+   * keeps no copy, and this is what the scripts do besides.
+   */
+  readonly forwarding?: 'stopped' | 'only';
   readonly marks: readonly Mark[];
   /** An absence note, or the notice of a rejection. */
   readonly reply?: Delivery | undefined;
@@ -71,6 +79,8 @@ export interface Landing {
   readonly isJunk: boolean;
   /** How often it was redirected on its way here. */
   readonly hops: number;
+  /** Whether an administrator forwards the mailbox's mail, and whether a copy is kept. */
+  readonly forwarding?: 'copy' | 'only' | undefined;
   /** How many more of each the delivery may owe. */
   readonly room: { readonly replies: number; readonly redirects: number };
 }
@@ -90,10 +100,17 @@ export function unruledFate(folder: Folder): Fate {
 
 /** A script whose actions cannot all be carried out has failed. The other one still counts. */
 export function planActions(surroundings: Surroundings, landing: Landing, verdict: Verdict): Fate {
-  const { organisation, owner } = verdict;
+  const { organisation } = verdict;
+  const forwarding = forwardingAfter(organisation, landing);
+  const owner = forwarding === 'only' ? replyOf(verdict.owner) : verdict.owner;
   const attempt = (first: Actions, second: Actions): Fate | string => {
     try {
-      return new ActionPlan(surroundings, landing, verdict).fate(joinActions(first, second));
+      const actions = joinActions(first, second);
+      const plan = new ActionPlan(surroundings, landing, verdict, forwarding === 'only');
+      return {
+        ...plan.fate(forwarding === 'only' ? withoutInbox(actions) : actions),
+        ...(forwarding && { forwarding }),
+      };
     } catch (error) {
       if (error instanceof ScriptError) return error.message;
       throw error;
@@ -112,6 +129,26 @@ export function planActions(surroundings: Surroundings, landing: Landing, verdic
   return organisation === KEEP ? unruledFate(landing.folder) : withoutOrganisation(alone);
 }
 
+/** A script that files into the inbox overrides the spam filter; any other that cancels `keep` stops the forwarding. */
+function forwardingAfter(organisation: Actions | string, { forwarding }: Landing): Fate['forwarding'] {
+  if (forwarding === undefined || typeof organisation === 'string') return undefined;
+  if (organisation.keep === undefined && !organisation.filings.some(isToInbox)) return 'stopped';
+  return forwarding === 'only' ? forwarding : undefined;
+}
+
+/** Of the script of a user who gets no copy, only the automatic reply is carried out. */
+function replyOf(owner: Actions | string): Actions {
+  return typeof owner === 'string' ? KEEP : { ...KEEP, vacation: owner.vacation, seen: owner.seen };
+}
+
+function withoutInbox(actions: Actions): Actions {
+  return { ...actions, keep: undefined, filings: actions.filings.filter((filing) => !isToInbox(filing)) };
+}
+
+function isToInbox({ folder, specialUse }: Filing): boolean {
+  return folder === INBOX && specialUse === undefined;
+}
+
 function noted(fate: Fate, note: string): Fate {
   return { ...fate, notes: [note, ...fate.notes] };
 }
@@ -124,8 +161,11 @@ class ActionPlan {
   readonly #verdict: Verdict;
   readonly #mailboxId: number;
   readonly #marks: Mark[] = [];
+  /** The mailbox keeps no copy, because an administrator forwards the message. */
+  readonly #onlyForwards: boolean;
 
-  constructor(surroundings: Surroundings, landing: Landing, verdict: Verdict) {
+  constructor(surroundings: Surroundings, landing: Landing, verdict: Verdict, onlyForwards: boolean) {
+    this.#onlyForwards = onlyForwards;
     this.#surroundings = surroundings;
     this.#present = surroundings.present;
     this.#landing = landing;
@@ -142,9 +182,19 @@ class ActionPlan {
     const allowed = this.#despiteLock(actions.redirects);
     const redirects = this.#redirects(allowed);
     const isWithheld = redirects === undefined || allowed.length < actions.redirects.length;
-    const filed = isWithheld && wanted.length === 0 ? unruledFate(this.#landing.folder).filed : wanted;
+    const mustStay = isWithheld && wanted.length === 0 && !this.#onlyForwards;
+    const filed = mustStay ? unruledFate(this.#landing.folder).filed : wanted;
     const reply = rejection === undefined ? vacation && this.#vacation(vacation) : this.#rejection(rejection);
-    return { filed, redirects: redirects ?? [], marks: this.#marks, reply, rejection, notes: this.#notes };
+    const ownRedirects = redirects?.filter((address) => this.#isStoppedByLock(address)) ?? [];
+    return {
+      filed,
+      redirects: redirects ?? [],
+      ownRedirects,
+      marks: this.#marks,
+      reply,
+      rejection,
+      notes: this.#notes,
+    };
   }
 
   #filed({ keep, filings }: Actions): readonly Filed[] {
@@ -177,8 +227,7 @@ class ActionPlan {
 
   /** A lock withholds the user's redirects if one of them is external. The organisation's continue. */
   #despiteLock(addresses: readonly string[]): readonly string[] {
-    if (!addresses.some((address) => this.#isOwners(address) && !this.#isOurs(address)) || !this.#isLocked())
-      return addresses;
+    if (!addresses.some((address) => this.#isStoppedByLock(address)) || !this.#isLocked()) return addresses;
     this.#notes.push(`not redirected: ${LOCKED}`);
     return addresses.filter((address) => !this.#isOwners(address));
   }
@@ -190,7 +239,9 @@ class ActionPlan {
   #redirects(addresses: readonly string[]): readonly string[] | undefined {
     if (addresses.length === 0) return addresses;
     const { hops } = this.#landing;
-    const name: MarkName = ['redirected', this.#surroundings.delivery.deliveryId.toString('hex')];
+    const id = this.#surroundings.delivery.deliveryId.toString('hex');
+    // If the forwarding's target is gone, the message comes back, and the user's own redirects are still to be done.
+    const name: MarkName = this.#onlyForwards ? ['redirected', id, 'forwarded'] : ['redirected', id];
     const hopsBefore = noteOfMark(this.#present, this.#mailboxId, name);
     if (hopsBefore === hops) return [];
     const outside = addresses.filter((address) => !this.#isOurs(address));
@@ -252,7 +303,15 @@ class ActionPlan {
     const bytes = print({ id: deliveryId.toString('hex'), nowMs: this.#present.wallMs });
     const structure = encodeStructure(parseMessage(bytes));
     const recipients = [referenceOrAddress(sender, decodeTrace(trace).senderGuid)];
-    return { deliveryId, acceptedMs, sender: '', recipients, trace: '', bytes, structure };
+    return {
+      deliveryId,
+      acceptedMs,
+      sender: '',
+      recipients,
+      trace: responseTrace(decodeTrace(trace)),
+      bytes,
+      structure,
+    };
   }
 
   #answerer(): Answerer {
@@ -265,6 +324,10 @@ class ActionPlan {
   #isOwners(address: string): boolean {
     const { organisation } = this.#verdict;
     return typeof organisation === 'string' || !organisation.redirects.includes(address);
+  }
+
+  #isStoppedByLock(address: string): boolean {
+    return this.#isOwners(address) && !this.#isOurs(address);
   }
 
   #isLocked(): boolean {

@@ -8,6 +8,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
+import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { Copies, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { defaultTransportSettings } from '../../settings/transport-settings.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
@@ -28,8 +29,8 @@ async function queueLog(clock: ManualClock): Promise<TransactionLog> {
   return (await TransactionLog.open({ ...parts, folder: 'queue', fileSizeBytes: 64 * 1024, ifMissing: 'empty' })).log;
 }
 
-function storeOf(seed: number): StorageGroup {
-  const journal = new MemoryJournal({ epoch: seed, formatLevel: 4 });
+function storeOf(seed: number, formatLevel: number): StorageGroup {
+  const journal = new MemoryJournal({ epoch: seed, formatLevel });
   return makeWorld({ seed, packBytes: 100_000_000, journal }).store;
 }
 
@@ -37,8 +38,8 @@ function storeOf(seed: number): StorageGroup {
 export class TwoStorageGroups {
   readonly clock = new ManualClock();
   readonly groups = [new Copies(this.clock), new Copies(this.clock, undefined, SECOND)] as const;
-  readonly here = storeOf(1);
-  readonly there = storeOf(2);
+  readonly here: StorageGroup;
+  readonly there: StorageGroup;
   /** What has left for other domains. */
   readonly left: OutgoingJob[] = [];
   mode: CommitMode = 'sync';
@@ -46,11 +47,21 @@ export class TwoStorageGroups {
   relayDomains: readonly string[] = [];
   /** What other servers say, by recipient, where they do not take it. */
   readonly refusals = new Map<string, string>();
+  /** Gives the results of an attempt in place of the other server. */
+  onLeaving: (() => readonly AttemptResult[]) | undefined;
   #hub: HubCore | undefined;
   #starts = 0;
 
-  static async start(): Promise<TwoStorageGroups> {
-    const story = new TwoStorageGroups();
+  constructor(storeLevel = 4) {
+    this.here = storeOf(1, storeLevel);
+    this.there = storeOf(2, storeLevel);
+  }
+
+  /** `formatLevel`: of the stores and the hub. */
+  static async start(formatLevel?: number): Promise<TwoStorageGroups> {
+    const story = new TwoStorageGroups(formatLevel);
+    story.formatLevel = formatLevel ?? story.formatLevel;
+    if (formatLevel !== undefined) for (const store of [story.here, story.there]) await store.migrate();
     for (const address of [ANNA, BO]) await makeMailbox(story.here, address);
     await makeMailbox(story.there, CARLA);
     await story.startHub();
@@ -77,6 +88,8 @@ export class TwoStorageGroups {
       outgoing: {
         send: async (job) => {
           this.left.push(job);
+          const results = this.onLeaving?.();
+          if (results !== undefined) return results;
           return job.recipients.map((address) => {
             const reply = this.refusals.get(address);
             return { address, outcome: reply === undefined ? 'delivered' : 'refused', reply: reply ?? '250 taken' };

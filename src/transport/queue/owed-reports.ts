@@ -19,7 +19,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { printReport } from '../../mail/transit/delivery-report.ts';
-import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { decodeTrace, responseTrace } from '../../mail/transit/delivery-trace.ts';
 import { departureOf } from '../../mail/transit/departure.ts';
 import { defaultSendingTimes, type OutgoingRecipient, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import { addressIn, referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
@@ -148,7 +148,7 @@ function reportOn(
     acceptedMs: nowMs,
     sender: '',
     recipients: [referenceOrAddress(sender, senderGuid)],
-    trace: '',
+    trace: responseTrace(decodeTrace(trace)),
     bytes: text,
     structure: encodeStructure(parseMessage(text)),
   };

@@ -31,7 +31,9 @@ export interface AcceptedRecipient {
 
 export interface IncomingMessage extends HeldMessage {
   /** Whoever has submitted it. */
-  readonly login?: { readonly address: string; readonly storageGroup: string } | undefined;
+  readonly login?:
+    | { readonly address: string; readonly storageGroup: string; readonly guid?: string | undefined }
+    | undefined;
   readonly sender: string;
   readonly recipients: readonly AcceptedRecipient[];
   readonly trace: string;
@@ -56,6 +58,8 @@ export interface AcceptanceOptions {
   /** By storage group, as they are at the moment. */
   readonly routes: ReadonlyMap<string, Route>;
   readonly ids: DeliveryIds;
+  /** Why the account that has submitted the message may not send it. Asked with the id, so that a retry counts once. */
+  readonly refusalOf?: (message: IncomingMessage, delivery: Delivery) => Promise<Reply | undefined>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -116,6 +120,8 @@ export class Acceptance {
 
   /** Undefined when no answer may be given. */
   async #take(message: IncomingMessage, whole: Delivery): Promise<Answers | undefined> {
+    const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
+    if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
     const [outgoing, incoming] = partition(message.recipients, (recipient) => recipient.isOutgoing === true);
     const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
     const parts = [...this.#partsOf(incoming, whole), ...leaving];

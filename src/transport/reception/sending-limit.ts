@@ -1,23 +1,54 @@
-/** Whether a submitted message is within its account's limits. Asked at its end, when all recipients are known. */
+/**
+ * Whether an account may submit a message: it is not locked, and its limits have room for the external recipients. These
+ * include the ones behind groups and an administrator's forwarding. What only the delivery reveals, such as a redirect
+ * by a script, is counted before it leaves (sending/clearance.ts).
+ */
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { askToCountSent } from '../../directory/sending-limits.ts';
+import { senderMethods } from '../../copy-api/sender-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import { askForExternalTargets, askToCountSent } from '../../directory/sending-limits.ts';
+import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { trackingIdOf } from '../../mail/transit/tracking.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
-import { replies } from '../replies.ts';
-import type { IncomingMessage, Verdict } from './acceptance.ts';
+import { type Reply, replies } from '../replies.ts';
+import type { IncomingMessage } from './acceptance.ts';
 
-/** Undefined: it is, and its recipients are counted. */
-export async function refusalByLimits(
+export interface SubmissionRules {
+  readonly limits: () => SendingLimits;
+  readonly finders: () => readonly CopyFinder[];
+  readonly isOurs: (address: string) => boolean;
+  /** False below the format level at which accounts are asked by GUID. */
+  readonly knowsGuids: () => boolean;
+}
+
+/** Undefined: it may, and the recipients are counted; or no copy can say now. */
+export async function refusalOfSubmission(
   { login, recipients }: IncomingMessage,
-  limits: SendingLimits,
-  finderOf: (storageGroup: string) => CopyFinder | undefined,
-): Promise<Verdict | undefined> {
+  delivery: Delivery,
+  rules: SubmissionRules,
+): Promise<Reply | undefined> {
   if (login === undefined) return undefined;
-  const outside = recipients.filter(({ isOutgoing }) => isOutgoing);
-  if (outside.length === 0) return undefined;
-  const question = { address: login.address, recipients: new Set(outside.map(({ address }) => address)).size, limits };
+  const [finders, limits] = [rules.finders(), rules.limits()];
   // Not the recipients' storage group: mail for a contact leaves by whichever serves.
-  const verdict = await askToCountSent(finderOf(login.storageGroup), question);
-  return verdict === 'allowed'
-    ? undefined
-    : { kind: 'answer', replies: recipients.map(() => replies.sendingLimit[verdict]) };
+  const finder = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
+  const direct = new Set(recipients.flatMap(({ address, isOutgoing }) => (isOutgoing ? address : [])));
+  if (login.guid === undefined || !rules.knowsGuids()) {
+    const request = { address: login.address, recipients: direct.size, limits };
+    return replyTo(direct.size === 0 ? 'allowed' : await askToCountSent(finder, request));
+  }
+  const local = recipients.flatMap(({ address, isOutgoing }) => (isOutgoing ? [] : address));
+  const targets = await askForExternalTargets(finders, local, rules.isOurs);
+  // Without local recipients nothing can lead to the same address again, so the store need not remember addresses.
+  const named = local.length === 0 ? [] : [...direct, ...targets].slice(0, deliveryLimits.maxRecipients);
+  const submission = {
+    deliveryId: delivery.deliveryId.toString('hex'),
+    otherRecipients: local.length === 0 ? direct.size : 0,
+  };
+  const request = { guid: login.guid, messageKey: trackingIdOf(delivery), recipients: named, submission, limits };
+  return replyTo((await tryActive(finder, senderMethods.count, request))?.verdict ?? 'allowed');
+}
+
+function replyTo(verdict: 'allowed' | 'closed' | keyof typeof replies.sendingLimit): Reply | undefined {
+  if (verdict === 'allowed') return undefined;
+  return verdict === 'closed' ? replies.accountChanged : replies.sendingLimit[verdict];
 }

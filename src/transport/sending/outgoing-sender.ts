@@ -5,6 +5,7 @@
  *
  * How a message travels is the transport's business. This part runs unchanged in a simulated world.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -16,12 +17,13 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { lineTimeMs } from '../../copy-api/line-time.ts';
 import { type OutgoingWorkItem, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
-import { type AttemptResult, domainOf } from '../../mail/transit/outgoing.ts';
+import { type AttemptResult, domainOf, OVER_SENDING_LIMIT } from '../../mail/transit/outgoing.ts';
 import { connectorFor, type SendConnector } from '../../mail/transit/send-connector.ts';
 import { changeOrDelay } from '../delivery/delivery-attempt.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 import type { InternalRelay } from '../reception/internal-relay.ts';
 import { replies } from '../replies.ts';
+import type { Clearance } from './clearance.ts';
 import type { Departures, Envelope } from './departures.ts';
 import { LeavingForms } from './leaving-forms.ts';
 import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
@@ -63,6 +65,7 @@ export interface OutgoingSenderOptions {
   /** For people of other storage groups. */
   readonly sendingOn?: SendingOn | undefined;
   readonly departures: Departures;
+  readonly clearance?: Clearance | undefined;
   /** For people of our domains who are on another server. */
   readonly relay?: InternalRelay | undefined;
   /** Absent: mail leaves as it is. */
@@ -200,6 +203,9 @@ export class OutgoingSender {
   }
 
   async #send(item: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
+    const verdict = item.checks && (await this.#options.clearance?.check(this.#options.finder, item));
+    if (verdict === 'held') return;
+    if (verdict === 'over-limit') return this.#tell(item.id, item.recipients.map(overLimit));
     const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
     try {
       const contents = await this.#contents(item.id, message);
@@ -317,6 +323,10 @@ function jobsFor(recipients: readonly string[], connectors: readonly SendConnect
 function notForwarded(address: string): AttemptResult {
   const { code, text } = replies.spam.notForwarded;
   return { address, outcome: 'refused', reply: `${code} ${text}` };
+}
+
+function overLimit(address: string): AttemptResult {
+  return { address, outcome: 'refused', reply: OVER_SENDING_LIMIT };
 }
 
 export function deferAll(recipients: readonly string[], reply: string): readonly AttemptResult[] {

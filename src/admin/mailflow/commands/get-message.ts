@@ -30,7 +30,7 @@ export const getMessage = declareCommand({
   permission: 'Server Administrator',
   confinedTo: 'domains',
   columns: messageColumns,
-  table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError'],
+  table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError', 'HoldReason'],
   examples: [
     { line: 'Get-Message -Queue example.org -Format List', what: 'Shows the details of the mail for one domain.' },
   ],

@@ -61,7 +61,7 @@ export function QueuePage({ detail }: PageProps) {
         command="Get-Message"
         parameters={{ Queue: detail }}
         empty="No mail is queued for this domain."
-        columns={['FromAddress', 'Recipients', 'DateReceived', 'NextRetryTime', 'LastError']}
+        columns={['FromAddress', 'Recipients', 'DateReceived', 'NextRetryTime', 'LastError', 'HoldReason']}
         tasks={(message) => [tasks.deleteMessage(message)]}
       />
     </>

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { moveMailbox } from '../../directory/testing/login-world.ts';
+import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { makeMailbox, newDelivery } from '../../store/testing/store-world.ts';
+import { hostingWorld } from '../testing/hosting-world.ts';
+import { holdTexts } from './held-messages.ts';
+
+const ANNA = 'anna@own.test';
+
+test('Get-Message: mail of a locked account: shows why it is held, also when the account is in another storage group', async () => {
+  const { first, second, hoster, customer } = hostingWorld(HIGHEST_LEVEL);
+  await first.migrate();
+  const { mailbox } = await makeMailbox(first, ANNA);
+  const received = `from pc ([192.0.2.1], logged in as ${ANNA}) by hub1`;
+  for (const [index, submitter] of [mailbox.guid, 'f'.repeat(32)].entries()) {
+    const trace = encodeTrace({ received, names: new Map(), submitter });
+    await first.outbox.accept(newDelivery(index + 1, ['x@far.test'], { trace, sender: ANNA }));
+  }
+  const reasons = async (run = hoster) => (await run('Get-Message')).map((row) => row['HoldReason']);
+  assert.deepEqual(await reasons(), [null, holdTexts.purged]);
+  await first.people.setLocked(mailbox.id, true);
+  assert.equal((await reasons())[0], holdTexts.locked);
+  // The target of a move must have a longer log than the source.
+  await second.migrate();
+  for (const name of 'abcd') await makeMailbox(second, `${name}@own.test`);
+  const id = await moveMailbox(mailbox.guid, first, second);
+  assert.equal((await reasons(customer))[0], holdTexts.locked);
+  await second.people.remove(id);
+  assert.equal((await reasons())[0], holdTexts.removed);
+  await second.people.bringBack(id, null);
+  await second.people.setLocked(id, false);
+  assert.equal((await reasons())[0], null);
+});

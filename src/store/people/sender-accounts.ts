@@ -1,0 +1,97 @@
+/**
+ * Accounts as the senders of outgoing mail: whether one is locked, and the count of its external recipients. They are
+ * found by GUID and also after a removal, because their mail can outlive their addresses and their mailboxes.
+ */
+import { canonicalAddress } from '../../mail/address.ts';
+import type { SendingLimits } from '../../settings/transport-settings.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { mailboxFor, recipientsOf } from '../delivery/further-recipients.ts';
+import type { Fact } from '../facts.ts';
+import { COUNTED_MARK_MS } from '../limits.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { type MarkName, newMark, noteOfMark } from '../rules/marks.ts';
+import { planSending, type SendingVerdict } from './plan-account.ts';
+
+export interface SenderAccount {
+  readonly id: number;
+  /** `moved`: it is in use in another storage group, and `isLocked` may be outdated. */
+  readonly place: 'here' | 'removed' | 'moved';
+  readonly isLocked: boolean;
+}
+
+/** External recipients of one message. */
+export interface RecipientCount {
+  /** The same wherever the message is forwarded or redirected. */
+  readonly messageKey: string;
+  /** Each is counted once for this key, however often it is reported. */
+  readonly recipients: readonly string[];
+  /** At submission. A client's retry has the same `deliveryId`. `otherRecipients` will not be reported again. */
+  readonly submission?: { readonly deliveryId: string; readonly otherRecipients: number } | undefined;
+}
+
+export interface SenderAccounts {
+  find(guid: string): SenderAccount | undefined;
+  /** The GUID of the mailbox that had the address at that time, as far as this storage group can still tell. */
+  ownerAt(address: string, atMs: number): string | undefined;
+  /** Counts all of the recipients or none. `limits`: the organisation's. */
+  count(mailboxId: number, count: RecipientCount, limits: SendingLimits): Promise<SendingVerdict>;
+  /** References to the recipients outside this storage group that these reach by groups and forwardings. */
+  targetsOf(recipients: readonly string[]): readonly string[];
+}
+
+export function senderAccounts(port: ChangePort): SenderAccounts {
+  return {
+    find(guid) {
+      const { queries } = port.present();
+      const found = queries.mailboxByGuid(guid);
+      if (found === undefined) return undefined;
+      const { id } = found.mailbox;
+      const isLocked = queries.accounts.of(id).lockedMs !== null;
+      if (!found.isRemoved) return { id, place: 'here', isLocked };
+      return { id, place: queries.people.moveOf(id).storageGroup === undefined ? 'removed' : 'moved', isLocked };
+    },
+    ownerAt(address, atMs) {
+      const { queries } = port.present();
+      const isWanted = (each: string): boolean => canonicalAddress(each) === canonicalAddress(address);
+      const removed = queries
+        .removedMailboxes()
+        .filter(
+          (each) => each.removedMs >= atMs && [each.address, ...queries.people.addressesOf(each.id)].some(isWanted),
+        )
+        .sort((one, other) => one.removedMs - other.removedMs);
+      return [...removed, queries.mailboxByAddress(address)].find((each) => each && each.createdMs <= atMs)?.guid;
+    },
+    count: (mailboxId, count, limits) =>
+      port.change((present) => {
+        const { facts, verdict } = planCount(present, mailboxId, count, limits);
+        if (facts.length > 0) port.record(facts);
+        return verdict;
+      }),
+    targetsOf(recipients) {
+      const { queries } = port.present();
+      const ids = recipients.flatMap((recipient) => mailboxFor(queries, recipient)?.id ?? []);
+      return recipientsOf(queries, ids)?.elsewhere ?? [];
+    },
+  };
+}
+
+/** The marks precede the count: if the log ends between the two records, nothing is counted twice. */
+function planCount(
+  present: Present,
+  mailboxId: number,
+  { messageKey, recipients, submission }: RecipientCount,
+  limits: SendingLimits,
+): { readonly facts: readonly Fact[]; readonly verdict: SendingVerdict } {
+  const isNew = (name: MarkName): boolean => noteOfMark(present, mailboxId, name, COUNTED_MARK_MS) === undefined;
+  const addresses = [...new Set(recipients.map(canonicalAddress))];
+  const uncounted = addresses.map((address): MarkName => ['counted', messageKey, address]).filter(isNew);
+  const wanted = uncounted.length + (submission?.otherRecipients ?? 0);
+  if (wanted === 0) return { facts: [], verdict: 'allowed' };
+  const submitted: MarkName[] = submission === undefined ? [] : [['submitted', submission.deliveryId]];
+  const marks = [...uncounted, ...submitted].map((name) => newMark(present, mailboxId, name, COUNTED_MARK_MS));
+  const marked: Fact = { type: 'MarksSet', nowMs: Math.floor(present.wallMs), marks };
+  if (!submitted.every(isNew)) return { facts: [marked], verdict: 'allowed' };
+  const { facts, verdict } = planSending(present, mailboxId, wanted, limits);
+  // An account without limits records nothing.
+  return { facts: verdict === 'allowed' && facts.length > 0 ? [marked, ...facts] : facts, verdict };
+}
