@@ -97,6 +97,7 @@ export interface Command {
     context: AdminContext,
     parameters: Readonly<Record<string, unknown>>,
     catalog: Catalog,
+    role: Permission,
   ) => Promise<readonly Row[]>;
 }
 
@@ -137,6 +138,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
     context: AdminContext,
     parameters: z.output<z.ZodObject<Shape>>,
     catalog: Catalog,
+    role: Permission,
   ) => Promise<readonly Row[]> | Promise<void>;
 }
 
@@ -166,7 +168,7 @@ export function declareCommand<Shape extends z.ZodRawShape>(declaration: Command
     isFailure: declaration.isFailure,
     isQuiet: declaration.isQuiet,
     change: change && untypedChange(change, typed),
-    handler: async (context, values, catalog) => (await handler(context, typed(values), catalog)) ?? [],
+    handler: async (context, values, catalog, role) => (await handler(context, typed(values), catalog, role)) ?? [],
   };
 }
 

@@ -361,6 +361,8 @@ export interface AdminContext {
   readonly storageTrials: Map<string, StorageTrial>;
   /** One line for whoever runs the command, while it runs. One that begins with "Warning" is in the answer, too. */
   reportProgress(line: string): void;
+  /** For the audit log: the command concerns the mailbox or group with this GUID. */
+  noteRecipient?(guid: string): void;
   readonly internet: InternetProbes;
   /** Of a mailbox: what it keeps of the password that somebody gets. */
   loginCredential(password: string): Promise<string>;

@@ -21,6 +21,7 @@ import { nearestNames } from './nearest-names.ts';
 import { parametersOf, withoutBlanks } from './parameters.ts';
 import * as peopleCommands from './people/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
+import { noteNamedRecipients } from './security/audited-recipients.ts';
 import * as securityCommands from './security/commands.ts';
 import * as storageCommands from './storage/commands.ts';
 import { suggestCommands } from './suggest-commands.ts';
@@ -110,7 +111,10 @@ export async function execute(whole: AdminContext, request: unknown, held: Permi
   if (whatIf) return { rows: [], whatIf: await whatWouldBeDone(context, command, parameters) };
   try {
     await command.prepare?.(whole);
-    return { rows: await command.handler(context, parameters, catalogFor(whole.caller)) };
+    if (command.change && whole.noteRecipient) await noteNamedRecipients(context, parameters);
+    const rows = await command.handler(context, parameters, catalogFor(whole.caller), held);
+    for (const { Guid: guid } of rows) if (typeof guid === 'string') whole.noteRecipient?.(guid);
+    return { rows };
   } catch (error) {
     throw isUnanswered(error) ? withNextStep(error, command.change !== undefined) : error;
   }

@@ -123,6 +123,10 @@ export const neededLevel = {
   postmasterGuid: 8,
   /** A move carries sending counts and what scripts remember, and jobs name their mailbox by GUID. */
   mailboxData: 8,
+  /** A domain that is added again is another one. */
+  domainIds: 8,
+  /** A lock records whether a domain administrator set it. */
+  lockOwners: 8,
 };
 
 /** This version of the software writes at any level up to it. */

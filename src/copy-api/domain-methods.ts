@@ -6,7 +6,7 @@
 import * as v from 'valibot';
 import { Problem } from '../base/problem.ts';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
-import { count, list, mailAddress } from '../base/wire/schemas.ts';
+import { count, list, mailAddress, text } from '../base/wire/schemas.ts';
 import type { DomainLimits } from '../settings/domain-limits.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 import { byCommands } from './copy-protocol.ts';
@@ -14,10 +14,14 @@ import { directoryLimits } from './limits.ts';
 
 /** Canonical names. */
 export const domainList = list(mailAddress, directoryLimits.maxDomains);
+/** By canonical name: the ids of domains (cluster/register/domain-ids.ts). From format level 8 on. */
+export const domainIds = v.optional(v.record(mailAddress, text(64)));
+/** As AddedTimes of mail/domains.ts. From format level 8 on. */
+export const addedTimesSchema = v.optional(v.record(mailAddress, count));
 
 /**
- * Of the mailboxes in use whose primary address is in the domain. `spaceBytes`: their quotas; one without a quota
- * counts with what it holds.
+ * Of the mailboxes in use whose primary address is in the domain. `spaceBytes`: their quotas; one without a quota,
+ * or over it, counts with what it holds.
  */
 const useSchema = v.object({ mailboxes: count, spaceBytes: v.number(), usedBytes: count });
 export type DomainUse = Checked<typeof useSchema>;
@@ -66,7 +70,7 @@ export function mustFit(cannot: string, domain: string, limits: DomainLimits, us
   const leftBytes = Math.max(0, spaceBytes - use.spaceBytes);
   if (growth.spaceBytes <= leftBytes) return;
   const [left, needed] = [Math.floor(leftBytes / MEGABYTE), Math.ceil(growth.spaceBytes / MEGABYTE)];
-  throw refusal(`has ${left}MB of its space left, and this needs ${needed}MB`, 'Lower a quota');
+  throw refusal(`has ${left}MB of its space left, and this needs ${needed}MB`, 'Lower a quota that is not used up');
 }
 
 const MEGABYTE = 1024 ** 2;

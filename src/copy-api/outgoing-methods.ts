@@ -6,7 +6,7 @@ import { count, list, text } from '../base/wire/schemas.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
 import { outgoingLimits } from '../mail/transit/outgoing.ts';
 import { byCommands, byHubs, byNodes, mailboxGuid } from './copy-protocol.ts';
-import { domainList } from './domain-methods.ts';
+import { addedTimesSchema, domainList } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 import { holdReason } from './sender-methods.ts';
 import { connectorSchema, signingKeySchema } from './settings-methods.ts';
@@ -18,10 +18,10 @@ const address = text(deliveryLimits.maxAddressBytes);
 const domain = address;
 const messageId = text(64);
 const ids = list(count, limits.maxHeldMessages);
-/** Only mail that was submitted with a login, by a sender in these domains. From format level 7 on. */
+/** Only mail that was submitted with a login in these domains. From format level 7 on. */
 const senders = v.optional(domainList);
 /** Both null: everything. */
-const selection = { domain: v.nullable(domain), messageId: v.nullable(messageId), senders };
+const selection = { domain: v.nullable(domain), messageId: v.nullable(messageId), senders, addedMs: addedTimesSchema };
 const queues = v.array(
   v.object({
     domain: v.string(),
@@ -127,7 +127,7 @@ export const outgoingMethods = {
   queuesOfSenders: defineMethod('outgoing-queues-of-senders', {
     ...byCommands,
     level: 7,
-    question: domainList,
+    question: v.union([domainList, v.strictObject({ senders: domainList, addedMs: addedTimesSchema })]),
     answer: queues,
   }),
   messages: defineMethod('outgoing-messages', {

@@ -6,7 +6,7 @@ import { mailAddress as address, count, list, text } from '../base/wire/schemas.
 import { limitSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import { storedEntries } from '../settings/setting.ts';
 import { byCommands } from './copy-protocol.ts';
-import { domainList, roomSchema } from './domain-methods.ts';
+import { domainIds, domainList, roomSchema } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const displayName = text(limits.maxDisplayNameCharacters);
@@ -36,6 +36,8 @@ const mailbox = v.object({
   settings: v.optional(v.object(storedEntries(mailboxSettings))),
   /** Absent: its account is open. */
   lockedMs: v.optional(v.number()),
+  /** A domain administrator cannot lift its lock. From format level 8 on. */
+  isLockedByOperator: v.optional(v.boolean()),
   /** Absent: it is a user's. */
   isShared: v.optional(v.boolean()),
   /** Not told of a mailbox that was just made. */
@@ -46,6 +48,8 @@ export const removedMailboxSchema = v.object({
   ...named,
   removedMs: v.number(),
   isShared: v.optional(v.boolean()),
+  /** Of the domains of its addresses when it was removed, except original ones. */
+  domainIds,
   /** Absent if it had none, and from a copy of an earlier version. */
   otherAddresses: v.optional(v.array(v.string())),
 });
@@ -115,7 +119,7 @@ export const peopleMethods = {
       domains,
     }),
   }),
-  removeMailbox: defineMethod('remove-mailbox', { ...since6, question: ofMailbox }),
+  removeMailbox: defineMethod('remove-mailbox', { ...since6, question: v.strictObject({ address, domainIds }) }),
   removedMailboxes: defineMethod('removed-mailboxes', {
     ...since6,
     answer: v.array(removedMailboxSchema),
@@ -126,9 +130,10 @@ export const peopleMethods = {
     question: v.strictObject({ guid: v.string(), address: v.nullable(address), room }),
     answer: v.object({ address: v.string() }),
   }),
+  /** `isByCustomer`: the caller is bound to domains. From format level 8 on. */
   lockAccount: defineMethod('lock-account', {
     ...since7,
-    question: v.strictObject({ address, isLocked: v.boolean() }),
+    question: v.strictObject({ address, isLocked: v.boolean(), isByCustomer: v.optional(v.boolean()) }),
   }),
   /** Those that have reached their limit of recipients. */
   limitedAccounts: defineMethod('limited-accounts', {

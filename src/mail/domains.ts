@@ -12,3 +12,15 @@ export function isRelatedDomain(domains: readonly string[], domain: string): boo
   const one = `.${canonicalDomain(domain)}`;
   return domains.map((each) => `.${canonicalDomain(each)}`).some((other) => one.endsWith(other) || other.endsWith(one));
 }
+
+/** By canonical domain: when its present owner got it. */
+export type AddedTimes = Readonly<Record<string, number>>;
+
+/** Those of `domains` that already had their present owner when a message was accepted. */
+export function domainsAt(
+  domains: readonly string[],
+  addedMs: AddedTimes | undefined,
+  acceptedMs: number,
+): readonly string[] {
+  return addedMs === undefined ? domains : domains.filter((domain) => (addedMs[domain] ?? 0) <= acceptedMs);
+}

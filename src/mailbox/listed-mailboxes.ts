@@ -85,6 +85,7 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   return {
     ...briefly(store, mailbox),
     ...(lockedMs !== null && { lockedMs }),
+    ...(store.people.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),
     ...typeOf(store, mailbox),
     quota: store.settings.quota(mailbox.id),
     settings: store.settings.of(mailbox.id),
@@ -95,7 +96,14 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
 export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
   const otherAddresses = store.people.addressesOf(mailbox.id);
   const aliases = otherAddresses.length > 0 && { otherAddresses };
-  return { ...shownNames(mailbox), ...aliases, removedMs: mailbox.removedMs, ...typeOf(store, mailbox) };
+  const { domainIds } = store.settings.of(mailbox.id);
+  return {
+    ...shownNames(mailbox),
+    ...aliases,
+    ...(domainIds && { domainIds }),
+    removedMs: mailbox.removedMs,
+    ...typeOf(store, mailbox),
+  };
 }
 
 function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {

@@ -51,7 +51,7 @@ async function world() {
     const places = { perDomain: 5, slow: [], maxSlow: 2, ...given };
     return ask(outgoingMethods.take.name, { holding, room: 10, roomBytes: 1_000, places }, hub) as Promise<Taken>;
   };
-  const send = (id: number, recipients: string[]) =>
+  const send = (id: number, recipients: string[], trace = 'from client by hub1') =>
     raw(
       mailMethods.deliver.name,
       encodeDelivery({
@@ -59,7 +59,7 @@ async function world() {
         acceptedMs: clock.wallMs(),
         sender: ANNA,
         recipients,
-        trace: 'from client by hub1',
+        trace,
         bytes,
         structure: encodeStructure(parseMessage(bytes)),
         isOutgoing: true,
@@ -344,4 +344,27 @@ test('outgoing service: a backlog, and other mail with every question: it leaves
   }
   assert.equal(left.filter((address) => address === CY).length, 30);
   assert.ok(left.filter((address) => address === BO).length >= 20);
+});
+
+test("outgoing service: a customer's queue: goes by the login, and has nothing from before the domain was hers", async () => {
+  const { ask, clock, send } = await world();
+  await ask(settingsMethods.setSendConnector.name, { name: 'Out', connector: CONNECTOR });
+  const by = (login: string) => `from client ([192.0.2.1], logged in as ${login}) by hub1`;
+  await send(1, [BO], by(ANNA));
+  await clock.advance(10);
+  const addedMs = { 'example.com': clock.wallMs() };
+  await send(2, [CY], by(ANNA));
+  await send(3, ['di@third.test'], by('max@rival.test'));
+  const queues = async (own: object) => {
+    const answer = ask(outgoingMethods.queuesOfSenders.name, own) as Promise<{ domain: string }[]>;
+    // The copy yields after each trace that it reads.
+    for (let turn = 0; turn < 4; turn++) await settle().then(() => clock.advance(1));
+    return (await answer).map(({ domain }) => domain);
+  };
+  assert.deepEqual(await queues(['example.com']), ['elsewhere.test', 'outside.test']);
+  assert.deepEqual(await queues(['rival.test']), ['third.test']);
+  const own = { senders: ['example.com'], addedMs };
+  assert.deepEqual(await queues(own), ['elsewhere.test']);
+  const removal = { action: 'remove', domain: null, messageId: null, ...own };
+  assert.deepEqual(await ask(outgoingMethods.change.name, removal), { changed: 1 });
 });

@@ -28,7 +28,9 @@ export const outgoingAnswers: readonly CopyAnswer[] = [
   }),
   committed(outgoingMethods.results, (_, { id, results }, { outgoing }) => outgoing().results(id, results)),
   committed(outgoingMethods.queues, (_, __, { outgoing }) => outgoing().queues.queues()),
-  committed(outgoingMethods.queuesOfSenders, (_, senders, { outgoing }) => outgoing().queues.queues(senders)),
+  committed(outgoingMethods.queuesOfSenders, (_, own, { outgoing }) =>
+    outgoing().queues.queues('senders' in own ? own : { senders: own }),
+  ),
   committed(outgoingMethods.messages, async (_, { limit, ...selection }, { outgoing }) => {
     const { queues, held } = outgoing();
     return await queues.messages(selection, limit, (id, message) => held.describe(id, message));

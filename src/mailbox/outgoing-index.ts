@@ -23,6 +23,8 @@ export interface OutgoingStep {
   /** Of the next report to its sender. */
   readonly reportMs: number;
   readonly sizeBytes: number;
+  /** By the wall clock of its hub. */
+  readonly acceptedMs: number;
   /** Of the envelope; '' also for mail that a mailbox or a group sends on. */
   readonly sender: string;
   /** Of recipients who wait. */
@@ -82,6 +84,7 @@ export class OutgoingIndex {
       dueMs: attemptMs === undefined ? NEVER : Math.max(nowMs + pauseMs, freeFromMs(id)),
       reportMs: reportMs === undefined ? NEVER : nowMs + Math.max(0, reportMs - wallMs),
       sizeBytes: message.sizeBytes,
+      acceptedMs: message.acceptedMs,
       sender: message.originalId === undefined ? message.sender : '',
       domains: [...new Set(waiting.map(({ address }) => domainOf(address)))],
     });

@@ -8,7 +8,7 @@ import type { AnswerOf } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import type { outgoingMethods } from '../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../mail/address.ts';
-import { isInDomains } from '../mail/domains.ts';
+import { type AddedTimes, domainsAt, isInDomains } from '../mail/domains.ts';
 import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../mail/transit/outgoing.ts';
 import { addressIn } from '../mail/transit/recipient-reference.ts';
 import type { Outbox } from '../store/outbox/outbox.ts';
@@ -27,7 +27,11 @@ export interface Selection {
    * would tell where somebody else's mail goes.
    */
   readonly senders?: readonly string[] | undefined;
+  /** Mail from before these times is that of a domain's previous owner. */
+  readonly addedMs?: AddedTimes | undefined;
 }
+
+type Submitters = Pick<Selection, 'senders' | 'addedMs'>;
 
 export function heldDomains(outbox: Outbox): ReadonlySet<string> {
   return new Set(namesOfHeld(outbox).map(canonicalDomain));
@@ -55,7 +59,7 @@ export class OutgoingQueues {
   readonly #clock: Clock;
   readonly #beforeRemoval: (id: number) => void;
   /** By id, as far as it was asked: it stands in the trace, which is read with the whole message. */
-  readonly #hasLogin = new Map<number, boolean>();
+  readonly #logins = new Map<number, string>();
   /** How often something was to be tried at once. */
   retries = 0;
 
@@ -66,8 +70,8 @@ export class OutgoingQueues {
     this.#clock = clock;
   }
 
-  async queues(senders?: readonly string[]): Promise<AnswerOf<typeof outgoingMethods.queues>> {
-    const steps = await this.#stepsOf(senders);
+  async queues(own: Submitters = {}): Promise<AnswerOf<typeof outgoingMethods.queues>> {
+    const steps = await this.#stepsOf(own);
     const held = heldDomains(this.#outbox);
     const found = new Map<string, { ids: number[]; dueMs: number }>();
     for (const [id, { domains, dueMs }] of steps) {
@@ -77,7 +81,7 @@ export class OutgoingQueues {
         found.set(domain, { ids: queue.ids, dueMs: Math.min(queue.dueMs, dueMs) });
       }
     }
-    return [...new Set([...found.keys(), ...(senders === undefined ? held : [])])].sort().map((domain) => {
+    return [...new Set([...found.keys(), ...(own.senders === undefined ? held : [])])].sort().map((domain) => {
       const { ids = [], dueMs = null } = found.get(domain) ?? {};
       const oldest = this.#outbox.message(ids[0] ?? 0)?.recipients.find(({ address }) => domainOf(address) === domain);
       const isHeld = held.has(domain);
@@ -140,24 +144,27 @@ export class OutgoingQueues {
     return ids.length;
   }
 
-  async #select({ domain, messageId, senders }: Selection): Promise<readonly number[]> {
+  async #select({ domain, messageId, ...own }: Selection): Promise<readonly number[]> {
     const isMeant = (step: OutgoingStep): boolean =>
       (domain === null || step.domains.includes(canonicalDomain(domain))) &&
       (messageId === null || step.messageId === messageId.toLowerCase());
-    return (await this.#stepsOf(senders)).filter(([, step]) => isMeant(step)).map(([id]) => id);
+    return (await this.#stepsOf(own)).filter(([, step]) => isMeant(step)).map(([id]) => id);
   }
 
-  async #stepsOf(senders: Selection['senders']): Promise<readonly (readonly [number, OutgoingStep])[]> {
+  async #stepsOf({ senders, addedMs }: Submitters): Promise<readonly (readonly [number, OutgoingStep])[]> {
     await this.#readAll();
     const { steps } = this.#index;
     if (senders === undefined) return [...steps];
-    for (const id of this.#hasLogin.keys()) if (!steps.has(id)) this.#hasLogin.delete(id);
-    const named = [...steps].filter(([, { sender }]) => isInDomains(senders, sender));
-    for (const [id] of named.filter(([each]) => !this.#hasLogin.has(each))) {
-      this.#hasLogin.set(id, loginOf({ outbox: this.#outbox }, id) !== undefined);
+    for (const id of this.#logins.keys()) if (!steps.has(id)) this.#logins.delete(id);
+    const named = [...steps].filter(([, { sender }]) => sender !== '');
+    for (const [id] of named.filter(([each]) => !this.#logins.has(each))) {
+      this.#logins.set(id, loginOf({ outbox: this.#outbox }, id) ?? '');
       await sleep(this.#clock, 0);
     }
-    return named.filter(([id]) => this.#hasLogin.get(id));
+    // The login decides: a user of another customer may have an alias in these domains, or Send As.
+    return named.filter(([id, { acceptedMs }]) =>
+      isInDomains(domainsAt(senders, addedMs, acceptedMs), this.#logins.get(id) ?? ''),
+    );
   }
 
   /** Others have their turn in between. */

@@ -13,6 +13,7 @@ import { peopleMethods } from '../copy-api/people-methods.ts';
 import { parseAddress } from '../mail/address.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { UNLIMITED } from '../settings/setting.ts';
+import type { Mailbox } from '../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
 import type { MailboxChange } from '../store/people/plan-change.ts';
 import {
@@ -54,8 +55,10 @@ export const peopleAnswers: readonly CopyAnswer[] = [
   committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }, { source }) => {
     await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere }, source);
   }),
-  committed(peopleMethods.removeMailbox, async (store, { address }) => {
-    await store.people.remove(mailboxAt(store, address).id);
+  committed(peopleMethods.removeMailbox, async (store, { address, domainIds }) => {
+    const mailbox = mailboxAt(store, address);
+    if (domainIds !== undefined) await recordDomainIds(store, mailbox, domainIds);
+    await store.people.remove(mailbox.id);
   }),
   committed(peopleMethods.removedMailboxes, (store) =>
     store.people.removed().map((each) => listedAsRemoved(store, each)),
@@ -67,11 +70,18 @@ export const peopleAnswers: readonly CopyAnswer[] = [
     const { storageBytes } = store.settings.limits(removed.id);
     // Nobody can give a quota to one that is removed.
     const quotaBytes = storageBytes === UNLIMITED && room?.limits.spaceBytes !== undefined ? null : storageBytes;
-    const newcomer = { address: address ?? removed.address, room, quotaBytes };
-    return { address: (await admit(store, newcomer, () => store.people.bringBack(removed.id, address))).address };
+    const newcomer = {
+      address: address ?? removed.address,
+      room,
+      quotaBytes,
+      usedBytes: store.settings.usedBytes(removed.id),
+    };
+    return {
+      address: (await admit(store, newcomer, () => store.people.bringBack(removed.id, address))).address,
+    };
   }),
-  committed(peopleMethods.lockAccount, async (store, { address, isLocked }) => {
-    await store.people.setLocked(mailboxAt(store, address).id, isLocked);
+  committed(peopleMethods.lockAccount, async (store, { address, ...lock }) => {
+    await store.people.change(mailboxAt(store, address).id, lock);
   }),
   committed(peopleMethods.limitedAccounts, (store) => ({ addresses: store.people.limitedAddresses() })),
   committed(peopleMethods.unbindMailbox, async (store, { address }) => {
@@ -114,6 +124,7 @@ function changeOf({
 }: ChangeParts): MailboxChange {
   return {
     isLocked: (lock ?? unlock)?.isLocked,
+    isByCustomer: (lock ?? unlock)?.isByCustomer,
     isShared: type?.isShared,
     credential: credential?.credential,
     limits: limits && given(limits.limits),
@@ -122,6 +133,17 @@ function changeOf({
     unbinds: unbind && true,
     names: names && given(names.change),
   };
+}
+
+/** A removed mailbox can outlive its domains, whose names may then pass to other customers. */
+function recordDomainIds(
+  store: CopyStore,
+  { id, address }: Mailbox,
+  current: Readonly<Record<string, string>>,
+): Promise<void> {
+  const domains = new Set([address, ...store.people.addressesOf(id)].map(domainOf));
+  const ids = Object.entries(current).filter(([domain]) => domains.has(domain));
+  return store.settings.set(id, { domainIds: ids.length === 0 ? null : Object.fromEntries(ids) });
 }
 
 function checkAddress(address: string): void {

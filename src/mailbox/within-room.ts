@@ -30,9 +30,10 @@ async function useOf(store: CopyStore, domains: readonly string[]): Promise<read
   return domains.map((domain) => totalUse([uses.get(domain)]));
 }
 
+/** A quota can be lowered below what the mailbox holds, and group mail is delivered beyond it. */
 function spaceOf({ settings }: CopyStore, mailboxId: number): number {
   const { storageBytes, usedBytes } = settings.quota(mailboxId);
-  return storageBytes === UNLIMITED ? usedBytes : storageBytes;
+  return storageBytes === UNLIMITED ? usedBytes : Math.max(storageBytes, usedBytes);
 }
 
 const turns = new WeakMap<CopyStore, OneAtATime>();
@@ -50,6 +51,8 @@ export interface Newcomer {
   readonly room?: DomainRoom | undefined;
   /** Its own quota so far. Without one it gets the domain's default. */
   readonly quotaBytes?: number | null | undefined;
+  /** What it holds already. */
+  readonly usedBytes?: number;
 }
 
 /** `change` makes a mailbox in the domain, brings one back, or renames one into it. Problem('DomainFull') */
@@ -60,7 +63,7 @@ export function admit<T>(store: CopyStore, { address, room, ...own }: Newcomer, 
   return inTurn(store, room, async (use) => {
     // Two hubs make the mailbox of one person at once: the second must hear that it is there.
     const isThere = store.mailboxByAddress(address) !== undefined && own.quotaBytes === undefined;
-    const growth = { mailboxes: 1, spaceBytes: quotaBytes ?? UNLIMITED };
+    const growth = { mailboxes: 1, spaceBytes: Math.max(quotaBytes ?? UNLIMITED, own.usedBytes ?? 0) };
     if (!isThere) mustFit(`Cannot use ${address}`, domain, limits, use, growth);
     const changed = await change();
     const mailbox = store.mailboxByAddress(address);
@@ -79,7 +82,11 @@ export function admitRenamed(
 ): Promise<void> {
   if (mailbox === undefined || store.people.isGroup(mailbox.id) || domainOf(mailbox.address) === domainOf(address))
     return rename();
-  return admit(store, { address, room, quotaBytes: store.settings.limits(mailbox.id).storageBytes }, rename);
+  const [quotaBytes, usedBytes] = [
+    store.settings.limits(mailbox.id).storageBytes,
+    store.settings.usedBytes(mailbox.id),
+  ];
+  return admit(store, { address, room, quotaBytes, usedBytes }, rename);
 }
 
 /**
@@ -100,7 +107,7 @@ export function changeWithin(
   return inTurn(store, room, (use) => {
     const wanted = { ...store.settings.limits(id), ...change.limits };
     const storageBytes = wanted.storageBytes ?? room.limits.defaultQuotaBytes ?? null;
-    const afterBytes = storageBytes ?? UNLIMITED;
+    const afterBytes = Math.max(storageBytes ?? UNLIMITED, store.settings.usedBytes(id));
     const spaceBytes = afterBytes === UNLIMITED ? UNLIMITED : afterBytes - (isNewcomer ? 0 : spaceOf(store, id));
     const cannot = isNewcomer ? `Cannot use ${address}` : `Cannot set the quota of ${address}`;
     mustFit(cannot, room.domain, room.limits, use, { mailboxes: Number(isNewcomer), spaceBytes });

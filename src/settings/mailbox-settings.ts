@@ -25,6 +25,15 @@ export const mailboxSettings = {
   },
 } as const satisfies Settings;
 
+/** Further rows of that table, which no parameter sets. From format level 8 on. */
+export interface InternalSettings {
+  /** By domain of its addresses: the domain's id when the mailbox was last removed. */
+  readonly domainIds: Readonly<Record<string, string>>;
+  /** A domain administrator has locked the account. Any other lock is the operator's. */
+  readonly isLockedByCustomer: true;
+}
+export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
+
 /**
  * The columns of the table `mailbox_limit`, which every delivery reads. A storage group has them too, for the mailboxes
  * that have none of their own (Set-MailboxDatabase).

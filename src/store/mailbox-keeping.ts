@@ -2,7 +2,7 @@
  * What a mounted storage group offers beside folders and messages: deleted items that can be got back, and what is set
  * for a mailbox. The rule of MailStore holds: changes resolve when they are applied, and `settled` comes before a word.
  */
-import type { mailboxSettings } from '../settings/mailbox-settings.ts';
+import type { InternalChange, InternalSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
 import type { Folder } from './mail-store.ts';
 
@@ -112,15 +112,17 @@ export const DELEGATE_RIGHTS = 'lrswipkxte';
 
 export interface MailboxSettings {
   /** Those of settings/mailbox-settings.ts that were set. */
-  of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings>>;
+  of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings> & InternalSettings>;
   /** Problem('MailboxNotFound' | 'FormatLevelTooLow') */
-  set(mailboxId: number, change: ChangeOf<typeof mailboxSettings>): Promise<void>;
+  set(mailboxId: number, change: ChangeOf<typeof mailboxSettings> & InternalChange): Promise<void>;
   /** As they were set; mailbox 0 for the storage group's defaults. */
   limits(mailboxId: number): MailboxLimits;
   /** Those that are given change. Problem('MailboxNotFound' | 'LimitInvalid') */
   setLimits(mailboxId: number, change: Partial<MailboxLimits>): Promise<void>;
   /** What they and the defaults come to, and what is used. Problem('MailboxNotFound') */
   quota(mailboxId: number): MailboxQuota;
+  /** As in `quota`, but also of a removed mailbox. */
+  usedBytes(mailboxId: number): number;
   /** As they were given; the owner, who has them all, is not among them. */
   rights(folderId: number): readonly FolderRights[];
   /** Not among `rights`. There are none below format level 8. */

@@ -3,8 +3,10 @@
  * keeps it to them (confinement.ts). One that is not listed is refused.
  */
 
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { claimMethods } from '../../copy-api/claim-methods.ts';
 import { domainUseMethod } from '../../copy-api/domain-methods.ts';
@@ -22,13 +24,22 @@ import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { Claim } from '../../store/people/address-claims.ts';
 import { hostMethods } from '../host-methods.ts';
-import { type DomainView, notForDomains, ownAmong, ownGuids, withoutOthers } from '../hosting/domain-view.ts';
+import { addedTimes, currentDomainIds, domainsWithIds, isOfPresentOwner } from '../hosting/domain-owners.ts';
+import {
+  type DomainView,
+  notForDomains,
+  ownAmong,
+  ownGuids,
+  ownRemoved,
+  withoutOthers,
+} from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
 import { findStorageGroup } from '../objects.ts';
 import { openSessionsMethod } from '../people/access/session-methods.ts';
 import { lastLoginsMethod } from '../people/login-methods.ts';
 import { connectRemoved } from '../people/removed-mailboxes.ts';
 import { auditMethods } from '../security/audit-methods.ts';
+import { mustRespectLock } from './operator-lock.ts';
 
 /** Asks the copy or the host that the command meant, unconfined. */
 type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
@@ -82,7 +93,9 @@ const listRules: readonly Rule[] = [
     return { ...page, mailboxes: ownAmong(view, page.mailboxes) };
   }),
   rule(people.namedMailboxes, async (names, ask, view) => ownAmong(view, await ask(people.namedMailboxes, names))),
-  rule(people.removedMailboxes, async (_, ask, view) => ownAmong(view, await ask(people.removedMailboxes, undefined))),
+  rule(people.removedMailboxes, async (_, ask, view) =>
+    ownRemoved(view, await ask(people.removedMailboxes, undefined)),
+  ),
   rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
   rule(referenceMethods.find, async (question, ask, { domains }) =>
     (await ask(referenceMethods.find, question)).map((each) =>
@@ -129,14 +142,21 @@ const sharedRules: readonly Rule[] = [
     await ask(people.renameMailbox, { ...question, change: { ...change, others: [...others, ...hidden] } });
   }),
   rule(people.connectMailbox, async (question, ask, view, storageGroup) => {
-    const removed = (await ask(people.removedMailboxes, undefined)).find(({ guid }) => guid === question.guid);
+    const document = await view.whole.register();
+    const removed = (await ask(people.removedMailboxes, undefined)).find(
+      (each) => each.guid === question.guid && isOfPresentOwner(document, each),
+    );
     mustBeOwn(view, removed?.address ?? null, question.address ?? removed?.address ?? null);
     const hasHidden = removed?.otherAddresses?.some((each) => !isInDomains(view.domains, each)) === true;
     if (removed === undefined || !hasHidden) return await ask(people.connectMailbox, question);
     // The command has not seen the aliases in other domains, so it has not claimed them.
-    const group = findStorageGroup(await view.whole.register(), storageGroup);
+    const group = findStorageGroup(document, storageGroup);
     await connectRemoved(view.whole, { group, mailbox: removed }, question);
     return { address: question.address ?? removed.address };
+  }),
+  rule(people.removeMailbox, async (question, ask, view) => {
+    mustBeOwn(view, question.address);
+    await ask(people.removeMailbox, { ...question, ...(await currentDomainIds(view.whole)) });
   }),
   rule(people.senders, async (question, ask, view) => {
     mustBeOwn(view, question.address);
@@ -168,6 +188,7 @@ const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
   for (const { name, method, question } of requestsOf(change.parts)) {
     const collect: Ask = async (asked, body) => {
       if (asked !== method) return await ask(asked, body);
+      await mustRespectLock(view, method, body, ask);
       parts[name] = body;
       return undefined as never;
     };
@@ -178,6 +199,11 @@ const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
 
 const { queues, queuesOfSenders, messages, change } = outgoingMethods;
 
+/** Selects the mail that his users have submitted since the domains are his. */
+async function ownMail({ whole, domains }: DomainView) {
+  return { senders: domains, ...addedTimes(await whole.register(), domains) };
+}
+
 const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ...listRules,
   ...sharedRules,
@@ -185,8 +211,11 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ofOwn(people.createMailbox),
   ofOwn(people.createSharedMailbox),
   ofOwn(people.setCredential),
-  ofOwn(people.removeMailbox),
-  ofOwn(people.lockAccount),
+  rule(people.lockAccount, async (question, ask, view) => {
+    mustBeOwn(view, question.address);
+    const hasOwners = formatLevelOf(await view.whole.register()) >= neededLevel.lockOwners;
+    await ask(people.lockAccount, { ...question, ...(hasOwners && { isByCustomer: true }) });
+  }),
   ofOwn(people.unbindMailbox),
   ofOwn(people.setLimits),
   ofOwn(people.removeGroup),
@@ -212,11 +241,14 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   withDomains(reviewMethods.redirectTargets),
   withDomains(people.createGroup),
   withDomains(people.changeMembers),
-  rule(queues, (_, ask, { domains }) => ask(queuesOfSenders, domains)),
-  rule(messages, (question, ask, { domains }) => ask(messages, { ...question, senders: domains })),
+  rule(queues, async (_, ask, view) => {
+    const own = await ownMail(view);
+    return await ask(queuesOfSenders, own.addedMs === undefined ? own.senders : own);
+  }),
+  rule(messages, async (question, ask, view) => ask(messages, { ...question, ...(await ownMail(view)) })),
   // Get-Message asks about the GUIDs in the response above, and the response names no address.
   rule(senderMethods.states, (question, ask) => ask(senderMethods.states, question)),
-  rule(change, (question, ask, { domains }) => ask(change, { ...question, senders: domains })),
+  rule(change, async (question, ask, view) => ask(change, { ...question, ...(await ownMail(view)) })),
   rule(placementMethods.claimPlaces, (wishes, ask, view) => {
     mustBeOwn(view, ...wishes.map(({ address }) => address));
     return ask(placementMethods.claimPlaces, wishes);
@@ -235,8 +267,12 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
 ]);
 
 const hostRules = new Map<Method, Rule[1]>([
-  withDomains(auditMethods.search),
-  withDomains(trackingMethods.search),
+  rule(auditMethods.search, async (question, ask, { whole, domains }) =>
+    ask(auditMethods.search, { ...question, domains: domainsWithIds(await whole.register(), domains) }),
+  ),
+  rule(trackingMethods.search, async (question, ask, { whole, domains }) =>
+    ask(trackingMethods.search, { ...question, domains, ...addedTimes(await whole.register(), domains) }),
+  ),
   rule(hostMethods.cachedAddresses, (question, ask, view) => {
     mustBeOwn(view, ...question.addresses);
     return ask(hostMethods.cachedAddresses, question);
@@ -263,7 +299,11 @@ export function askCopyWithin<Q, A>(
   method: Method<Q, A>,
   question: Q,
 ): Promise<A> {
-  const ask: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
+  const send: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
+  const ask: Ask = async (asked, body) => {
+    await mustRespectLock(view, asked, body, send);
+    return await send(asked, body);
+  };
   return follow(copyRules.get(method), question, ask, view, storageGroup) as Promise<A>;
 }
 

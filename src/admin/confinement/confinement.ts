@@ -55,6 +55,7 @@ function confinedContext(whole: AdminContext, domains: readonly string[]): Admin
     askActiveCopy: (storageGroup, method, question) => askCopyWithin(view, storageGroup, method, question),
     askHost: (host, method, question) => askHostWithin(view, host, method, question),
     reportProgress: (line) => whole.reportProgress(line),
+    noteRecipient: (guid) => whole.noteRecipient?.(guid),
     loginCredential: (password) => whole.loginCredential(password),
   };
   return new Proxy(open, {
@@ -76,10 +77,11 @@ function confinedReport({ storageGroup, host, view, upkeep }: CopyReport): CopyR
 function confinedRegister(document: RegisterDocument, domains: readonly string[]): RegisterDocument {
   const { clusterId, version, nodes, storageGroups, formatLevel, organisation, imap, internet } = document;
   const servers = Object.entries(document.clusteredMailboxServers).map(([name, record]) => {
-    const { postmaster: _, ...server } = record;
+    const { postmaster: _address, postmasterGuid: _guid, ...server } = record;
     return [name, server] as const;
   });
   const limits = Object.entries(document.domainLimits ?? {}).filter(([domain]) => domains.includes(domain));
+  const ids = Object.entries(document.domainIds ?? {}).filter(([domain]) => domains.includes(domain));
   return {
     clusterId,
     version,
@@ -92,5 +94,6 @@ function confinedRegister(document: RegisterDocument, domains: readonly string[]
     clusteredMailboxServers: Object.fromEntries(servers),
     transport: { relayDomains: (document.transport?.relayDomains ?? []).filter((each) => domains.includes(each)) },
     domainLimits: Object.fromEntries(limits),
+    domainIds: Object.fromEntries(ids),
   };
 }

@@ -3,10 +3,13 @@
  * level 5 only the files have them, so every host hears of a change, or none does.
  */
 
+import { randomBytes } from 'node:crypto';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
 import { describesCluster, domainsFit, setDomains } from '../../cluster/register/description.ts';
+import { withNewOwner } from '../../cluster/register/domain-ids.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { letLearn, spreadDescription, tellHosts } from '../cluster-nodes.ts';
@@ -54,10 +57,14 @@ export async function changeDomains(
   const hosts = context.configuration.hosts.map(({ name }) => name);
   if (described === undefined) return await tellHosts(context, hosts, descriptionMethods.changeDomains, change);
   let fault: string | undefined;
+  const domain = canonicalDomain(change.domain);
+  const identity = change.what === 'add' ? { id: randomBytes(6).toString('hex'), addedMs: Date.now() } : undefined;
   const isChanged = await context.changeRegister((document) => {
-    const domains = domainsAfter(document.acceptedDomains ?? described, change);
-    fault = faultOf(domains);
-    return fault === undefined ? setDomains(document, domains) : undefined;
+    const before = document.acceptedDomains ?? described;
+    const domains = domainsAfter(before, change);
+    fault = faultOf(domains) ?? (change.what === 'remove' ? boundAdministrator(document, domain) : undefined);
+    const changed = fault === undefined ? setDomains(document, domains) : undefined;
+    return changed && domains.length !== before.length ? withNewOwner(changed, domain, identity) : changed;
   });
   if (!isChanged && fault !== undefined) throw domainRefused(change.domain, change.what, fault);
   await spreadDescription(context);
@@ -67,6 +74,16 @@ function domainsAfter(acceptedDomains: readonly string[], { what, domain }: Doma
   const known = knownDomain({ acceptedDomains }, domain);
   if (what === 'remove') return acceptedDomains.filter((each) => each !== known);
   return known === undefined ? [...acceptedDomains, domain] : acceptedDomains;
+}
+
+/** Why the domain cannot be removed: this administrator would have it again if it were added for another customer. */
+export function boundAdministrator(
+  { domainAdministrators = {} }: RegisterDocument,
+  domain: string,
+): string | undefined {
+  const name = Object.keys(domainAdministrators).find((each) => domainAdministrators[each]?.domains?.includes(domain));
+  const next = 'Remove that account, or change it with Set-ExchangeAdministrator -Domains';
+  return name && `the administrator ${name} is bound to it. ${next}`;
 }
 
 function faultOf(domains: readonly string[]): string | undefined {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { settle } from '../../base/testing/manual-clock.ts';
 import { domainUseMethod } from '../../copy-api/domain-methods.ts';
+import { newMessage } from '../../store/testing/store-world.ts';
 import { adminLimits } from '../limits.ts';
 import { type FakeCluster, GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
@@ -122,3 +123,19 @@ function countQuestions(cluster: FakeCluster, name: string) {
   };
   return counts;
 }
+
+test('limits of a domain: a quota lowered below the mail, then a removal or a rename: the mail still counts', async () => {
+  const { first, hoster, customer, limit, make, setQuota, shown } = story();
+  await limit({ MaxSpace: '300KB', DefaultMailboxQuota: '200KB' });
+  await make('a@own.test');
+  const inbox = first.folderByName(first.mailboxByAddress('a@own.test')?.id ?? 0, 'INBOX');
+  await first.append(inbox?.id ?? 0, [newMessage('x'.repeat(75 * 1024))]);
+  await setQuota('a', '1KB');
+  await assert.rejects(make('b@own.test'), FULL);
+  await customer('Remove-Mailbox', { Identity: 'a' });
+  await make('b@own.test');
+  await assert.rejects(customer('Connect-Mailbox', { Identity: 'a@own.test' }), FULL);
+  await hoster('Connect-Mailbox', { Identity: 'a@own.test', User: 'a@rival.test' });
+  await assert.rejects(hoster('Set-Mailbox', { Identity: 'a', PrimarySmtpAddress: 'a@own.test' }), FULL);
+  assert.equal((await shown())?.['AssignedSpace'], '200KB');
+});

@@ -86,7 +86,7 @@ export const limitColumns: readonly Column[] = [
   {
     name: 'AssignedSpace',
     type: 'text',
-    description: 'The sum of their quotas; one without a quota counts with its size.',
+    description: 'The sum of their quotas; one without a quota, or over it, counts with its size.',
   },
   { name: 'TotalItemSize', type: 'text', description: 'The size of their messages, excluding deleted items.' },
   ...settingColumns(domainLimitSettings),

@@ -4,8 +4,8 @@
  * what happened to his own recipients. A user is known by his login: a sender's address can be forged.
  */
 import { canonicalAddress } from '../../mail/address.ts';
-import { isInDomains } from '../../mail/domains.ts';
-import { QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
+import { type AddedTimes, domainsAt, isInDomains } from '../../mail/domains.ts';
+import { acceptedMsOf, QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
 import { withoutOthers } from './domain-view.ts';
 
 const VIA = /^addressed to (\S+)$/;
@@ -27,10 +27,16 @@ export function eventWithin<E extends TrackingEvent>(domains: readonly string[],
 }
 
 /** Of all events of some messages, from all hosts. */
-export function eventsWithin<E extends TrackingEvent>(domains: readonly string[], events: readonly E[]): readonly E[] {
+export function eventsWithin<E extends TrackingEvent>(
+  own: readonly string[],
+  events: readonly E[],
+  addedMs?: AddedTimes,
+): readonly E[] {
+  const domainsOf = (id: string) => domainsAt(own, addedMs, acceptedMsOf(id));
   const byMessage = Map.groupBy(events, ({ id }) => id);
-  const leaving = new Map([...byMessage].map(([id, all]) => [id, leavingRecipients(domains, all)]));
+  const leaving = new Map([...byMessage].map(([id, all]) => [id, leavingRecipients(domainsOf(id), all)]));
   return events.flatMap((event) => {
+    const domains = domainsOf(event.id);
     const named = leaving.get(event.id) ?? new Set();
     const sent = event.recipients.filter((recipient) => named.has(canonicalAddress(recipient)));
     const isLeaving = LEAVING.includes(event.kind) || isQueuedOut(event);

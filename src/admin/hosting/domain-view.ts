@@ -1,14 +1,13 @@
 /** What of mailboxes and of sentences an administrator sees who is bound to domains (admin/confinement). */
 import { Problem } from '../../base/problem.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
-import type { DomainAdministrators } from '../../mail/customers.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { storageGroupsOf } from '../objects.ts';
+import { isOfPresentOwner } from './domain-owners.ts';
 
 export interface DomainView {
   /** With all domains. No command gets it. */
@@ -21,13 +20,6 @@ export function notForDomains(cannot: string): Problem {
   return new Problem(
     'PermissionDenied',
     `${cannot}: that concerns the whole cluster, and your role is bound to domains. Ask the cluster's administrator.`,
-  );
-}
-
-/** The administrators who define the customers (mail/customers.ts). */
-export function customersOf({ domainAdministrators = {} }: RegisterDocument): DomainAdministrators {
-  return Object.fromEntries(
-    Object.entries(domainAdministrators).map(([name, { domains = [] }]) => [name, { domains }]),
   );
 }
 
@@ -44,14 +36,22 @@ export function ownAmong<T extends Addressed>({ domains }: DomainView, all: read
     .map((each) => (each.otherAddresses ? { ...each, otherAddresses: each.otherAddresses.filter(isOwn) } : each));
 }
 
+/** Not those of a domain's previous owner. */
+export async function ownRemoved<T extends Addressed>(view: DomainView, removed: readonly T[]): Promise<T[]> {
+  const document = await view.whole.register();
+  return ownAmong(view, removed).filter((mailbox) => isOfPresentOwner(document, mailbox));
+}
+
 /** Those of his mailboxes, removed ones included. Problem('NotActive' | …) while a silent copy may have one. */
 export async function ownGuids(view: DomainView, guids: readonly string[]): Promise<readonly string[]> {
   if (guids.length === 0) return [];
   const { whole } = view;
-  const { answers, silent } = await askEach(storageGroupsOf(await whole.register()), async ({ name }) => {
-    const found: (Addressed & { guid: string })[] = [
-      ...(await whole.askActiveCopy(name, peopleMethods.removedMailboxes, undefined)),
-    ];
+  const document = await whole.register();
+  const { answers, silent } = await askEach(storageGroupsOf(document), async ({ name }) => {
+    const removed = await whole.askActiveCopy(name, peopleMethods.removedMailboxes, undefined);
+    const found: (Addressed & { guid: string })[] = removed.map((each) =>
+      isOfPresentOwner(document, each) ? each : { ...each, address: '' },
+    );
     for (let from = 0; from < guids.length; from += directoryLimits.describedATurn) {
       const names = guids.slice(from, from + directoryLimits.describedATurn);
       found.push(...(await whole.askActiveCopy(name, peopleMethods.namedMailboxes, { names })));

@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text, unchecked } from '../../base/wire/schemas.ts';
+import { addedTimesSchema } from '../../copy-api/domain-methods.ts';
 import { type TrackingEvent, trackingKinds } from '../../mail/transit/tracking.ts';
 import { adminLimits } from '../limits.ts';
 
@@ -29,6 +30,7 @@ const querySchema = v.object({
   kind: v.optional(v.picklist(trackingKinds)),
   /** Events are matched as their administrator sees them. Those of `ids` come whole: see `eventsWithin`. */
   domains: v.optional(list(word, adminLimits.acceptedDomains)),
+  addedMs: addedTimesSchema,
   startMs: v.optional(v.number()),
   endMs: v.optional(v.number()),
   limit: v.pipe(count, v.maxValue(adminLimits.maxLogEntries)),

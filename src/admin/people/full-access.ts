@@ -72,7 +72,7 @@ export async function revokeAccess(
   context: AdminContext,
   change: Change,
 ): Promise<{ opened: FoundMailbox; guid: string }> {
-  const opened = await findOpened(context, change);
+  const opened = await findMailbox(context, change.Identity);
   const { address } = opened.mailbox;
   const [delegates, senders] = [await delegatesOf(context, opened), await sendersOf(context, opened)];
   // Of a user who was removed only the GUID is left.
@@ -96,7 +96,7 @@ async function findOpened(context: AdminContext, change: Change): Promise<FoundM
   if (!change.SendAs || opened.mailbox.isShared === true) return opened;
   throw new Problem(
     'ParameterInvalid',
-    `Cannot use -SendAs: ${opened.mailbox.address} is not a shared mailbox. Use Add-ADPermission or Remove-ADPermission.`,
+    `Cannot use -SendAs: ${opened.mailbox.address} is not a shared mailbox. Use Add-ADPermission.`,
   );
 }
 

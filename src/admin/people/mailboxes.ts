@@ -153,7 +153,10 @@ export async function findOne<T extends FoundMailbox>(
   const found = selectNamed(answers.flat(), identity);
   // Only addresses and GUIDs are unique: the storage group that is silent may have another Anna.
   const isSure = silent.length === 0 || isUniqueName(identity);
-  if (found.length === 1 && found[0] !== undefined && isSure) return found[0];
+  if (found.length === 1 && found[0] !== undefined && isSure) {
+    context.noteRecipient?.(found[0].mailbox.guid);
+    return found[0];
+  }
   if (found.length === 0) throw silent[0]?.problem ?? notFound(identity);
   throw new Problem('ParameterInvalid', `Cannot tell which ${word} ${identity} is: give the mail address.`);
 }

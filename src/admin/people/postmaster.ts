@@ -13,7 +13,7 @@ import { POSTMASTER, recipientNames } from '../../mail/transit/recipient-names.t
 import { type ClusterFacts, isServing } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
-import { customersOf } from '../hosting/domain-view.ts';
+import { customersOf } from '../hosting/domain-owners.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { CheckResult } from '../watching/replication-checks.ts';
 import { askDirectoryFrom, directorySettings } from './ldap-directory.ts';

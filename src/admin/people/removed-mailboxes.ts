@@ -8,6 +8,7 @@ import { movingMethods } from '../../copy-api/moving-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach, listAll } from '../each-storage-group.ts';
+import { isOfPresentOwner, mustBeOfPresentOwner } from '../hosting/domain-owners.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { type FoundMailbox, mailboxesCalled } from './mailboxes.ts';
@@ -69,15 +70,22 @@ export async function refuseUnlessLost(context: AdminContext, source: FoundRemov
       throw refusal(`its move is unfinished. Run Move-Mailbox ${guid} -TargetDatabase '${target.name}'`);
 }
 
-/** Without a new address it regains those of its aliases that are free in all storage groups. Returns the others. */
+/**
+ * Without a new address it regains those of its aliases that are free in all storage groups, and whose domains have not
+ * changed their owner. Returns the others. The source of a move has no record of its domains' owners.
+ */
 export async function connectRemoved(
   context: AdminContext,
   { group, mailbox }: FoundRemoved,
   question: QuestionOf<typeof peopleMethods.connectMailbox>,
+  isMoveSource = false,
 ): Promise<readonly string[]> {
   const address = question.address ?? mailbox.address;
   const optional = question.address === null ? (mailbox.otherAddresses ?? []) : [];
-  return await withAddresses(context, { group, needed: [address], optional }, async (free) => {
+  const document = await context.register();
+  if (question.address === null && !isMoveSource) mustBeOfPresentOwner(document, mailbox);
+  const own = optional.filter((alias) => isMoveSource || isOfPresentOwner(document, mailbox, alias));
+  return await withAddresses(context, { group, needed: [address], optional: own }, async (free) => {
     const isWhole = free.length === optional.length;
     await context.askActiveCopy(
       group.name,

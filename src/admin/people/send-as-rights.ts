@@ -69,3 +69,16 @@ export async function permissionRows(context: AdminContext, identity: string): P
     ExtendedRights: SEND_AS,
   }));
 }
+
+/**
+ * After a shared mailbox has become a user's. The help desk may grant Send As only for shared mailboxes, and would
+ * otherwise get it for any user by converting the mailbox twice.
+ */
+export async function endSendAs(context: AdminContext, found: FoundMailbox): Promise<void> {
+  if ((await sendersOf(context, found)).length === 0) return;
+  const { address } = found.mailbox;
+  await context.askActiveCopy(found.group.name, peopleMethods.setSenders, { address, senders: [] });
+  context.reportProgress(
+    `Warning: Send As for ${address} has ended, because it is no longer shared. A ServerAdmin can grant it with Add-ADPermission`,
+  );
+}

@@ -61,8 +61,11 @@ export async function boundDomains(
   given: readonly string[],
 ): Promise<readonly string[] | undefined> {
   if (given.length === 1 && given[0]?.toLowerCase() === 'all') return undefined;
-  mustWriteLevel(await context.register(), neededLevel.hosting, 'Cannot bind an administrator to domains');
-  const unknown = given.find((domain) => knownDomain(context, domain) === undefined);
+  const document = await context.register();
+  mustWriteLevel(document, neededLevel.hosting, 'Cannot bind an administrator to domains');
+  // This host's own list may still have a domain that was just removed.
+  const { acceptedDomains = context.acceptedDomains } = document;
+  const unknown = given.find((domain) => knownDomain({ acceptedDomains }, domain) === undefined);
   if (unknown === undefined) return [...new Set(given.map(canonicalDomain))];
   throw domainRefused(unknown, 'bind an administrator to', 'it is not accepted. Add-AcceptedDomain adds it');
 }

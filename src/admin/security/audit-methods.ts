@@ -8,6 +8,8 @@ import { adminLimits } from '../limits.ts';
 /** Of a name, of the value of a parameter, of an error. Longer ones are cut. */
 export const AUDIT_TEXT_CHARACTERS = 1_000;
 export const AUDIT_RECORDS_AT_ONCE = 500;
+/** Of one record. A command that concerns more mailboxes is also found by the text of its parameters. */
+export const AUDIT_GUIDS = 100;
 
 const word = text(AUDIT_TEXT_CHARACTERS);
 /** Up to the year 9999: a file is named by the day. */
@@ -21,7 +23,7 @@ export const auditRecordSchema = v.object({
   atMs: time,
   host: word,
   caller: word,
-  /** Of a caller who was bound to them. */
+  /** Of a caller who was bound to them, with their ids (hosting/domain-owners.ts). */
   domains,
   source: word,
   address: v.nullable(word),
@@ -30,6 +32,8 @@ export const auditRecordSchema = v.object({
   object: v.nullable(word),
   result: v.optional(v.picklist(['Succeeded', 'Failed'])),
   error: v.optional(word),
+  /** With `result`: the mailboxes and groups that its names meant. Earlier releases ignore it. */
+  guids: v.optional(list(text(64), AUDIT_GUIDS)),
 });
 export type AuditRecord = Checked<typeof auditRecordSchema>;
 
@@ -37,7 +41,12 @@ const names = v.optional(list(word, adminLimits.searchedNames));
 const querySchema = v.object({
   commands: names,
   callers: names,
+  /** Texts in parameters. */
   objects: names,
+  /** The mailboxes and groups that `objects` mean. */
+  guids: v.optional(list(word, adminLimits.maxLogEntries)),
+  /** Names of those that exist: they match by text only where a record has no GUIDs. */
+  liveNames: v.optional(list(word, adminLimits.maxLogEntries)),
   /** Only commands of those who were bound to these, or to some of them. */
   domains,
   startMs: v.optional(v.number()),

@@ -8,6 +8,7 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'app-passwords': [],
   'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
   passkeys: [],
+  'dkim-keys': [],
   'mailbox-access': { entries: [], hasPassword: true, isLocked: false, isShared: false },
   'mailbox-grants': [],
   'revoke-mailbox-access': [],

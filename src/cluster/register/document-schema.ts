@@ -228,6 +228,11 @@ const domainLimits = v.pipe(
   v.check((all) => Object.keys(all).length <= MAX_LIMITED_DOMAINS, 'has too many members'),
   v.record(v.string(), fields(each(['mailboxes', 'spaceBytes', 'defaultQuotaBytes'], optional(count)))),
 );
+const domainIds = v.pipe(
+  anObject,
+  v.check((all) => Object.keys(all).length <= MAX_ACCEPTED_DOMAINS_BYTES, 'has too many members'),
+  v.record(v.string(), fields({ id: comment, addedMs: count })),
+);
 
 const takeOver = fields({
   storageGroup: name,
@@ -288,6 +293,7 @@ const documentSchema = v.pipe(
     administrators: optional(named(administrator, MAX_ADMINISTRATORS)),
     domainAdministrators: optional(named(domainAdministrator, MAX_DOMAIN_ADMINISTRATORS)),
     domainLimits: optional(domainLimits),
+    domainIds: optional(domainIds),
     takeOvers: optional(shortList(takeOver, MAX_PAST_TAKEOVERS)),
     failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
     takeoverMs: optional(grace),

@@ -205,6 +205,12 @@ export interface ClusteredMailboxServerRecord extends MovingAddresses {
   readonly stopped?: { readonly reason: string };
 }
 
+export interface DomainIdentity {
+  readonly id: string;
+  /** By the wall clock of the host that added the domain. */
+  readonly addedMs: number;
+}
+
 /** Where a host is, as its line in the others' list of hosts says. */
 export interface HostPlace {
   readonly address: string;
@@ -312,6 +318,8 @@ export interface RegisterDocument {
   readonly domainAdministrators?: Readonly<Record<string, AdministratorRecord>>;
   /** Absent: no domain has any. From format level 7 on. */
   readonly domainLimits?: LimitsByDomain;
+  /** By canonical name (domain-ids.ts). From format level 8 on. */
+  readonly domainIds?: Readonly<Record<string, DomainIdentity>>;
   /** The last ones, the newest at the end. Absent: none. */
   readonly takeOvers?: readonly PastTakeOver[];
   /** The last tests of one, the newest at the end. Absent: none. */

@@ -6,7 +6,12 @@
 import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { type AuditQuery, type AuditRecord, auditRecordSchema } from '../../admin/security/audit-methods.ts';
+import {
+  AUDIT_GUIDS,
+  type AuditQuery,
+  type AuditRecord,
+  auditRecordSchema,
+} from '../../admin/security/audit-methods.ts';
 import { OneAtATime } from '../../base/one-at-a-time.ts';
 import { isMissing, isProblem } from '../../base/problem.ts';
 import { decodeBody } from '../../base/wire/method.ts';
@@ -120,8 +125,14 @@ export class AuditFiles {
     for (const day of await this.days()) {
       if (found.size >= limit || day < dayOf(Math.max(0, startMs))) break;
       if (endMs !== undefined && day > dayOf(endMs)) continue;
-      for await (const record of this.records(day))
-        if (matches(record, query) && found.get(record.id)?.result === undefined) found.set(record.id, record);
+      // The record with the result decides: only it has the GUIDs.
+      const finished = new Set<string>();
+      for await (const record of this.records(day)) {
+        if (finished.has(record.id)) continue;
+        if (record.result !== undefined) finished.add(record.id);
+        if (matches(record, query)) found.set(record.id, record);
+        else found.delete(record.id);
+      }
     }
     return [...found.values()].sort((one, other) => other.atMs - one.atMs).slice(0, limit);
   }
@@ -148,12 +159,19 @@ function recordIn(line: string): readonly AuditRecord[] {
   }
 }
 
-function matches(record: AuditRecord, { commands, callers, objects, domains, startMs, endMs }: AuditQuery): boolean {
+function matches(record: AuditRecord, query: AuditQuery): boolean {
+  const { commands, callers, domains, startMs, endMs } = query;
   if (domains !== undefined && record.domains?.every((domain) => domains.includes(domain)) !== true) return false;
   const isAmong = (names: readonly string[] | undefined, name: string): boolean =>
     names?.some((each) => each.toLowerCase() === name.toLowerCase()) ?? true;
-  const given = Object.values(record.parameters).join('\n').toLowerCase();
   const isInPeriod = record.atMs >= (startMs ?? 0) && record.atMs <= (endMs ?? record.atMs);
-  const isNamed = objects?.some((each) => given.includes(each.toLowerCase())) ?? true;
-  return isInPeriod && isNamed && isAmong(commands, record.command) && isAmong(callers, record.caller);
+  return isInPeriod && concerns(record, query) && isAmong(commands, record.command) && isAmong(callers, record.caller);
+}
+
+function concerns(record: AuditRecord, { objects, guids = [], liveNames = [] }: AuditQuery): boolean {
+  if (objects === undefined || record.guids?.some((guid) => guids.includes(guid))) return true;
+  const hasAllGuids = record.guids !== undefined && record.guids.length < AUDIT_GUIDS;
+  const texts = hasAllGuids ? objects.filter((each) => !liveNames.includes(each)) : [...objects, ...liveNames];
+  const given = Object.values(record.parameters).join('\n').toLowerCase();
+  return texts.some((each) => given.includes(each.toLowerCase()));
 }

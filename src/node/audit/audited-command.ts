@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import type { Command } from '../../admin/command.ts';
 import { parametersOf } from '../../admin/parameters.ts';
 import { adminRequestSchema, registry } from '../../admin/registry.ts';
-import { AUDIT_TEXT_CHARACTERS, type AuditRecord } from '../../admin/security/audit-methods.ts';
+import { AUDIT_GUIDS, AUDIT_TEXT_CHARACTERS, type AuditRecord } from '../../admin/security/audit-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { AuditLog } from './audit-log.ts';
@@ -48,13 +48,18 @@ export interface Auditing {
   readonly origin: CommandOrigin;
   /** Its role does not allow it. Such attempts get half of a day's room, so that they cannot push changes out. */
   readonly isDenied?: (command: Command) => boolean;
+  /** Adds their ids to the domains of `origin`. */
+  readonly withIds?: (domains: readonly string[]) => Promise<readonly string[]>;
   readonly warn: (line: string) => void;
 }
 
+/** `noteRecipient` is called with the GUID of each mailbox or group that the change concerns. */
+type Run<T> = (noteRecipient: (guid: string) => void) => Promise<T>;
+
 /** Commands that only read, and -WhatIf, are run without a record. */
-export function auditedCommand<T>(auditing: Auditing, request: unknown, run: () => Promise<T>): Promise<T> {
+export function auditedCommand<T>(auditing: Auditing, request: unknown, run: Run<T>): Promise<T> {
   const { command, given } = readRequest(request) ?? {};
-  if (command?.change === undefined || given?.['WhatIf'] === true) return run();
+  if (command?.change === undefined || given?.['WhatIf'] === true) return run(() => undefined);
   const { parameters } = loggedParts(request);
   // Nor can a customer push the cluster's own changes out.
   const share = auditing.isDenied?.(command) === true || auditing.origin.domains !== undefined ? 0.5 : 1;
@@ -69,20 +74,24 @@ interface Change {
   readonly share?: number;
 }
 
-export async function audited<T>(auditing: Auditing, change: Change, run: () => Promise<T>): Promise<T> {
+export async function audited<T>(auditing: Auditing, change: Change, run: Run<T>): Promise<T> {
   const { log, warn } = auditing;
   if (!log.hasRoom(change.share ?? 1)) {
     warn("Warning: today's audit log is full, so this command is recorded in the log of the host only");
-    return await run();
+    return await run(() => undefined);
   }
-  const begun = recordOf(auditing, change);
+  const domains = await domainsOf(auditing);
+  const begun = { ...recordOf(auditing, change), ...(domains && { domains }) };
+  const guids = new Set<string>();
   await log.record(begun);
   const end = async (outcome: Pick<AuditRecord, 'result' | 'error'>): Promise<void> => {
-    if (!(await log.record({ ...begun, ...outcome })))
+    if (
+      !(await log.record({ ...begun, ...outcome, ...(guids.size > 0 && { guids: [...guids].slice(0, AUDIT_GUIDS) }) }))
+    )
       warn('Warning: no host has written this command to its audit log yet. Check their disks');
   };
   try {
-    const answer = await run();
+    const answer = await run((guid) => guids.add(guid));
     await end({ result: 'Succeeded' });
     return answer;
   } catch (error) {
@@ -90,6 +99,16 @@ export async function audited<T>(auditing: Auditing, change: Change, run: () => 
     const hasSecret = Object.values(begun.parameters).some((value) => value.includes(HIDDEN));
     await end({ result: 'Failed', error: cut(hasSecret ? codeOf(error) : messageOf(error)) });
     throw error;
+  }
+}
+
+/** Without a quorum the ids are unknown. The entry is recorded anyway, and no later owner of a domain sees it. */
+async function domainsOf({ origin: { domains }, withIds }: Auditing): Promise<readonly string[] | undefined> {
+  try {
+    return domains && withIds ? await withIds(domains) : domains;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return domains;
   }
 }
 
@@ -105,7 +124,6 @@ function recordOf({ host, clock, origin }: Auditing, { command, objectName = '',
     atMs: Math.floor(clock.wallMs()),
     host,
     caller: cut(origin.caller),
-    ...(origin.domains && { domains: origin.domains }),
     source: cut(origin.source),
     address: origin.address && cut(origin.address),
     command,

@@ -14,6 +14,7 @@ import {
   storageMethods,
   transferMethods,
 } from '../../admin/host-methods.ts';
+import { domainsWithIds } from '../../admin/hosting/domain-owners.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import { openSessionsMethod } from '../../admin/people/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/people/login-methods.ts';
@@ -342,8 +343,9 @@ export class AdminService {
     const isDenied = ({ permission }: Command): boolean => !isAllowed(permission, caller.permission);
     const whole = this.context(report);
     const context = { ...whole, askActiveCopy: pinningRecipients(whole.askActiveCopy.bind(whole)) };
-    return auditedCommand({ ...this.#auditing(origin), isDenied, warn: report }, request, () =>
-      execute({ ...context, caller }, request, caller.permission),
+    const withIds = async (domains: readonly string[]) => domainsWithIds(await context.register(), domains);
+    return auditedCommand({ ...this.#auditing(origin), isDenied, withIds, warn: report }, request, (noteRecipient) =>
+      execute({ ...context, caller, noteRecipient }, request, caller.permission),
     );
   }
 

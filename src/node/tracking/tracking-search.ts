@@ -11,7 +11,9 @@ import { eventWithin } from '../../admin/hosting/confined-tracking.ts';
 import type { FoundEvents, LoggedEvent, TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
 import { isMissing } from '../../base/problem.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { domainsAt } from '../../mail/domains.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
+import { acceptedMsOf } from '../../mail/transit/tracking.ts';
 import { trackingFiles, trackingLimits } from './tracking-files.ts';
 
 /** The time stands behind `{"atMs":`. */
@@ -90,7 +92,7 @@ function parsed(line: string): LoggedEvent | undefined {
 
 /** Or a search for somebody else's address would tell that he had the same message. */
 function conditionsWithin(query: TrackingQuery): readonly Condition[] {
-  const { domains, ids } = query;
+  const { domains, addedMs, ids } = query;
   const conditions = conditionsOf(query);
   if (domains === undefined || ids !== undefined) return conditions;
   const { pattern } = withAddress(
@@ -99,7 +101,7 @@ function conditionsWithin(query: TrackingQuery): readonly Condition[] {
     () => [],
   );
   const passes = (event: LoggedEvent): boolean => {
-    const seen = eventWithin(domains, event);
+    const seen = eventWithin(domainsAt(domains, addedMs, acceptedMsOf(event.id)), event);
     return seen !== undefined && conditions.every((condition) => condition.passes(seen));
   };
   return [...conditions.map((condition) => ({ ...condition, passes: () => true })), { pattern, passes }];

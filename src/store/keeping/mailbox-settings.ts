@@ -49,6 +49,10 @@ export class StoredSettings implements MailboxSettings {
     return quotaOf(this.#port.present(), mailboxId);
   }
 
+  usedBytes(mailboxId: number): number {
+    return this.#port.present().keeping.quota(mailboxId)?.usedBytes ?? 0;
+  }
+
   rights(folderId: number): readonly FolderRights[] {
     return activeRights(this.#port.present(), folderId);
   }

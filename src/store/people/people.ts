@@ -20,7 +20,13 @@ import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
 import { MOVED_TO, peopleNote, sendersNote } from './people-notes.ts';
-import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
+import {
+  isLockedByOperator,
+  limitedAddresses,
+  planEndOfSessions,
+  planSending,
+  type SendingVerdict,
+} from './plan-account.ts';
 import { type MailboxChange, planChange } from './plan-change.ts';
 import { planReturnOfMailbox } from './plan-people.ts';
 import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
@@ -93,6 +99,8 @@ export interface People {
   change(mailboxId: number, change: MailboxChange): Promise<void>;
 
   account(mailboxId: number): Account;
+  /** Locked, and not by a domain administrator. */
+  isLockedByOperator(mailboxId: number): boolean;
   /** Another one after every change that may end a session, and under every epoch. */
   accountsVersion(): number;
   /** Mail comes all the same. Problem('MailboxNotFound' | 'FormatLevelTooLow') */
@@ -215,16 +223,16 @@ export class StoredPeople implements People {
     return limitedAddresses(this.#port.present());
   }
 
+  isLockedByOperator(mailboxId: number): boolean {
+    return isLockedByOperator(this.#port.present(), mailboxId);
+  }
+
   accountsVersion(): number {
     return this.#queries.accounts.changedLsn;
   }
 
   setLocked(mailboxId: number, isLocked: boolean): Promise<void> {
-    return this.#port.change((state) => {
-      mailboxOrProblem(state, mailboxId);
-      const facts = planLock(state, mailboxId, isLocked ? Math.floor(state.wallMs) : null);
-      if (facts.length > 0) this.#port.record(facts);
-    });
+    return this.change(mailboxId, { isLocked });
   }
 
   remove(mailboxId: number): Promise<void> {

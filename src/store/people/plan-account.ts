@@ -1,5 +1,7 @@
 /** Decides what is recorded of an account (account-facts.ts). */
 import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { InternalChange } from '../../settings/mailbox-settings.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
 import type { FactOf } from '../facts.ts';
@@ -15,6 +17,32 @@ export function planLock(
   const { generation, lockedMs } = queries.accounts.of(mailboxId);
   if ((lockedMs === null) === (sinceMs === null)) return [];
   return [{ type: 'AccountSet', mailboxId, generation: generation + 1, lockedMs: sinceMs }];
+}
+
+/** Below the format level that records a lock's owner, no lock counts as the operator's. */
+export function isLockedByOperator({ queries, formatLevel }: Present, mailboxId: number): boolean {
+  if (formatLevel < neededLevel.lockOwners || queries.accounts.of(mailboxId).lockedMs === null) return false;
+  return queries.settings.of(mailboxId).isLockedByCustomer === undefined;
+}
+
+/**
+ * The settings that go with a lock or an unlock. The operator's lock replaces a customer's, and never the reverse.
+ * Problem('PermissionDenied')
+ */
+export function lockOwnerAfter(
+  present: Present,
+  mailboxId: number,
+  isLocked: boolean,
+  isByCustomer = false,
+): InternalChange | undefined {
+  if (present.formatLevel < neededLevel.lockOwners) return undefined;
+  if (!isByCustomer || !isLockedByOperator(present, mailboxId))
+    return { isLockedByCustomer: (isLocked && isByCustomer) || null };
+  if (isLocked) return undefined;
+  throw new Problem(
+    'PermissionDenied',
+    "Cannot unlock the account: the cluster's administrator has locked it. Ask that administrator.",
+  );
 }
 
 /** Below the format level that has accounts, sessions end because their mailbox is not found. */

@@ -9,13 +9,15 @@ import type { MailboxLimits } from '../mailbox-keeping.ts';
 import { type Present, planCredential } from '../messages/plan-folders.ts';
 import { planType } from './mailbox-access.ts';
 import type { ForwardingChange, NameChange } from './people.ts';
-import { planEndOfSessions, planLock } from './plan-account.ts';
+import { lockOwnerAfter, planEndOfSessions, planLock } from './plan-account.ts';
 import { planNames } from './plan-people.ts';
 import { planForwarding } from './plan-recipients.ts';
 
 /** An omitted property is unchanged. */
 export interface MailboxChange {
   readonly isLocked?: boolean | undefined;
+  /** A domain administrator gives `isLocked`. */
+  readonly isByCustomer?: boolean | undefined;
   readonly isShared?: boolean | undefined;
   /** Null removes the password. */
   readonly credential?: string | null | undefined;
@@ -29,7 +31,9 @@ export interface MailboxChange {
 
 /** Throws the Problem of the first planner that refuses. */
 export function planChange(present: Present, mailboxId: number, change: MailboxChange): readonly Fact[] {
-  const { isLocked, isShared, credential, limits, settings, forwarding, names } = change;
+  const { isLocked, isShared, credential, limits, forwarding, names } = change;
+  const owner = isLocked === undefined ? undefined : lockOwnerAfter(present, mailboxId, isLocked, change.isByCustomer);
+  const settings = owner === undefined ? change.settings : { ...change.settings, ...owner };
   const { queries, wallMs } = present;
   const facts: Fact[] = [];
   const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;

@@ -16,7 +16,7 @@ import type { FailbackPolicy } from '../../../cluster/register/register-document
 import { isCustomers } from '../../../mail/customers.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { customersOf } from '../../hosting/domain-view.ts';
+import { customersOf } from '../../hosting/domain-owners.ts';
 import { findServer, refuseServerName } from '../../objects.ts';
 import { findMailbox } from '../../people/mailboxes.ts';
 import { parseDuration } from '../../quantities.ts';

@@ -2,16 +2,17 @@
 
 import { z } from 'zod';
 import { someOf } from '../../../base/problem.ts';
-import { setDomainLimits } from '../../../cluster/register/description.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { changeKey, listKeys } from '../../mailflow/dkim-keys.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { groupsIn } from '../../people/groups.ts';
 import { addressesOf, mailboxNamesIn } from '../../people/mailboxes.ts';
 import {
   acceptedDomain,
+  boundAdministrator,
   changeDomains,
   describedDomains,
   domainRefused,
@@ -25,7 +26,7 @@ export const removeAcceptedDomain = declareCommand({
   name: 'Remove-AcceptedDomain',
   synopsis: 'Stops accepting mail for a domain.',
   description:
-    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
+    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. Its limits and DKIM keys are removed. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
@@ -34,14 +35,26 @@ export const removeAcceptedDomain = declareCommand({
   handler: async (context, { Identity: wanted }) => {
     const described = await describedDomains(context);
     const domain = knownDomain(context, wanted) ?? knownDomain({ acceptedDomains: described ?? [] }, wanted);
-    if (domain !== undefined) await mustBeUnused(context, domain);
+    if (domain !== undefined) {
+      await mustBeUnused(context, domain);
+      // First, so that an interrupted command leaves nothing to the domain's next owner.
+      await setDomainType(context, domain, 'Authoritative');
+      await removeKeys(context, canonicalDomain(domain));
+    }
     // Another host may still have it: an earlier command may have been interrupted.
     await changeDomains(context, described, { what: 'remove', domain: domain ?? wanted });
-    await setDomainType(context, domain ?? wanted, 'Authoritative');
-    await context.changeRegister((document) => setDomainLimits(document, canonicalDomain(wanted), {}));
     if (domain === undefined) context.reportProgress(`${wanted} was not an accepted domain here`);
   },
 });
+
+/** A domain's keys also sign for its subdomains, so they stay while one of these is accepted. */
+async function removeKeys(context: AdminContext, domain: string): Promise<void> {
+  if (context.acceptedDomains.some((each) => canonicalDomain(each).endsWith(`.${domain}`))) return;
+  for (const key of (await listKeys(context)).filter((each) => each.domain === domain)) {
+    await changeKey(context, key, null);
+    context.reportProgress(`Removed the DKIM key ${key.selector} of ${domain}`);
+  }
+}
 
 /** Problem('DomainRefused' | 'NotActive') */
 async function mustBeUnused(context: AdminContext, domain: string): Promise<void> {
@@ -50,16 +63,8 @@ async function mustBeUnused(context: AdminContext, domain: string): Promise<void
     throw domainRefused(domain, 'remove', `it is the default for logins and addresses without a domain. ${next}`);
   }
   const document = await context.register();
-  // He would have it again if it were added for somebody else.
-  const [bound] = Object.entries(document.domainAdministrators ?? {}).filter(([, { domains }]) =>
-    domains?.includes(canonicalDomain(domain)),
-  );
-  if (bound !== undefined)
-    throw domainRefused(
-      domain,
-      'remove',
-      `the administrator ${bound[0]} is bound to it. Remove that account, or change it with Set-ExchangeAdministrator -Domains`,
-    );
+  const bound = boundAdministrator(document, canonicalDomain(domain));
+  if (bound !== undefined) throw domainRefused(domain, 'remove', bound);
   const groups = storageGroupsOf(document);
   const people = [...(await mailboxNamesIn(context, groups)), ...(await groupsIn(context, groups))];
   const used = people.flatMap(({ mailbox }) => addressesOf(mailbox)).filter((address) => isIn(domain, address));

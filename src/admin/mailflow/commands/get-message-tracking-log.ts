@@ -10,6 +10,7 @@ import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEachHost, reachableWith } from '../../each-host.ts';
 import { eventsWithin } from '../../hosting/confined-tracking.ts';
+import { addedTimes } from '../../hosting/domain-owners.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { lineOfText, name, plainAddress } from '../../schemas.ts';
@@ -89,7 +90,8 @@ export const getMessageTrackingLog = declareCommand({
     if (ids.length === 0) return [];
     const startMs = Math.min(...ids.map(acceptedMsOf)) - CLOCK_MARGIN_MS;
     const all = await search(context, matching.asked, { ids, startMs, limit: adminLimits.maxLogEntries });
-    const events = domains === undefined ? all.events : eventsWithin(domains, all.events);
+    const { addedMs } = domains === undefined ? {} : addedTimes(await context.register(), domains);
+    const events = domains === undefined ? all.events : eventsWithin(domains, all.events, addedMs);
     const rows = rowsOf(events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
     if (matching.isCut || all.isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
     return rows.slice(-limit);

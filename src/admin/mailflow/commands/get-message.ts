@@ -27,7 +27,7 @@ export const getMessage = declareCommand({
         .default(adminLimits.defaultResultSize)
         .describe('The maximum number of messages.'),
     }),
-  permission: 'Server Administrator',
+  permission: 'Recipient Administrator',
   confinedTo: 'domains',
   columns: messageColumns,
   table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError', 'HoldReason'],

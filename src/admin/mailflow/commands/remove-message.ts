@@ -13,7 +13,7 @@ export const removeMessage = declareCommand({
       Identity: messageIdentity,
       WithNDR: z.boolean().default(true).describe('Whether the sender gets a bounce (NDR).'),
     }),
-  permission: 'Server Administrator',
+  permission: 'Recipient Administrator',
   confinedTo: 'domains',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove message ${identity}` },
   examples: [

@@ -157,11 +157,14 @@ test('mailbox access: a lock, reset, conversion or revocation: its warnings name
   await check('Remove-Passkey', { All: true }, byUser);
   for (const given of [{ AccountDisabled: false }, { Password: 'y' }, { RemovePassword: true }, { Type: 'Shared' }])
     await check('Set-Mailbox', given, all);
-  await check('Set-Mailbox', { Type: 'Regular', Password: 'z', PrimarySmtpAddress: 'a@own.test' }, [/of a@own.test/]);
+  await check('Set-Mailbox', { Type: 'Regular', Password: 'z', PrimarySmtpAddress: 'a@own.test' }, [
+    /of a@own.test/,
+    /Send As .* has ended/,
+  ]);
   assert.equal(await check('Set-Mailbox', { DisplayName: 'Anna' }, []), '');
   assert.doesNotMatch(
     await check('Revoke-MailboxAccess', {}, [
-      ...granted,
+      ...granted.toSpliced(1, 1),
       delegated,
       /share folders of bo@/,
       /password .* can still log in/,

@@ -49,7 +49,7 @@ export const connectMailbox = declareCommand({
     if (isMoveSource) await refuseUnlessLost(context, chosen);
     await refuseLiveTwin(context, chosen);
     const within = await roomFor(context, group, address ?? mailbox.address);
-    for (const lost of await connectRemoved(context, chosen, { guid: mailbox.guid, address, ...within }))
+    for (const lost of await connectRemoved(context, chosen, { guid: mailbox.guid, address, ...within }, isMoveSource))
       context.reportProgress(`Warning: the alias ${lost} is no longer available, and was not restored.`);
     const found = await findMailbox(context, mailbox.guid);
     await warnOfRemainingAccess(context, found, accessAfter.accountChange);

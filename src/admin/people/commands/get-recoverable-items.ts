@@ -23,7 +23,7 @@ export const getRecoverableItems = declareCommand({
         .default(adminLimits.defaultResultSize)
         .describe('The maximum number of items.'),
     }),
-  permission: 'Server Administrator',
+  permission: 'Recipient Administrator',
   confinedTo: 'domains',
   columns: [
     { name: 'Identity', type: 'text', description: 'The value for Restore-RecoverableItems -Item.' },

@@ -10,7 +10,7 @@ export const removeAdPermission = declareCommand({
   parameters: () =>
     z.strictObject({ Identity: permissionIdentity, User: permissionUser, ExtendedRights: extendedRights }),
   positional: ['Identity', 'User'],
-  permission: 'Server Administrator',
+  permission: 'Recipient Administrator',
   confinedTo: 'domains',
   change: {
     asks: true,

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
+import { currentDomainIds } from '../../hosting/domain-owners.ts';
 import { name } from '../../schemas.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { bindPostmaster } from '../postmaster.ts';
@@ -25,6 +26,9 @@ export const removeMailbox = declareCommand({
   ],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findMailbox(context, identity);
-    await context.askActiveCopy(group.name, peopleMethods.removeMailbox, { address: mailbox.address });
+    await context.askActiveCopy(group.name, peopleMethods.removeMailbox, {
+      address: mailbox.address,
+      ...(await currentDomainIds(context)),
+    });
   },
 });

@@ -8,6 +8,7 @@ import { canonicalAddress } from '../../../mail/address.ts';
 import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { warnOfNewCustomer } from '../../hosting/domain-owners.ts';
 import { roomFor } from '../../hosting/domain-use.ts';
 import { flag, name, password } from '../../schemas.ts';
 import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
@@ -18,6 +19,7 @@ import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
 import { type Forwarding, type MailboxChange, namesPart } from '../people.ts';
 import { bindPostmaster } from '../postmaster.ts';
+import { endSendAs } from '../send-as-rights.ts';
 
 export const setMailbox = declareCommand({
   name: 'Set-Mailbox',
@@ -89,7 +91,7 @@ export const setMailbox = declareCommand({
     { line: 'Set-Mailbox info@example.test -Type Shared', what: 'Converts it to a shared mailbox.' },
     { line: 'Set-Mailbox anna@example.test -Password secret', what: "Resets Anna's password." },
   ],
-  handler: async (context, { Identity: identity, ...given }) => {
+  handler: async (context, { Identity: identity, ...given }, _, role) => {
     if (given.Password !== undefined && given.RemovePassword)
       throw new Problem('ParameterInvalid', 'Cannot both set and remove a password: give one of the two.');
     const found = await findMailbox(context, identity);
@@ -110,6 +112,9 @@ export const setMailbox = declareCommand({
       ...account,
     };
     const changed = await applyChange(context, found, parts);
+    if (given.Type === 'Regular' && found.mailbox.isShared && role !== 'Server Administrator')
+      await endSendAs(context, changed);
+    await warnOfNewCustomer(context, address, changed.mailbox.address);
     if (forwarding !== undefined) await confirmForwarding(context, changed, forwarding);
     if (Object.keys(account).length > 0) await warnOfRemainingAccess(context, changed, accessAfter.accountChange);
     else if (forwarding?.to === null) await warnOfRemainingAccess(context, changed, accessAfter.forwardingRemoval);

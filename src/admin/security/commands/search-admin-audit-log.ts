@@ -8,6 +8,7 @@ import { isoTime } from '../../objects.ts';
 import { name } from '../../schemas.ts';
 import { logResultSize, olderNotShown, periodBound, periodOf } from '../../search-parameters.ts';
 import { type AuditRecord, auditMethods } from '../audit-methods.ts';
+import { recipientsAmong } from '../audited-recipients.ts';
 
 const names = (description: string) =>
   z.array(name('A name.')).min(1).max(adminLimits.searchedNames).describe(description).optional();
@@ -21,7 +22,9 @@ export const searchAdminAuditLog = declareCommand({
     z.strictObject({
       Cmdlets: names('Only these commands.'),
       UserIds: names('Only commands of these callers.'),
-      ObjectIds: names('Only commands with one of these texts in a parameter, such as an address.'),
+      ObjectIds: names(
+        'Only commands for these mailboxes or groups, under any of their names. Any other text is searched in the parameters.',
+      ),
       StartDate: periodBound('The start of the period'),
       EndDate: periodBound('The end of the period'),
       ResultSize: logResultSize,
@@ -50,7 +53,15 @@ export const searchAdminAuditLog = declareCommand({
     context,
     { Cmdlets: commands, UserIds: callers, ObjectIds: objects, ResultSize: limit, ...given },
   ) => {
-    const query = { commands, callers, objects, ...periodOf(given.StartDate, given.EndDate), limit: limit + 1 };
+    const recipients = objects && (await recipientsAmong(context, objects));
+    const query = {
+      commands,
+      callers,
+      objects,
+      ...recipients,
+      ...periodOf(given.StartDate, given.EndDate),
+      limit: limit + 1,
+    };
     const asked = await reachableWith(context, commandHosts, "the audit log's copy");
     const answers = await askEachHost(context, asked, auditMethods.search, query);
     const found = [...answers].flatMap(([keptBy, records]) => records.map((record) => ({ ...record, keptBy })));

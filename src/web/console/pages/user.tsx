@@ -146,8 +146,7 @@ function Related({ user }: { user: Row }) {
   const links = [
     ['Get-MessageTrackingLog', 'Received mail', addressOf('tracking', '', { Recipients: address })],
     ['Get-MessageTrackingLog', 'Sent mail', addressOf('tracking', '', { Sender: address })],
-    // The log has the user as it was typed, which may be without the domain.
-    ['Search-AdminAuditLog', 'Changes to this user', addressOf('audit', '', { ObjectIds: textOf(user['Alias']) })],
+    ['Search-AdminAuditLog', 'Changes to this user', addressOf('audit', '', { ObjectIds: address })],
   ] as const;
   return (
     <Panel title="More">
