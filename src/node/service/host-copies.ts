@@ -95,6 +95,11 @@ export class HostCopies {
     );
   }
 
+  /** Whether a copy of it has been started here and has not ended yet. */
+  runs(storageGroup: string): boolean {
+    return [...this.#entries.values()].some((entry) => entry.storageGroup === storageGroup);
+  }
+
   /** Starts every copy as soon as the register can be read: its process must know who else has one. */
   start(): void {
     this.#look(0);
