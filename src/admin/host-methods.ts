@@ -32,7 +32,7 @@ const witness = v.optional(
   ]),
 );
 /** `targetFolder` null: every message into the folder that it was in. */
-const mergeTarget = { address: text, targetFolder: v.nullable(text) };
+const mergeTarget = { address: text, guid: v.optional(text), targetFolder: v.nullable(text) };
 
 /** A report that a status waits for. */
 const report = { callers: commandHosts, timeoutMs: 1_500 };
@@ -386,6 +386,10 @@ export const transferMethods = {
     question: v.object({
       ...mergeTarget,
       source: text,
+      /** In place of `source`, for a host that knows the field. */
+      sourceGuid: v.optional(text),
+      /** Whose backups are searched if that of `storageGroup` lacks the mailbox. */
+      otherGroups: v.optional(v.array(text)),
       storageGroup: text,
       /** In the archive; absent: `storageGroup`. */
       sourceGroup: v.optional(text),
@@ -418,6 +422,7 @@ export const transferMethods = {
     question: v.object({
       storageGroup: text,
       address: text,
+      guid: v.optional(text),
       path: text,
       format: v.optional(v.picklist(['Maildir', 'Mbox'])),
     }),

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
+import { savedDataSchema } from '../store/data/mailbox-data.ts';
 import { byCommands, byNodes } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
 
@@ -48,6 +49,20 @@ export const messageMethods = {
   subscribe: defineMethod('subscribe', {
     ...merging,
     question: v.strictObject({ address, folderNames: list(folderName, limits.maxSubscriptionsPerQuestion) }),
+  }),
+  /** What a backup has of a mailbox beside its mail (store/data). The answer is sentences for the administrator. */
+  restoreData: defineMethod('restore-mailbox-data', {
+    ...merging,
+    level: 8,
+    question: v.strictObject({ address, saved: savedDataSchema }),
+    answer: v.array(v.string()),
+  }),
+  /** What an export has beside the mail. */
+  exportFiles: defineMethod('export-files', {
+    ...byNodes,
+    level: 8,
+    question: v.strictObject({ address }),
+    answer: v.array(v.object({ path: v.array(v.string()), text: v.string() })),
   }),
   /** mailbox/message-export.ts */
   exportMessages: defineMethod('export-messages', {

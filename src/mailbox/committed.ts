@@ -1,7 +1,8 @@
 /** The rule of the mail service: no answer leaves before what it rests on is committed, and the lease still held. */
-
+import * as v from 'valibot';
 import { Problem } from '../base/problem.ts';
 import { type Answering, answering, type Method } from '../base/wire/method.ts';
+import { mailboxGuid } from '../copy-api/copy-protocol.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { Track } from '../mail/transit/tracking.ts';
@@ -66,9 +67,16 @@ export function committed<Q, A>(
   });
 }
 
-/** Or group. Problem('MailboxNotFound') */
+/**
+ * Or group. A long job gives the GUID in place of the address, which may change hands meanwhile.
+ * Problem('MailboxNotFound')
+ */
 export function mailboxAt(store: CopyStore, address: string): Mailbox {
-  return store.mailboxByAddress(address) ?? noMailbox(address);
+  if (!v.is(mailboxGuid, address)) return store.mailboxByAddress(address) ?? noMailbox(address);
+  const mailbox = store.people.withGuid(address);
+  if (mailbox !== undefined) return mailbox;
+  const state = 'it was removed, or moved to another storage group. If it was moved, run the command again';
+  throw new Problem('MailboxNotFound', `Cannot go on with mailbox ${address}: ${state}.`);
 }
 
 export function noMailbox(wanted: string): never {

@@ -47,6 +47,10 @@ export const mergeAnswers: readonly CopyAnswer[] = [
     const parsed = messages.map((message) => ({ ...message, structure: parseMessage(message.bytes) }));
     await store.append(folder.id, parsed);
   }),
+  committed(messageMethods.restoreData, (store, { address, saved }) =>
+    store.data.restore(mailboxAt(store, address).id, saved),
+  ),
+  committed(messageMethods.exportFiles, (store, { address }) => store.data.files(mailboxAt(store, address).id)),
   committed(messageMethods.subscribe, async (store, { address, folderNames }) => {
     const { id } = mailboxAt(store, address);
     const subscribed = new Set(store.subscriptions(id));

@@ -5,7 +5,7 @@
  */
 import { decode } from '../base/binary.ts';
 import type { Clock } from '../base/clock.ts';
-import { Problem } from '../base/problem.ts';
+import { isProblem, Problem } from '../base/problem.ts';
 import { call, type Method } from '../base/wire/method.ts';
 import type { Network } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
@@ -22,6 +22,7 @@ import {
   deliveryLimits,
   encodeDelivery,
 } from '../mail/transit/delivery.ts';
+import type { MailPlace } from '../store/delivery/divergent-tail.ts';
 import type { ReturnedMessage } from '../store/mail-store.ts';
 import { committed, mailboxAt } from './committed.ts';
 import { encodeImport, folderFor, messageImport } from './mailbox-merge.ts';
@@ -37,12 +38,9 @@ export interface ReturnedMail {
   /** Problems of the copy, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
   deliver(delivery: Delivery): Promise<readonly DeliveryResult[]>;
   /** The same problems. */
-  put(
-    place: { readonly address: string; readonly folderName: string },
-    message: Omit<ReturnedMessage, 'structure'>,
-  ): Promise<void>;
+  put(place: MailPlace, message: Omit<ReturnedMessage, 'structure'>): Promise<void>;
   /** The same problems. A folder that does not exist is left alone. */
-  renewUidValidity(place: { readonly address: string; readonly folderName: string }): Promise<void>;
+  renewUidValidity(place: MailPlace): Promise<void>;
   close(): void;
 }
 
@@ -56,17 +54,26 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
     call(rpc, method, body, answerTimeoutMs + lineTimeMs(rpc, body.length));
   return {
     deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
-    put: async (place, { returnId, ...message }) => {
-      const encoded = encodeImport({ ...place, messages: [message] });
-      await ask(messageMethods.returnMessage, Buffer.concat([returnId, encoded]));
+    put: async ({ guid, address, folderName }, { returnId, ...message }) => {
+      const send = (name: string) =>
+        ask(
+          messageMethods.returnMessage,
+          Buffer.concat([returnId, encodeImport({ address: name, folderName, messages: [message] })]),
+        );
+      await send(guid).catch((error: unknown) => {
+        // Only a copy of the previous release answers a GUID so.
+        if (!isProblem(error, 'MailboxNotFound')) throw error;
+        return send(address);
+      });
     },
-    renewUidValidity: (place) => call(rpc, messageMethods.renewUidValidity, place, answerTimeoutMs),
+    renewUidValidity: ({ guid, folderName }) =>
+      call(rpc, messageMethods.renewUidValidity, { address: guid, folderName }, answerTimeoutMs),
     close: () => channel.close('nothing more is to be brought back'),
   };
 }
 
 export const renewalAnswer = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
-  const mailbox = store.mailboxByAddress(address);
+  const mailbox = store.people.withGuid(address);
   const folder = mailbox && store.folderByName(mailbox.id, folderName);
   if (folder !== undefined) await store.renewUidValidity(folder.id);
 });
@@ -77,6 +84,8 @@ export const returnAnswer = committed(messageMethods.returnMessage, async (store
   const [message] = messages;
   if (message === undefined || messages.length > 1)
     throw new Problem('Malformed', 'Cannot bring back mail: an id is of one message');
+  if (!address.includes('@') && store.people.withGuid(address) === undefined)
+    throw new Problem('MailboxGone', 'Cannot bring back mail: its mailbox is not in this storage group.');
   const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
   await store.returnMessage(folder.id, { ...message, structure: parseMessage(message.bytes), returnId });
 });

@@ -81,7 +81,7 @@ async function restoreCopy(given: RestoreArguments, onProgress: Print): Promise<
 /** Problem('ArgumentInvalid') */
 function restoreArguments(words: readonly string[]): RestoreArguments {
   const usage =
-    'Usage: --from DIR|s3://BUCKET/PATH --to DIR [--until TIME|LSN] [--mailbox ADDRESS] [--storage-group NAME]' +
+    'Usage: --from DIR|s3://BUCKET/PATH --to DIR [--until TIME|LSN] [--mailbox ADDRESS|GUID] [--storage-group NAME]' +
     ' [--key FILE [--endpoint URL] [--region NAME] [--history ID] [--branch NUMBER]].';
   const invalid = (why: string, cause?: unknown): Problem =>
     new Problem('ArgumentInvalid', `Cannot restore: ${why}. ${usage}`, { cause });

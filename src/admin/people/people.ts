@@ -1,5 +1,7 @@
 /** The questions to an active copy about how mailboxes are called, and about those that were removed. */
 
+import { neededLevel } from '../../base/format-levels.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../copy-api/mailbox-change.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import type { AdminContext } from '../context.ts';
@@ -66,4 +68,9 @@ export async function removedMailboxesIn(
     }),
   );
   return lists.flat();
+}
+
+/** How a long job names its mailbox: also by GUID, once every copy accepts that. */
+export async function jobTarget(context: AdminContext, { address, guid }: ListedMailbox) {
+  return formatLevelOf(await context.register()) < neededLevel.mailboxData ? { address } : { address, guid };
 }

@@ -19,11 +19,7 @@ export function openBackupFolder(path: string, clock: Pick<Clock, 'wallMs'>): Ba
  * storage group's.
  */
 export async function folderOfBackups(path: string, clock: Pick<Clock, 'wallMs'>, wanted?: string): Promise<string> {
-  const hasBackups = async (folder: string): Promise<boolean> =>
-    (await openBackupFolder(folder, clock).manifests()).length > 0;
-  if (await hasBackups(path)) return path;
-  const found: string[] = [];
-  for (const name of await foldersIn(path)) if (await hasBackups(join(path, name))) found.push(name);
+  const found = await backupsIn(path, clock);
   if (wanted !== undefined && found.includes(wanted)) return join(path, wanted);
   if (found.length > 1) {
     throw new Problem(
@@ -32,6 +28,16 @@ export async function folderOfBackups(path: string, clock: Pick<Clock, 'wallMs'>
     );
   }
   return join(path, found[0] ?? '');
+}
+
+/** The names of the folders in `path` that have backups; only '' if `path` itself has some. */
+export async function backupsIn(path: string, clock: Pick<Clock, 'wallMs'>): Promise<string[]> {
+  const hasBackups = async (folder: string): Promise<boolean> =>
+    (await openBackupFolder(folder, clock).manifests()).length > 0;
+  if (await hasBackups(path)) return [''];
+  const found: string[] = [];
+  for (const name of await foldersIn(path)) if (await hasBackups(join(path, name))) found.push(name);
+  return found;
 }
 
 async function foldersIn(path: string): Promise<string[]> {

@@ -8,7 +8,6 @@ import type { transferMethods } from '../../admin/host-methods.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
-import { folderOfBackups } from '../../host/disk/backup-folder.ts';
 import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
 import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
@@ -46,10 +45,7 @@ export class MailboxRestores {
       // What a restore left whose host was stopped.
       rmSync(folder, { recursive: true, force: true });
       mkdirSync(folder, { mode: 0o700 });
-      const { source, address, targetFolder, until } = order;
-      const from = await this.#sourceOf(order);
-      const target = { address, targetFolder };
-      const workerData: RecoveryOrder = { from, to: join(folder, 'copy'), until, source, target };
+      const workerData: RecoveryOrder = { ...order, from: await this.#sourceOf(order), to: join(folder, 'copy') };
       const thread = new URL('../../transfer/restore/recovery-thread.ts', import.meta.url);
       return (await runMergeThread(thread, workerData, copy, onProgress)) as MergeResult & { lsn: number };
     } finally {
@@ -59,13 +55,13 @@ export class MailboxRestores {
     }
   }
 
-  async #sourceOf({ path, storageGroup, sourceGroup }: MailboxRestoreOrder): Promise<RecoveryOrder['from']> {
-    const { register, clock, dataFolder } = this.#parts;
-    if (path !== null) return folderOfBackups(path, clock, storageGroup);
+  async #sourceOf({ path }: MailboxRestoreOrder): Promise<RecoveryOrder['from']> {
+    const { register, dataFolder } = this.#parts;
+    if (path !== null) return path;
     const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
     if (document === undefined)
       throw temporaryProblem('NoQuorum', 'Cannot restore a mailbox: the cluster register cannot be read. Try again.');
     const record = requireArchive(document, 'restore a mailbox without -Path');
-    return { access: accessOf(record, dataFolder), history: record.history, storageGroup: sourceGroup ?? storageGroup };
+    return { access: accessOf(record, dataFolder), history: record.history };
   }
 }

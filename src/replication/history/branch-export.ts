@@ -6,9 +6,9 @@
 import * as b from '../../base/binary.ts';
 import { crc32, sha256 } from '../../base/checksum.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
-import { appendedFields, id } from '../../store/database/fact-fields.ts';
+import { appendedFields, guid, id } from '../../store/database/fact-fields.ts';
 import type { TailRecord } from '../../store/delivery/divergent-tail.ts';
-import type { Folder, MessageRow } from '../../store/mail-store.ts';
+import type { Folder, Mailbox, MessageRow } from '../../store/mail-store.ts';
 import { StoredMessages } from '../../store/messages/stored-messages.ts';
 import { Queries } from '../../store/queries.ts';
 import type { Store } from '../copy-files.ts';
@@ -18,6 +18,8 @@ import { replicationLimits } from '../limits.ts';
 const exportFile = b.struct({
   exportedMs: b.varint,
   address: b.string,
+  guid,
+  createdMs: b.varint,
   folderName: b.string,
   folderId: id,
   messages: b.list(b.struct(appendedFields)),
@@ -44,12 +46,12 @@ export async function exportBranch(options: ExportOptions): Promise<void> {
   const lastSharedBodyId = await findLastSharedBody(queries, options);
   await disk.makeFolder(folder);
   let number = 0;
-  for (const { address, folder: mailFolder } of foldersOf(queries)) {
+  for (const { mailbox, folder: mailFolder } of foldersOf(queries)) {
     if (mailFolder.highestModseq <= commonLsn) continue;
     const isNew = ({ bodyId }: MessageRow): boolean => bodyId > lastSharedBodyId;
     for await (const rows of batchesOf(rowsOf(queries, mailFolder, options), isNew)) {
       const messages = rows.map((row) => ({ ...row, structure: Buffer.alloc(0), bytes: stored.body(row.bodyId) }));
-      const place = { address, folderName: mailFolder.name, folderId: mailFolder.id };
+      const place = { ...mailbox, folderName: mailFolder.name, folderId: mailFolder.id };
       const bytes = b.encode(exportFile, { exportedMs: Math.max(0, Math.floor(wallMs)), ...place, messages });
       const name = `mail-${String(++number).padStart(8, '0')}.bin`;
       await disk.writeAtomically(joinName(folder, name), Buffer.concat([bytes, b.encode(b.u32, crc32(bytes))]));
@@ -69,9 +71,9 @@ export async function* readExport(disk: Disk, folder: string): AsyncGenerator<Ta
       yield { ...record, fact: undefined, fileCreatedMs: 0 };
       continue;
     }
-    const { exportedMs: fileCreatedMs, address, folderName, folderId, messages } = b.decode(exportFile, bytes);
+    const { exportedMs: fileCreatedMs, folderId, messages, ...place } = b.decode(exportFile, bytes);
     const fact = { type: 'MessagesAppended', folderId, messages } as const;
-    yield { ...record, fact, fileCreatedMs, place: { address, folderName } };
+    yield { ...record, fact, fileCreatedMs, place };
   }
 }
 
@@ -89,9 +91,9 @@ async function findLastSharedBody(queries: Queries, options: ExportOptions): Pro
   return lastId;
 }
 
-function* foldersOf(queries: Queries): Generator<{ address: string; folder: Folder }> {
-  for (const { id: mailboxId, address } of queries.mailboxes()) {
-    for (const folder of queries.folders(mailboxId)) yield { address, folder };
+function* foldersOf(queries: Queries): Generator<{ mailbox: Mailbox; folder: Folder }> {
+  for (const mailbox of queries.mailboxes()) {
+    for (const folder of queries.folders(mailbox.id)) yield { mailbox, folder };
   }
 }
 

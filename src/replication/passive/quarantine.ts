@@ -457,6 +457,7 @@ async function sendOne(mail: MailReturn, message: Missing, part: TailPart): Prom
   const { place, recipients, marks, deliveryId: returnId } = message;
   try {
     if ('targets' in part && place === undefined) {
+      if (recipients.length === 0) return 'Its mailbox is not in use, and the address belongs to another one.';
       const results = await mail.deliver({ ...part, recipients });
       return results.find((result) => result.outcome === 'refused')?.message;
     }

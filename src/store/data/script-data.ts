@@ -10,27 +10,34 @@ import { MARK_KEY_BYTES } from '../rules/rule-facts.ts';
 import { planScripts } from '../rules/scripts.ts';
 import { BY_MAILBOX, type DataKind, ONLY_MOVED, part, type Restorer } from './data-kind.ts';
 
-/** A script comes back inactive: it may be the one that a thief had set up, or an outdated automatic reply. */
+/**
+ * A script comes back inactive and under a name of its own, which no other script includes: it may be the one that a
+ * thief had set up, or an outdated automatic reply.
+ */
 const restore: Restorer<{ readonly scripts?: ScriptSet }> = {
   merge(state, { id }, { scripts: saved = [] }) {
     let merged = state.queries.rules.scriptsOf(id);
     const notes: string[] = [];
-    for (const { name, text } of saved) {
-      if (merged.some((each) => each.text === text)) continue;
-      const freeName = findScript(merged, name) === undefined ? name : `${name} (restored)`;
+    for (const { name, text } of saved.filter((script) => !merged.some((each) => each.text === script.text))) {
       try {
-        if (findScript(merged, freeName) === undefined) {
-          merged = withScript(merged, freeName, text);
-          notes.push(`The script "${freeName}" was restored and is not active.`);
-        } else notes.push(`The script "${name}" was not restored: the mailbox has another one called "${freeName}".`);
+        const newName = freeName(merged, name);
+        merged = withScript(merged, newName, text);
+        notes.push(`The script "${name}" was restored as "${newName}". It is not active.`);
       } catch (error) {
         if (!isProblem(error)) throw error;
-        notes.push(`The script "${name}" was not restored. ${error.message}`);
+        notes.push(`Warning: the script "${name}" was not restored. ${error.message}`);
       }
     }
     return { facts: planScripts(state, id, merged), notes };
   },
 };
+
+function freeName(present: ScriptSet, name: string): string {
+  for (let number = 1; ; number++) {
+    const candidate = `${name} (restored${number === 1 ? '' : ` ${number}`})`;
+    if (findScript(present, candidate) === undefined) return candidate;
+  }
+}
 
 export const scripts: DataKind = {
   name: 'scripts',

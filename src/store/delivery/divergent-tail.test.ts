@@ -45,6 +45,11 @@ async function parting(): Promise<{ lost: World; won: World; tail: () => Diverge
   };
 }
 
+/** The two worlds have one seed. After this they give out different GUIDs, as real ones do. */
+async function drawRandomBytes({ store }: World): Promise<void> {
+  await store.people.access.addAppPassword(1, 'phone');
+}
+
 function statesOf(tail: DivergentTail, queries: Queries): TailMessageState['state'][] {
   return tail.messages.map((message) => tail.stateOf(message, queries).state);
 }
@@ -93,7 +98,7 @@ test('divergent tail: what a session added: is there when the same bytes are in 
   assert.deepEqual(statesOf(tail(), queries()), ['missing', 'there']);
   const [message] = tail().messages;
   const state = tail().stateOf(present(message, 'Two messages'), queries());
-  const place = { address: 'ada@example.test', folderName: 'INBOX' };
+  const place = { address: 'ada@example.test', guid: won.store.mailboxById(1)?.guid, folderName: 'INBOX' };
   assert.deepEqual(state, { state: 'missing', recipients: [], place });
 });
 
@@ -123,7 +128,7 @@ test('divergent tail: what had come back to a folder: goes to that folder again,
   await lost.store.returnMessage(folder.id, { ...newMessage('draft', marks), returnId });
   const found = tail();
   const message = present(found.messages[0], 'One message');
-  const place = { address: 'ada@example.test', folderName: 'Work' };
+  const place = { address: 'ada@example.test', guid: lost.store.mailboxById(1)?.guid, folderName: 'Work' };
   assert.deepEqual(found.stateOf(message, queries()), { state: 'missing', recipients: [], place });
   assert.deepEqual([message.deliveryId, message.marks], [returnId, marks]);
   assert.deepEqual(
@@ -210,13 +215,14 @@ test('divergent tail: a window: keeps its part of the messages, with what the re
 
 test('divergent tail: the new history gave the ids of its new mailbox to another one: nobody else gets its mail', async () => {
   const { lost, won, tail, queries } = await parting();
-  await makeMailbox(lost.store, 'carol@example.test');
+  const { guid } = (await makeMailbox(lost.store, 'carol@example.test')).mailbox;
+  await drawRandomBytes(won);
   await makeMailbox(won.store, 'dave@example.test');
   await lost.store.append(inboxOf(lost, 'carol@example.test'), [newMessage('private')]);
   await lost.store.deliver(newDelivery(1, ['carol@example.test']));
   const states = tail().messages.map((message) => tail().stateOf(message, queries()));
   assert.deepEqual(states, [
-    { state: 'missing', recipients: [], place: { address: 'carol@example.test', folderName: 'INBOX' } },
+    { state: 'missing', recipients: [], place: { address: 'carol@example.test', guid, folderName: 'INBOX' } },
     { state: 'missing', recipients: ['carol@example.test'], place: undefined },
   ]);
 });
@@ -229,4 +235,28 @@ test('divergent tail: a folder that is gone: what was added to it has no place',
   await lost.store.append(archive.id, [newMessage('kept')]);
   await won.store.deleteFolder(mailboxOf(won), 'Archive');
   assert.deepEqual(statesOf(tail(), queries()), ['placeless']);
+});
+
+test('divergent tail: the address has changed hands since: mail goes to its own mailbox or waits, never to the newcomer', async () => {
+  const [ADA, RENAMED] = ['ada@example.test', 'lovelace@example.test'];
+  const replace = async ({ store }: World, isRenamed: boolean) => {
+    const { id } = present(store.mailboxByAddress(ADA), 'The mailbox is there');
+    await (isRenamed ? store.people.rename(id, { address: RENAMED, removed: [ADA] }) : store.people.remove(id));
+    await makeMailbox(store, ADA);
+  };
+  for (const change of ['renamed', 'removed', 'replaced in the tail', 'replaced in both']) {
+    const { lost, won, tail, queries } = await parting();
+    await drawRandomBytes(won);
+    if (change.startsWith('replaced')) await replace(lost, false);
+    if (change !== 'replaced in the tail') await replace(won, change === 'renamed');
+    await lost.store.deliver(newDelivery(1, [ADA]));
+    await lost.store.append(inboxOf(lost), [newMessage('private')]);
+    const reached = tail().messages.map((message) => {
+      const state = tail().stateOf(message, queries());
+      if (state.state !== 'missing') return undefined;
+      return state.place === undefined ? state.recipients[0] : won.store.people.withGuid(state.place.guid)?.address;
+    });
+    const expected = { renamed: RENAMED, 'replaced in both': ADA }[change];
+    assert.deepEqual(reached, [expected, expected], change);
+  }
 });

@@ -4,15 +4,15 @@
  * wherever its mailbox is today, and a flag or a rename cannot: since then somebody may have decided otherwise.
  *
  * Ids of mailboxes and folders that the tail itself made mean nothing in the new history, which gives the same numbers
- * to others. Such a place is known by its address and name only.
+ * to others. tail-mailboxes.ts says which mailbox is meant.
  */
-
 import { crc32 } from '../../base/checksum.ts';
-import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
+import type { Mailbox } from '../mail-store.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
 import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
@@ -20,8 +20,8 @@ import { isAboutToldMessages } from '../messages/told-messages.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { AccessFact } from '../people/access-facts.ts';
 import type { Queries } from '../queries.ts';
-import { mailboxFor } from './further-recipients.ts';
 import { returnedTo } from './plan-return.ts';
+import { sameOrSuccessor, TailMailboxes, type TailTarget } from './tail-mailboxes.ts';
 
 /** What is known of one message of the tail without its bytes. */
 export interface TailMessage {
@@ -39,9 +39,8 @@ export interface TailMessage {
   readonly acceptedMs: number;
   readonly sender: string;
   /** Of a delivery. */
-  /** Their addresses, and the references by which a delivery finds them again. */
   readonly recipients: readonly string[];
-  readonly references: readonly string[];
+  readonly targets: readonly TailTarget[];
   /** Where it was put, of what was added or had come back; undefined for a delivery. */
   readonly folderId: number | undefined;
   /** Of what had come back from a quarantine before: the record behind its own has them. */
@@ -58,11 +57,15 @@ export interface TailRecord {
   readonly signature: Buffer;
   readonly fileCreatedMs: number;
   /** Of mail that was exported from a database: the folder that the fact's id stood for. */
-  readonly place?: MailPlace;
+  readonly place?: ExportedPlace;
 }
+
+type ExportedPlace = MailPlace & Pick<Mailbox, 'createdMs'>;
 
 export interface MailPlace {
   readonly address: string;
+  /** The address may change hands before the mail arrives. */
+  readonly guid: string;
   readonly folderName: string;
 }
 
@@ -79,7 +82,10 @@ export interface TailChange {
 export type TailMessageState =
   /** `placeless`: its folder was removed since then, and with it whose it was. */
   | { readonly state: 'there' | 'removed' | 'too-old' | 'placeless' }
-  /** `recipients`: those who do not have it; `place`: where it belongs, of what was added. */
+  /**
+   * `recipients`: those who do not have it, except any whose address has passed to somebody else; `place`: where it
+   * belongs, of what was added.
+   */
   | { readonly state: 'missing'; readonly recipients: readonly string[]; readonly place: MailPlace | undefined };
 
 /** A tail may be days long: of its messages only those from `first` on are kept, and of everything only so much. */
@@ -100,9 +106,9 @@ export class DivergentTail {
   /** Folders in which it used UIDs or MODSEQs. */
   readonly #changedFolders = new Set<number>();
   readonly #window: TailWindow;
-  readonly #madeMailboxes = new Map<number, string>();
+  readonly #mailboxes = new TailMailboxes();
   readonly #madeFolders = new Map<number, { readonly mailboxId: number; readonly name: string }>();
-  readonly #namedFolders = new Map<number, MailPlace>();
+  readonly #namedFolders = new Map<number, ExportedPlace>();
   /** Where the tail's messages are: by folder and UID. */
   readonly #places = new Map<number, Map<number, TailMessage>>();
   /** In how many places each of them is. */
@@ -176,7 +182,7 @@ export class DivergentTail {
       acceptedMs,
       sender,
       recipients: [...new Set(targets.map(({ recipient }) => addressIn(recipient)))],
-      references: [...new Set(targets.map(({ recipient }) => recipient))],
+      targets: targets.map(({ mailboxId, recipient }) => ({ mailboxId, recipient })),
       folderId: returned?.folderId,
       isRemoved: false,
     };
@@ -187,7 +193,7 @@ export class DivergentTail {
   #added(record: TailRecord, folderId: number, index: number, { uid, bytes }: AppendedMessage | MergedMessage): void {
     if (!this.#isKept()) return;
     const { lsn, fileCreatedMs: acceptedMs } = record;
-    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [], references: [] };
+    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [], targets: [] };
     const message = { lsn, index, sizeBytes: bytes.length, crc32: crc32(bytes), ...known, folderId, isRemoved: false };
     this.messages.push(message);
     this.#put(message, folderId, uid);
@@ -210,8 +216,8 @@ export class DivergentTail {
   }
 
   #noteNames(fact: Fact): void {
-    if (fact.type === 'MailboxCreated') this.#madeMailboxes.set(fact.id, fact.address);
-    if (fact.type === 'GroupCreated') this.#madeMailboxes.set(fact.id, fact.address.address);
+    if (fact.type === 'MailboxCreated') this.#mailboxes.add(fact.id, { guid: fact.guid, address: fact.address });
+    if (fact.type === 'GroupCreated') this.#mailboxes.add(fact.id, { guid: fact.guid, ...fact.address });
     if (fact.type === 'MailboxCreated' || fact.type === 'FoldersCreated') {
       const mailboxId = fact.type === 'MailboxCreated' ? fact.id : fact.mailboxId;
       for (const { id, name } of fact.folders) this.#madeFolders.set(id, { mailboxId, name });
@@ -265,11 +271,19 @@ export class DivergentTail {
   stateOf(message: TailMessage, queries: Queries): TailMessageState {
     if (message.isRemoved) return { state: 'removed' };
     const asked =
-      message.folderId === undefined ? recipientsAsked(message, queries) : this.#placeAsked(message, queries);
+      message.folderId === undefined ? this.#recipientsAsked(message, queries) : this.#placeAsked(message, queries);
     if (asked === undefined || 'state' in asked) return asked ?? { state: 'there' };
     const isForgotten =
       !remembersSince(queries, message.lsn) && message.acceptedMs < queries.newestAcceptedMs() - RETURN_WITHIN_MS;
     return isForgotten ? { state: 'too-old' } : { state: 'missing', ...asked };
+  }
+
+  /** Undefined when everybody has it who was to get it. */
+  #recipientsAsked({ deliveryId, acceptedMs, targets }: TailMessage, queries: Queries): Asked | undefined {
+    const served = mailboxesServed(queries.delivery(deliveryId), acceptedMs);
+    const missing = targets.filter((target) => !served.has(this.#mailboxes.ownerOf(target, queries)?.id ?? -1));
+    const recipients = new Set(missing.flatMap((target) => this.#mailboxes.recipientFor(target, queries) ?? []));
+    return missing.length === 0 ? undefined : { recipients: [...recipients], place: undefined };
   }
 
   /** The same bytes in the same folder are the same message: its owner's program may have added it again. */
@@ -277,7 +291,7 @@ export class DivergentTail {
     if (queries.delivery(message.deliveryId) !== undefined) return undefined;
     const place = message.folderId === undefined ? undefined : this.placeOf(message.folderId, queries);
     if (place === undefined) return { state: 'placeless' };
-    const mailbox = queries.mailboxByAddress(place.address);
+    const mailbox = queries.mailboxByGuid(place.guid)?.mailbox;
     const folder = mailbox && queries.folderByName(mailbox.id, place.folderName);
     const isThere = folder !== undefined && queries.hasBody(folder.id, message.sizeBytes, message.crc32);
     return isThere ? undefined : { recipients: [], place };
@@ -290,14 +304,19 @@ export class DivergentTail {
   /** Undefined when the new history does not have it and the tail did not make it. */
   placeOf(folderId: number, queries: Queries): MailPlace | undefined {
     const named = this.#namedFolders.get(folderId);
-    if (named !== undefined) return named;
+    if (named !== undefined) {
+      const { address, guid } =
+        sameOrSuccessor(queries, named, ({ createdMs }) => createdMs >= named.createdMs) ?? named;
+      return { address, guid, folderName: named.folderName };
+    }
     const folder = this.#madeFolders.get(folderId) ?? queries.folderById(folderId);
-    const address = folder && this.addressOf(folder.mailboxId, queries);
-    return folder === undefined || address === undefined ? undefined : { address, folderName: folder.name };
+    if (folder === undefined) return undefined;
+    const mailbox = this.#mailboxes.find(folder.mailboxId, queries) ?? this.#mailboxes.made(folder.mailboxId);
+    return mailbox && { address: mailbox.address, guid: mailbox.guid, folderName: folder.name };
   }
 
   addressOf(mailboxId: number, queries: Queries): string | undefined {
-    return this.#madeMailboxes.get(mailboxId) ?? queries.mailboxById(mailboxId)?.address;
+    return (this.#mailboxes.made(mailboxId) ?? queries.mailboxById(mailboxId))?.address;
   }
 }
 
@@ -329,18 +348,6 @@ function foldersOf(fact: Fact): readonly number[] {
   if (fact.type === 'MessagesMoved') return [fact.sourceFolderId, fact.targetFolderId];
   if ('targetFolderId' in fact) return [fact.targetFolderId];
   return 'folderId' in fact && !/^(AnnotationsSet|RightsSet|RightsGranted)$/.test(fact.type) ? [fact.folderId] : [];
-}
-
-/** Undefined when everybody has it who was to get it. */
-function recipientsAsked({ deliveryId, acceptedMs, references }: TailMessage, queries: Queries): Asked | undefined {
-  const served = mailboxesServed(queries.delivery(deliveryId), acceptedMs);
-  // A mailbox that was created in the tail is lost with it. The one that is created in its place has another GUID.
-  const wanted = references.map((each) => (queries.mailboxByGuid(guidIn(each) ?? '') ? each : addressIn(each)));
-  const missing = wanted.filter((recipient) => {
-    const mailbox = mailboxFor(queries, recipient);
-    return mailbox === undefined || !served.has(mailbox.id);
-  });
-  return missing.length === 0 ? undefined : { recipients: missing, place: undefined };
 }
 
 /** An LSN is given once in a stream, so every copy that lost the record makes the same of it. */

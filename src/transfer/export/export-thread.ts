@@ -5,18 +5,22 @@ import type { transferMethods } from '../../admin/host-methods.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { freshFolder } from '../../host/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';
+import { nameInRequests } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';
-import { foldersOf, messagesOf } from './mailbox-reader.ts';
+import { writeExportedFiles } from './exported-files.ts';
+import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
 import { MaildirWriter } from './maildir-writer.ts';
 import { MboxWriter } from './mbox-writer.ts';
 
 export type ExportOrder = QuestionOf<typeof transferMethods.exportMailbox>;
 
 await runThread(async (port, onProgress) => {
-  const { address, path, format } = workerData as ExportOrder;
+  const { path, format, ...mailbox } = workerData as ExportOrder;
+  const address = nameInRequests(mailbox);
   const target = freshFolder(path);
   try {
     const folders = await foldersOf(port, address);
+    const files = await filesOf(port, address);
     const total = folders.reduce((sum, { messages }) => sum + messages, 0);
     const writer = new (format === 'Mbox' ? MboxWriter : MaildirWriter)(target.temporary);
     const startMs = performance.now();
@@ -30,6 +34,7 @@ await runThread(async (port, onProgress) => {
       folder.close();
     }
     writer.subscribe(folders.map(({ name }) => name));
+    if (format !== 'Mbox') writeExportedFiles(target.temporary, files);
     target.finish();
     return writer.written;
   } finally {

@@ -1,8 +1,10 @@
 /** Reads a mailbox from its active copy, folder by folder, for who writes it to files. */
 import { decode } from '../../base/binary.ts';
+import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { type ExportedMessage, exportedPage } from '../../mailbox/message-export.ts';
+import type { ExportedFile } from '../../store/data/data-kind.ts';
 import { heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';
 
 export interface ExportedFolder {
@@ -20,6 +22,16 @@ export async function foldersOf(port: MergePort, address: string): Promise<reado
     name: messages[0]?.folderName ?? '',
     messages: messages.length,
   }));
+}
+
+/** What it has beside its mail. A copy of the previous release gives none of it. */
+export async function filesOf(port: MergePort, address: string): Promise<readonly ExportedFile[]> {
+  try {
+    return await patiently(port.rest, () => call(port, messageMethods.exportFiles, { address }));
+  } catch (error) {
+    if (isProblem(error, 'UnknownMethod')) return [];
+    throw error;
+  }
 }
 
 /** Page by page. What comes while it reads comes too. */

@@ -9,7 +9,7 @@ import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { textOf } from '../../host/config/yaml-text.ts';
 import { checkRoom, findScript } from '../../mail/sieve/script-set.ts';
-import { type MergePort, type MergeTarget, patiently } from '../merge/merge-mailbox.ts';
+import { type MergePort, type MergeTarget, nameInRequests, patiently } from '../merge/merge-mailbox.ts';
 import type { Tally } from './tally.ts';
 
 const ENDING = /\.sieve$/i;
@@ -33,10 +33,10 @@ export class SieveFiles {
   }
 
   /** What becomes of each is a remark in the report. */
-  async bring({ address, targetFolder }: MergeTarget, port: MergePort, tally: Tally): Promise<void> {
+  async bring(target: MergeTarget, port: MergePort, tally: Tally): Promise<void> {
     for (const path of this.#paths) {
       try {
-        if (targetFolder === null) tally.remark(path, await this.#bringOne(path, address, port));
+        if (target.targetFolder === null) tally.remark(path, await this.#bringOne(path, nameInRequests(target), port));
         else tally.remark(path, 'this script was not imported: the mail went into a folder of its own');
       } catch (error) {
         const isOld = isProblem(error, 'UnknownMethod');

@@ -31,8 +31,15 @@ export interface MailSource<M extends SourceMessage> {
 
 export interface MergeTarget {
   readonly address: string;
+  /** Given from the format level at which every copy accepts it in place of the address. */
+  readonly guid?: string | undefined;
   /** Null: every message into the folder that it was in. */
   readonly targetFolder: string | null;
+}
+
+/** How requests name the mailbox. */
+export function nameInRequests({ address, guid }: Pick<MergeTarget, 'address' | 'guid'>): string {
+  return guid ?? address;
 }
 
 export interface MergePort extends Peer {
@@ -71,7 +78,7 @@ export class MailboxMerger<M extends SourceMessage> {
       try {
         const missing = missingMessages(
           messages,
-          await heldMessages(this.#port, this.#target.address),
+          await heldMessages(this.#port, nameInRequests(this.#target)),
           this.#target.targetFolder,
         );
         onProgress(`${missing.length} of ${inBackup} messages are missing`);
@@ -106,7 +113,7 @@ export class MailboxMerger<M extends SourceMessage> {
 
   /** As many as there is room for: a copy takes all of a question or none. */
   async #put(folderName: string, messages: readonly (M & MessageContents)[]): Promise<number> {
-    const { address } = this.#target;
+    const address = nameInRequests(this.#target);
     try {
       await call(this.#port, messageMethods.importMessages, encodeImport({ address, folderName, messages }));
       return messages.length;
@@ -121,7 +128,7 @@ export class MailboxMerger<M extends SourceMessage> {
 
   /** What the mailbox is subscribed to beside stays. */
   async #subscribe(): Promise<void> {
-    const { address, targetFolder } = this.#target;
+    const [address, { targetFolder }] = [nameInRequests(this.#target), this.#target];
     const folderNames = this.#source.subscriptions.map((folderName) => folderOf({ folderName }, targetFolder));
     for (let first = 0; first < folderNames.length; first += directoryLimits.maxSubscriptionsPerQuestion) {
       const some = folderNames.slice(first, first + directoryLimits.maxSubscriptionsPerQuestion);

@@ -2,7 +2,7 @@
 import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
-import type { MessageRow } from '../../store/mail-store.ts';
+import type { Mailbox, MessageRow } from '../../store/mail-store.ts';
 import type { Queries } from '../../store/queries.ts';
 import type { MailSource, SourceMessage } from '../merge/merge-mailbox.ts';
 
@@ -12,16 +12,28 @@ interface BackedUp extends SourceMessage {
   readonly bodyId: number;
 }
 
-/** `address`: as the backup has it. Problem('MailboxNotFound') */
+/**
+ * By the address that it has in the backup, or by its GUID. The GUID also finds one that was removed at that time, but
+ * not the outdated source or the incomplete target of a move.
+ */
+export function mailboxInBackup(queries: Queries, name: string): Mailbox | undefined {
+  if (name.includes('@')) return queries.mailboxByAddress(name);
+  const found = queries.mailboxByGuid(name.toLowerCase());
+  const isElsewhere = found?.isRemoved && queries.people.moveOf(found.mailbox.id).storageGroup !== undefined;
+  return isElsewhere ? undefined : found?.mailbox;
+}
+
+/** `name`: as of mailboxInBackup. Problem('MailboxNotFound') */
 export function backupMail(
   { queries, packs }: { readonly queries: Queries; readonly packs: Packs },
-  address: string,
-): MailSource<BackedUp> {
-  const mailbox = queries.mailboxByAddress(address);
+  name: string,
+): MailSource<BackedUp> & { readonly mailbox: Mailbox } {
+  const mailbox = mailboxInBackup(queries, name);
   if (mailbox === undefined)
-    throw new Problem('MailboxNotFound', `Cannot restore ${address}: the backup has no such mailbox.`);
+    throw new Problem('MailboxNotFound', `Cannot restore ${name}: the backup has no such mailbox.`);
   return {
-    messages: queries.folders(mailbox.id).flatMap(({ id, name }) => messagesOf(queries, id, name)),
+    mailbox,
+    messages: queries.folders(mailbox.id).flatMap((folder) => messagesOf(queries, folder.id, folder.name)),
     subscriptions: queries.subscriptions(mailbox.id),
     read: ({ bodyId }) => {
       const contents = queries.contents(bodyId);
@@ -33,8 +45,8 @@ export function backupMail(
 }
 
 /** Of all messages of the mailbox; none if there is no such mailbox. */
-export function bodyIdsOf(queries: Queries, address: string): number[] {
-  const mailbox = queries.mailboxByAddress(address);
+export function bodyIdsOf(queries: Queries, name: string): number[] {
+  const mailbox = mailboxInBackup(queries, name);
   const folders = mailbox === undefined ? [] : queries.folders(mailbox.id);
   return folders.flatMap(({ id }) => rowsOf(queries, id).map(({ bodyId }) => bodyId));
 }

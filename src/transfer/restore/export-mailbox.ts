@@ -7,10 +7,14 @@ import { Problem } from '../../base/problem.ts';
 import { FilePackDevice } from '../../host/disk/pack-device.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { Packs } from '../../store/bodies/packs.ts';
+import { exportedFiles } from '../../store/data/mailbox-data.ts';
 import { Database } from '../../store/database/database.ts';
+import { KeepingQueries } from '../../store/keeping/keeping-queries.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
 import { Queries } from '../../store/queries.ts';
+import { writeExportedFiles } from '../export/exported-files.ts';
 import { type ExportedMailbox, MaildirWriter } from '../export/maildir-writer.ts';
+import { mailboxInBackup } from './backup-mail.ts';
 
 const PAGE_ROWS = 1_000;
 
@@ -20,14 +24,15 @@ interface Parts {
 }
 
 /**
- * `copy`: a copy's folder that nobody has open. `target`: an empty folder. Problem('MailboxNotFound' | 'BodyDamaged')
+ * `copy`: a copy's folder that nobody has open. `address`: or the GUID. `target`: an empty folder.
+ * Problem('MailboxNotFound' | 'BodyDamaged')
  */
 export function exportMailbox(copy: string, signature: string, address: string, target: string): ExportedMailbox {
   const database = new Database({ path: join(copy, 'database.sqlite'), signature: Buffer.from(signature, 'hex') });
   const packs = new Packs(new FilePackDevice(join(copy, 'packs')));
   try {
     const queries = new Queries(database);
-    const mailbox = queries.mailboxByAddress(address);
+    const mailbox = mailboxInBackup(queries, address);
     if (mailbox === undefined) {
       const known = queries.mailboxes().map((each) => each.address);
       const some = known.slice(0, 5).join(', ');
@@ -39,6 +44,7 @@ export function exportMailbox(copy: string, signature: string, address: string, 
     const writer = new MaildirWriter(target);
     for (const folder of queries.folders(mailbox.id)) exportFolder({ queries, packs }, folder, writer);
     writer.subscribe(queries.subscriptions(mailbox.id));
+    writeExportedFiles(target, exportedFiles({ queries, keeping: new KeepingQueries(database) }, mailbox));
     return writer.written;
   } finally {
     database.close();

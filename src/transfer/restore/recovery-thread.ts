@@ -2,60 +2,76 @@
  * The thread behind Restore-Mailbox: it makes a copy of the backup in a folder of its own, what Exchange calls a
  * recovery storage group, and merges one mailbox of it.
  */
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { workerData } from 'node:worker_threads';
+import type { transferMethods } from '../../admin/host-methods.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
 import { type ArchiveAccess, openForRestore } from '../../host/archive/open-archive.ts';
+import { backupsIn, folderOfBackups } from '../../host/disk/backup-folder.ts';
 import { FilePackDevice } from '../../host/disk/pack-device.ts';
 import { DATABASE_NAME } from '../../host/disk/seed-files.ts';
+import { machineClock } from '../../host/process/machine.ts';
 import { historiesIn, historyAtTime } from '../../replication/archive/histories.ts';
 import { streamsIn } from '../../replication/archive/stream.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
-import { Queries } from '../../store/queries.ts';
-import { MailboxMerger, type MergeTarget } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';
 import { type AssembleOptions, assembleCopy } from './assemble-copy.ts';
 import { assembleFromArchive, chooseStream } from './assemble-from-archive.ts';
-import { backupMail } from './backup-mail.ts';
+import { type RecoveryCopy, restoreMailbox } from './restore-mailbox.ts';
 import { parseRestorePoint } from './restore-point.ts';
 
 interface OwnArchive {
   readonly access: ArchiveAccess;
   /** The one that the cluster writes. */
   readonly history: string;
-  readonly storageGroup: string;
 }
 
-export interface RecoveryOrder {
+export interface RecoveryOrder extends QuestionOf<typeof transferMethods.restoreMailbox> {
   /** A folder of backups, or the archive. */
   readonly from: string | OwnArchive;
   /** The recovery copy's folder: not there, or empty. */
   readonly to: string;
-  readonly until: string | null;
-  /** The mailbox as the backup calls it. */
-  readonly source: string;
-  readonly target: MergeTarget;
 }
 
 await runThread(async (port, onProgress) => {
-  const { from, to, until, source, target } = workerData as RecoveryOrder;
-  const point = until === null ? undefined : parseRestorePoint(until);
-  const order = { to, until: point, onProgress };
-  const copy =
-    typeof from === 'string' ? await assembleCopy({ ...order, from }) : await fromArchive(from, order, source);
-  const signature = Buffer.from(copy.signature, 'hex');
-  const database = new Database({ path: join(to, DATABASE_NAME), signature });
-  const packs = new Packs(new FilePackDevice(join(to, 'packs')));
-  try {
-    const mail = backupMail({ queries: new Queries(database), packs }, source);
-    return { ...(await new MailboxMerger(mail, target, port).run(onProgress)), lsn: copy.lsn };
-  } finally {
-    database.close();
-    packs.close();
-  }
+  const order = workerData as RecoveryOrder;
+  const { from, to } = order;
+  const until = order.until === null ? undefined : parseRestorePoint(order.until);
+  const assembly = { to, until, onProgress };
+  const open = async (storageGroup: string, mailbox: string): Promise<RecoveryCopy> => {
+    rmSync(to, { recursive: true, force: true });
+    const { lsn, signature } = await (typeof from === 'string'
+      ? assembleCopy({ ...assembly, from: join(from, storageGroup) })
+      : fromArchive({ ...from, storageGroup }, assembly, mailbox));
+    const database = new Database({ path: join(to, DATABASE_NAME), signature: Buffer.from(signature, 'hex') });
+    const packs = new Packs(new FilePackDevice(join(to, 'packs')));
+    const close = (): void => {
+      database.close();
+      packs.close();
+    };
+    return { database, packs, lsn, close };
+  };
+  const storageGroups = await storageGroupsOf(order, until !== undefined && !('timeMs' in until));
+  return await restoreMailbox(order, { storageGroups, open }, port, onProgress);
 });
 
-async function fromArchive(archive: OwnArchive, order: Omit<AssembleOptions, 'from'>, ofMailbox: string) {
+/** A position means something in one storage group's log only. With a path they are the names of folders in it. */
+async function storageGroupsOf(order: RecoveryOrder, isPosition: boolean): Promise<readonly string[]> {
+  const { from, storageGroup, sourceGroup, otherGroups = [] } = order;
+  const likely = [storageGroup, ...otherGroups];
+  if (typeof from !== 'string') return isPosition || sourceGroup !== undefined ? [sourceGroup ?? storageGroup] : likely;
+  const found = await backupsIn(from, machineClock);
+  if (isPosition || found.length <= 1) return [relative(from, await folderOfBackups(from, machineClock, storageGroup))];
+  return [...new Set([...likely.filter((name) => found.includes(name)), ...found])];
+}
+
+async function fromArchive(
+  archive: OwnArchive & { readonly storageGroup: string },
+  order: Omit<AssembleOptions, 'from'>,
+  ofMailbox: string,
+) {
   const { until } = order;
   const top = openForRestore(archive.access);
   const isTime = until !== undefined && 'timeMs' in until;

@@ -11,10 +11,8 @@ import { Problem } from '../../../src/base/problem.ts';
 import { call, type Method, type Peer, type QuestionOf } from '../../../src/base/wire/method.ts';
 import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
-import { Queries } from '../../../src/store/queries.ts';
 import { MailboxMove, type MoveOrder } from '../../../src/transfer/mailbox-moves.ts';
-import { MailboxMerger } from '../../../src/transfer/merge/merge-mailbox.ts';
-import { backupMail } from '../../../src/transfer/restore/backup-mail.ts';
+import { restoreMailbox } from '../../../src/transfer/restore/restore-mailbox.ts';
 import { type HostedGroup, replayed } from './hosted-group.ts';
 import { CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
 
@@ -85,17 +83,15 @@ export class Cluster extends FakeCluster {
     return move.run(() => undefined);
   }
 
-  async #restore({ storageGroup, path, source, address, targetFolder }: RestoreOrder): Promise<unknown> {
+  async #restore(order: RestoreOrder): Promise<unknown> {
+    const { storageGroup, path } = order;
     const records = this.backups.get(path ?? '');
     if (records === undefined) throw new Problem('BackupMissing', `Cannot restore from ${path}: there is no backup.`);
-    const { database, packs } = replayed(records);
-    try {
-      const mail = backupMail({ queries: new Queries(database), packs }, source);
-      const port = { ...this.#activeCopy(storageGroup), rest: () => sleep(this.#clock, 1_000) };
-      const result = await new MailboxMerger(mail, { address, targetFolder }, port).run(() => undefined);
-      return { ...result, lsn: database.appliedLsn };
-    } finally {
-      database.close();
-    }
+    const open = async () => {
+      const { database, packs } = replayed(records);
+      return { database, packs, lsn: database.appliedLsn, close: () => database.close() };
+    };
+    const port = { ...this.#activeCopy(storageGroup), rest: () => sleep(this.#clock, 1_000) };
+    return await restoreMailbox(order, { storageGroups: [storageGroup], open }, port, () => undefined);
   }
 }

@@ -6,6 +6,7 @@ import { transferMethods } from '../../host-methods.ts';
 import { hostNamed } from '../../objects.ts';
 import { lineOfText, name } from '../../schemas.ts';
 import { findMailbox } from '../mailboxes.ts';
+import { jobTarget } from '../people.ts';
 
 const PATH_CHARACTERS = 1_000;
 
@@ -13,7 +14,7 @@ export const exportMailbox = declareCommand({
   name: 'Export-Mailbox',
   synopsis: 'Exports a mailbox as a Maildir or as mbox files.',
   description:
-    'Writes all messages of a mailbox to a new folder, with their folders, flags, keywords and dates: as a Maildir for other mail servers and Import-Mailbox, or as mbox files for mail clients. The mailbox is unchanged and stays online. The folder gets its final name only when the export is complete.',
+    'Writes all messages of a mailbox to a new folder, with their folders, flags, keywords and dates: as a Maildir for other mail servers and Import-Mailbox, or as mbox files for mail clients. A Maildir also gets the Sieve scripts. The mailbox is unchanged and stays online. The folder gets its final name only when the export is complete.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
@@ -47,7 +48,12 @@ export const exportMailbox = declareCommand({
     const { address } = mailbox;
     const host = server === undefined ? group.record.active : await hostNamed(context, server);
     if (host === null) throw temporaryProblem('NotActive', `Cannot export ${address}: no copy of it is active.`);
-    const order = { storageGroup: group.name, address, path, ...(format === 'Mbox' && { format }) };
+    const order = {
+      storageGroup: group.name,
+      ...(await jobTarget(context, mailbox)),
+      path,
+      ...(format === 'Mbox' && { format }),
+    };
     const { messages, folders, keywordsLost } = await context.askHost(
       host,
       transferMethods.exportMailbox,

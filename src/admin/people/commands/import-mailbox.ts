@@ -10,6 +10,7 @@ import { fileText, flag, lineOfText, name, password, SECRET_FORMAT } from '../..
 import { type GivenLogin, mailSource } from '../mail-source.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { importAll, readAccounts } from '../many-imports.ts';
+import { jobTarget } from '../people.ts';
 
 const PATH_CHARACTERS = 1_000;
 
@@ -130,7 +131,11 @@ async function importOne(
   const { group, mailbox } = await findMailbox(context, identity);
   const { address } = mailbox;
   const from = mailSource(place, address, login);
-  const order = { storageGroup: group.name, from, target: { address, targetFolder: target.folder } };
+  const order = {
+    storageGroup: group.name,
+    from,
+    target: { ...(await jobTarget(context, mailbox)), targetFolder: target.folder },
+  };
   const say = (line: string): void => context.reportProgress(`${address}: ${line}`);
   const { inSource, imported, alreadyThere, leftOut, report } = await context.askHost(
     target.host,

@@ -9,10 +9,13 @@ import { requireArchive } from '../../../cluster/register/archive-record.ts';
 import { anyNode } from '../../archive/store-trial.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { askEach } from '../../each-storage-group.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
 import { lineOfText, name } from '../../schemas.ts';
-import { findMailbox } from '../mailboxes.ts';
+import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
+import { jobTarget } from '../people.ts';
+import { moveSourcesIn } from '../removed-mailboxes.ts';
 
 const PATH_CHARACTERS = 1_000;
 
@@ -20,7 +23,7 @@ export const restoreMailbox = declareCommand({
   name: 'Restore-Mailbox',
   synopsis: "Restores a mailbox's messages from the archive or a backup.",
   description:
-    'Builds a separate copy of the storage group from the archive or from backups, up to their end or -RestorePoint, and merges one of its mailboxes into the given mailbox: missing messages are added with their folders, flags and dates. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. With -TargetFolder, everything is restored under that folder, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
+    'Builds a separate copy of the storage group from the archive or from backups, up to their end or -RestorePoint, and merges the same mailbox from it, even if that has been renamed or moved since: missing messages are added with their folders, flags and dates, and missing Sieve scripts as inactive ones. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. With -TargetFolder, everything is restored under that folder, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to restore into: its mail address, alias, display name or GUID.'),
@@ -32,9 +35,11 @@ export const restoreMailbox = declareCommand({
         .min(1, 'it is empty')
         .describe('The point to restore to: a time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
         .optional(),
-      SourceMailbox: name('The mail address of the mailbox in the backup, if different.').optional(),
+      SourceMailbox: name(
+        'Another mailbox of the backup to restore from: its mail address at that time, or its GUID.',
+      ).optional(),
       SourceStorageGroup: name(
-        'The storage group in the archive that had the mailbox at that time, if different. Not with -Path.',
+        'The storage group in the archive that had the mailbox at that time. Default: it is searched for. Not with -Path.',
       ).optional(),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
       Server: name(
@@ -76,10 +81,13 @@ export const restoreMailbox = declareCommand({
     } = parameters;
     if (path === null) requireArchive(await context.register(), `restore ${identity} without -Path`);
     const from = await sourceGroupOf(context, parameters.SourceStorageGroup, path);
-    const { group, mailbox } = await findMailbox(context, identity);
-    const { address } = mailbox;
-    const source = parameters.SourceMailbox ?? address;
-    const order = { storageGroup: group.name, path, until, source, address, targetFolder, ...from };
+    const found = await findMailbox(context, identity);
+    const { address, guid } = found.mailbox;
+    const { SourceMailbox: named } = parameters;
+    const source = named === undefined ? { source: address, sourceGuid: guid } : { source: named };
+    const elsewhere = from.sourceGroup === undefined ? { otherGroups: await otherGroupsOf(context, found) } : from;
+    const target = { ...(await jobTarget(context, found.mailbox)), targetFolder };
+    const order = { storageGroup: found.group.name, path, until, ...source, ...target, ...elsewhere };
     // Only the nodes have to reach the archive.
     const wantsNode = path === null && parameters.Server === undefined;
     const host = await (wantsNode
@@ -102,6 +110,14 @@ export const restoreMailbox = declareCommand({
     ];
   },
 });
+
+/** Those that the mailbox is known to have left come first. */
+async function otherGroupsOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<string[]> {
+  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
+  const { answers } = await askEach(others, (other) => moveSourcesIn(context, [other]));
+  const left = answers.flat().filter((each) => each.mailbox.guid === mailbox.guid);
+  return [...new Set([...left.map((each) => each.group), ...others].map(({ name }) => name))];
+}
 
 /** The archive knows a storage group by its first name, also one that has since been removed. */
 async function sourceGroupOf(

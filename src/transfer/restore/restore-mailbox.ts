@@ -1,0 +1,132 @@
+/**
+ * Finds a mailbox in the backups and merges it into the cluster. It is found by its GUID: an address may have had
+ * another owner when the backup was taken, and the mailbox may have been in another storage group.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { call } from '../../base/wire/method.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import type { Packs } from '../../store/bodies/packs.ts';
+import { savedData } from '../../store/data/mailbox-data.ts';
+import type { Database } from '../../store/database/database.ts';
+import { KeepingQueries } from '../../store/keeping/keeping-queries.ts';
+import { Queries } from '../../store/queries.ts';
+import {
+  MailboxMerger,
+  type MergePort,
+  type MergeResult,
+  type MergeTarget,
+  patiently,
+} from '../merge/merge-mailbox.ts';
+import { backupMail, mailboxInBackup } from './backup-mail.ts';
+
+export interface MailboxRestore extends MergeTarget {
+  /** The source's address or GUID. */
+  readonly source: string;
+  /** Given when the administrator has named no source. `source` is then the target's address. */
+  readonly sourceGuid?: string | undefined;
+}
+
+/** One storage group as its backup has it. */
+export interface RecoveryCopy {
+  readonly database: Database;
+  readonly packs: Packs;
+  readonly lsn: number;
+  close(): void;
+}
+
+export interface Backups {
+  /** Those whose backups may have the mailbox, the most likely first. */
+  readonly storageGroups: readonly string[];
+  /** `mailbox`: whose mail is needed. Problem('BackupMissing' | 'ArchiveEmpty' | 'BackupDamaged' | …) */
+  open(storageGroup: string, mailbox: string): Promise<RecoveryCopy>;
+}
+
+/** Each costs a temporary copy. */
+const MAX_SEARCHED_GROUPS = 8;
+
+/** Problem('MailboxNotFound' | 'MailboxFull' | …), and those of `backups`. */
+export async function restoreMailbox(
+  order: MailboxRestore,
+  backups: Backups,
+  port: MergePort,
+  onProgress: (line: string) => void,
+): Promise<MergeResult & { readonly lsn: number }> {
+  const wanted = order.sourceGuid ?? order.source;
+  const open = [...backups.storageGroups];
+  const misses: Miss[] = [];
+  let absence: Problem | undefined;
+  for (let group = open.shift(); group !== undefined && misses.length < MAX_SEARCHED_GROUPS; group = open.shift()) {
+    if (misses.length > 0) onProgress(`looking for ${order.source} in the backup of ${group}`);
+    let copy: RecoveryCopy;
+    try {
+      copy = await backups.open(group, wanted);
+    } catch (error) {
+      // A storage group that is newer than the restore point cannot have had the mailbox.
+      if (!isProblem(error) || !['BackupMissing', 'ArchiveEmpty'].includes(error.code)) throw error;
+      absence ??= error;
+      continue;
+    }
+    try {
+      const queries = new Queries(copy.database);
+      if (mailboxInBackup(queries, wanted) !== undefined) return await mergeFrom(copy, order, port, onProgress);
+      const miss = missOf(queries, order);
+      misses.push(miss);
+      open.sort((one, other) => Number(other === miss.leftFor) - Number(one === miss.leftFor));
+    } finally {
+      copy.close();
+    }
+  }
+  throw misses.length === 0 && absence !== undefined ? absence : notFound(order, misses, absence);
+}
+
+async function mergeFrom(
+  copy: RecoveryCopy,
+  order: MailboxRestore,
+  port: MergePort,
+  onProgress: (line: string) => void,
+) {
+  const source = { queries: new Queries(copy.database), keeping: new KeepingQueries(copy.database), packs: copy.packs };
+  const mail = backupMail(source, order.sourceGuid ?? order.source);
+  const result = await new MailboxMerger(mail, order, port).run(onProgress);
+  // With a target folder the administrator wants to look at mail, and not to change the mailbox.
+  if (order.guid !== undefined && order.targetFolder === null) {
+    const question = { address: order.guid, saved: savedData(source, mail.mailbox) };
+    for (const note of await patiently(port.rest, () => call(port, messageMethods.restoreData, question)))
+      onProgress(note);
+  }
+  return { ...result, lsn: copy.lsn };
+}
+
+/** What a backup that lacks the mailbox knows of it. */
+interface Miss {
+  readonly leftFor: string | undefined;
+  /** The GUID of another mailbox that had its address. */
+  readonly namesake: string | undefined;
+}
+
+function missOf(queries: Queries, { source, sourceGuid }: MailboxRestore): Miss {
+  const id = queries.mailboxByGuid(sourceGuid ?? source.toLowerCase())?.mailbox.id;
+  const removed = queries
+    .removedMailboxes()
+    .filter((each) => queries.people.moveOf(each.id).storageGroup === undefined);
+  const namesake = queries.mailboxByAddress(source) ?? removed.findLast(({ address }) => address === source);
+  const leftFor = id === undefined ? queries.people.departureOf(source) : queries.people.moveOf(id);
+  return {
+    leftFor: id === undefined && sourceGuid !== undefined ? undefined : leftFor?.storageGroup,
+    namesake: namesake?.guid,
+  };
+}
+
+function notFound({ source }: MailboxRestore, misses: readonly Miss[], absence: Problem | undefined): Problem {
+  const refusal = (state: string) => new Problem('MailboxNotFound', `Cannot restore ${source}: ${state}`);
+  const leftFor = misses.findLast((each) => each.leftFor !== undefined)?.leftFor;
+  if (leftFor !== undefined)
+    return refusal(`it was in ${leftFor} when this backup was taken. Restore it from a backup of that storage group.`);
+  const namesake = misses.find((each) => each.namesake !== undefined)?.namesake;
+  if (namesake !== undefined)
+    return refusal(
+      `in the backup this address belongs to another mailbox, or to a removed one. To restore that mailbox's mail, add -SourceMailbox ${namesake}.`,
+    );
+  const next = 'If it was in another storage group, name that with -SourceStorageGroup, or its folder with -Path.';
+  return refusal(`the backup has no such mailbox. ${absence?.message ?? next}`);
+}
