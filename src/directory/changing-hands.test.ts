@@ -52,6 +52,20 @@ for (const begins of ['mail', 'login'])
     for (const { world } of [first, second]) assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
   });
 
+test("changing hands: her mailbox is removed, and her login is still remembered: she does not get the newcomer's", async () => {
+  const { call, loginOf, which, first, second } = await story();
+  const remembered = call('anna', 'berg');
+  await loginOf(remembered);
+  for (const { store } of [first.world, second.world])
+    for (const { id } of store.mailboxes()) await store.people.remove(id);
+  call('anna');
+  const arne = call('arne', 'berg');
+  assert.equal(await loginOf(remembered), 'unknown');
+  await add(second.world, 'berg');
+  assert.equal(await loginOf(remembered), 'unknown');
+  assert.equal(await loginOf(arne), which('Second', at('berg')));
+});
+
 test('changing hands: two swap addresses, and one becomes an alias of a third: each keeps the mailbox', async () => {
   const { call, loginOf, mailTo } = await story();
   const [a, b, c] = [await loginOf(call('a', 'x')), await loginOf(call('b', 'y')), await loginOf(call('c', 'z'))];

@@ -117,6 +117,11 @@ async function bindFirst(
   const { identity } = person;
   if (holder === undefined && parts.isElsewhere === true) return 'unknown';
   await mustBeHis(parts, person, holder?.address ?? primary, wanted);
+  // A remembered login must neither open nor create a mailbox at an address that has passed to a newcomer.
+  if (parts.purpose === 'login' && identity !== undefined) {
+    const owner = await ownerNow(parts.people, holder?.address ?? primary);
+    if (owner !== undefined && owner !== identity) return 'unknown';
+  }
   const found = holder ?? (await makeMailbox(parts, primary, person.displayName));
   if (found === 'undecided') return found;
   const mailbox = { finder: found.finder, address: found.address };
