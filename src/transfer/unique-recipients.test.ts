@@ -149,6 +149,10 @@ test('unique addresses: a mailbox is between two storage groups: nothing takes i
     };
     await assert.rejects(hoster('New-Mailbox', { Identity: ANNA, StorageGroup: 'Third' }), { code: 'AddressUnsure' });
   }
+  hooks.before = async (group, method) => {
+    if (group === GROUP && method === 'claim-addresses') throw new Problem('UnknownMethod', 'Cannot answer.');
+  };
+  await assert.rejects(hoster('New-Mailbox', { Identity: ANNA, StorageGroup: 'Third' }), { code: 'AddressTaken' });
   hooks.before = async () => undefined;
   await move('Second');
   assert.deepEqual([owners(ANNA), owners(INFO)], [['Second'], ['Second']]);

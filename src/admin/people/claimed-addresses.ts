@@ -23,6 +23,8 @@ interface Survey {
   readonly silent: { readonly group: StorageGroup; readonly problem: Problem }[];
   /** Those that hold the claim. */
   readonly holders: StorageGroup[];
+  /** Those of the previous release, which keep no claims and do not say what has left them. */
+  readonly earlier: string[];
 }
 
 /**
@@ -39,7 +41,7 @@ export async function withAddresses<T>(
   const possible = optional.filter((address) => isAccepted(context, address));
   const claim = { addresses: [...needed, ...possible], storageGroup: group.name };
   if (claim.addresses.length === 0) return await write([]);
-  const survey: Survey = { uses: [], silent: [], holders: [] };
+  const survey: Survey = { uses: [], silent: [], holders: [], earlier: [] };
   try {
     await claimEverywhere(context, claim, needed, survey);
     const obstacles = await obstaclesOf(context, claim, survey);
@@ -79,7 +81,7 @@ async function claimAt(context: AdminContext, group: StorageGroup, claim: Claim,
     survey.uses.push(...uses.map((use) => ({ ...use, group })));
   } catch (error) {
     if (!isProblem(error, 'UnknownMethod')) throw error;
-    // A copy of the previous release keeps no claims.
+    survey.earlier.push(group.name);
     for (const address of group.name === claim.storageGroup ? [] : claim.addresses)
       if ((await mayLogIn(context, group, address)) !== undefined) survey.uses.push({ address, state: 'taken', group });
   }
@@ -104,7 +106,7 @@ async function obstaclesOf(context: AdminContext, claim: Claim, survey: Survey):
 }
 
 /** A mailbox is between two storage groups if the source has let it go and the target still expects it. */
-function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent }: Survey): Problem | undefined {
+function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent, earlier }: Survey): Problem | undefined {
   const { address, state, group, guid, storageGroup: other } = use;
   if (state === 'taken') return group.name === claim.storageGroup ? undefined : addressTaken(address, group);
   if (state === 'claimed') return beingTaken(address);
@@ -113,7 +115,8 @@ function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent }:
   if (state === 'left') return undefined;
   const atSource = uses.find((each) => each.address === address && each.group.name === other);
   if (atSource?.state === 'taken') return addressTaken(address, atSource.group);
-  if (atSource?.state !== 'left' || atSource.guid !== guid || atSource.storageGroup !== group.name) return undefined;
+  const hasLeft = atSource?.state === 'left' && atSource.guid === guid && atSource.storageGroup === group.name;
+  if (!hasLeft && !earlier.includes(other ?? '')) return undefined;
   return new Problem(
     'AddressTaken',
     `Cannot use ${address}: a mailbox that is being moved to ${group.identity} has it.`,

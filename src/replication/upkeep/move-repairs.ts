@@ -55,6 +55,6 @@ async function carryOut(files: CopyFiles, repair: MoveRepair, parts: RepairParts
     parts.logger.info({ address, home }, 'the interrupted move of a mailbox is repaired');
   } catch (error) {
     if (!isProblem(error, 'AddressTaken')) throw error;
-    parts.logger.error({ address, reason: error.message }, 'a moved mailbox needs Connect-Mailbox -User');
+    parts.logger.error({ address, reason: error.message }, 'a moved mailbox needs Connect-Mailbox -MoveSource -User');
   }
 }
