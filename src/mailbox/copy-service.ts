@@ -41,7 +41,6 @@ import { referenceAnswers } from './reference-answers.ts';
 import { renewalAnswer, returnAnswer } from './returned-mail.ts';
 import { ruleAnswers } from './rule-answers.ts';
 import { sendAsAnswers } from './send-as-answers.ts';
-import { senderAnswers } from './sender-answers.ts';
 import { settingsAnswers } from './sending-settings.ts';
 import { trackDelivery } from './tracked-mail.ts';
 
@@ -84,7 +83,6 @@ export const copyAnswers: readonly CopyAnswer[] = [
   renewalAnswer,
   ...movingAnswers,
   ...outgoingAnswers,
-  ...senderAnswers,
   ...settingsAnswers,
 ];
 

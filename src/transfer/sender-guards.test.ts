@@ -104,6 +104,15 @@ test('sending limits: her own redirects: count, also for the bounces and automat
   assert.deepEqual(story.here.outbox.idsBehind(0, 9), []);
 });
 
+test('sending limits: async mode, where the message comes back under another id: it is kept and bounced once', async (t) => {
+  const { story, send, script, reached, inbox } = await begin(t);
+  story.mode = 'async';
+  await script(CARLA, redirects(far('a', 'b', 'c', 'd')));
+  await send([CARLA]);
+  await story.pass(5);
+  assert.deepEqual([reached(), inbox(CARLA).length, inbox(ANNA).length], [[], 1, 1]);
+});
+
 test('sending limits: the answer of the other server is lost in a failover: the recipients are counted once', async (t) => {
   const { story, find, send, script, reached } = await begin(t);
   await script(CARLA, redirects(far('a', 'b')));

@@ -1,20 +1,12 @@
 /** The commands on two true stores, for the cluster's administrator and for one who is bound to own.test. */
 import { present } from '../../base/assert.ts';
-import { silentLogger } from '../../base/logger.ts';
-import { realClock } from '../../base/testing/real-clock.ts';
 import { encodeBody } from '../../base/wire/method.ts';
-import type { CopyStore } from '../../mailbox/committed.ts';
-import { OutgoingWork } from '../../mailbox/outgoing-work.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
 import type { Permission } from '../command.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP } from './fake-cluster.ts';
-
-function served(store: CopyStore) {
-  return handlersOver(store, new OutgoingWork({ store, clock: realClock, logger: silentLogger, host: 'node1' }));
-}
 
 export function hostingWorld(formatLevel = 7) {
   const cluster = new FakeCluster();
@@ -25,7 +17,7 @@ export function hostingWorld(formatLevel = 7) {
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
   const [first, second] = [1, 2].map((seed) => makeWorld({ seed, journal: new MemoryJournal({ formatLevel }) }).store);
   const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
-  const handlers = { first: served(stores.first), second: served(stores.second) };
+  const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
   cluster.answerCopy = async (group, method, body) =>
     JSON.parse(
       String(await handlers[group === GROUP ? 'first' : 'second'][method]?.(encodeBody(body), 'node1')) || '{}',

@@ -21,8 +21,8 @@ export interface DeliveryTrace {
   readonly redirects?: number | undefined;
   /**
    * The GUID of the account that logged in to submit the message; for a delegate, the delegate's own. It stays with the
-   * message through groups, forwardings and redirects (see also responseTrace). Absent without a login, below format level 7, and in mail that
-   * an earlier version accepted or forwarded.
+   * message through groups, forwardings and redirects (see also responseTrace). Absent without a login, below format
+   * level 7, and in mail that an earlier version accepted or forwarded.
    */
   readonly submitter?: string | undefined;
   /** Of submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */

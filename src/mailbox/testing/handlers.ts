@@ -1,14 +1,15 @@
 /** The mail service of one store, without a channel and for any caller. */
-import assert from 'node:assert/strict';
+import { silentLogger } from '../../base/logger.ts';
+import { realClock } from '../../base/testing/real-clock.ts';
 import { handlersOf } from '../../base/wire/method.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
 import type { CopyStore } from '../committed.ts';
 import { copyAnswers } from '../copy-service.ts';
-import type { OutgoingWork } from '../outgoing-work.ts';
+import { OutgoingWork } from '../outgoing-work.ts';
 
-export function handlersOver(store: CopyStore, work?: OutgoingWork): Readonly<Record<string, RpcHandler>> {
-  const outgoing = () => work ?? assert.fail('mail that leaves needs a CopyService');
+export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandler>> {
+  const outgoing = () => new OutgoingWork({ store, clock: realClock, logger: silentLogger, host: 'node1' });
   return handlersOf(
     copyAnswers,
     () => undefined,

@@ -166,7 +166,7 @@ function planRecipient(
 
 /** Runs the scripts of each mailbox that one envelope recipient reaches, once. */
 class SharePlanner {
-  /** Of the mailboxes that forward the message and keep no copy. */
+  /** Of the mailboxes that forward the message and keep no copy, if their scripts have done something. */
   readonly onlyForwarding: Share[] = [];
   readonly #shares = new Map<number, Share>();
   readonly #present: Present;
@@ -185,7 +185,7 @@ class SharePlanner {
   readonly mayForward: ForwardingGate = (mailbox, isKept) => {
     const [recipient] = withInboxes(this.#present, [mailbox]).recipients;
     const share = recipient && this.shareOf(recipient, isKept ? 'copy' : 'only');
-    if (share?.fate.forwarding === 'only') this.onlyForwarding.push(share);
+    if (share?.fate.forwarding === 'only' && hasEffect(share.fate)) this.onlyForwarding.push(share);
     return share?.fate.forwarding !== 'stopped';
   };
 
@@ -197,7 +197,17 @@ class SharePlanner {
     const { mailbox, inbox: folder } = isJunk ? withJunkFolder(present, each) : each;
     const isNamed = mailbox.id === this.#named?.id;
     const namedAs = isNamed && isOwnName(present, mailbox, name) ? name : undefined;
-    const landing = { mailbox, folder, namedAs, sizeBytes, isJunk, hops, room, forwarding };
+    const landing = {
+      mailbox,
+      folder,
+      namedAs,
+      sizeBytes,
+      isJunk,
+      hops,
+      room,
+      forwarding,
+      isKeeper: isKeeper(recipient),
+    };
     const fate = fateOf(landing, { name, head: fields ?? NO_HEAD });
     room.redirects -= fate.redirects.length;
     if (fate.reply !== undefined) room.replies -= 1;
@@ -206,6 +216,11 @@ class SharePlanner {
     this.#shares.set(mailbox.id, share);
     return share;
   }
+}
+
+function hasEffect({ filed, redirects, marks, notes }: Fate): boolean {
+  // An automatic reply always has a note.
+  return filed.length + redirects.length + marks.length + notes.length > 0;
 }
 
 /** Mail that is returned from a lost tail of the log finds its mailbox by this. */

@@ -8,7 +8,10 @@ import { MAX_MARK_MS } from '../limits.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
 
-export type MarkName = readonly ['answered' | 'seen' | 'redirected' | 'notified' | 'counted' | 'submitted', ...string[]];
+export type MarkName = readonly [
+  'answered' | 'seen' | 'redirected' | 'notified' | 'counted' | 'submitted',
+  ...string[],
+];
 
 /** By which the clocks of two copies may differ. */
 const CLOCK_TOLERANCE_MS = 5 * 60_000;

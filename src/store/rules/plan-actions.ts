@@ -79,6 +79,8 @@ export interface Landing {
   readonly isJunk: boolean;
   /** How often it was redirected on its way here. */
   readonly hops: number;
+  /** It has come back, because the target of the mailbox's forwarding or redirect is gone or beyond a limit. */
+  readonly isKeeper?: boolean;
   /** Whether an administrator forwards the mailbox's mail, and whether a copy is kept. */
   readonly forwarding?: 'copy' | 'only' | undefined;
   /** How many more of each the delivery may owe. */
@@ -138,7 +140,7 @@ function forwardingAfter(organisation: Actions | string, { forwarding }: Landing
 
 /** Of the script of a user who gets no copy, only the automatic reply is carried out. */
 function replyOf(owner: Actions | string): Actions {
-  return typeof owner === 'string' ? KEEP : { ...KEEP, vacation: owner.vacation, seen: owner.seen };
+  return typeof owner === 'string' ? KEEP : { ...KEEP, vacation: owner.vacation };
 }
 
 function withoutInbox(actions: Actions): Actions {
@@ -239,9 +241,9 @@ class ActionPlan {
   #redirects(addresses: readonly string[]): readonly string[] | undefined {
     if (addresses.length === 0) return addresses;
     const { hops } = this.#landing;
-    const id = this.#surroundings.delivery.deliveryId.toString('hex');
-    // If the forwarding's target is gone, the message comes back, and the user's own redirects are still to be done.
-    const name: MarkName = this.#onlyForwards ? ['redirected', id, 'forwarded'] : ['redirected', id];
+    // The mark cannot tell: in async mode the message comes back under another id.
+    if (this.#landing.isKeeper) return this.#leftOut('not redirected: it has come back, and stays in the mailbox');
+    const name: MarkName = ['redirected', this.#surroundings.delivery.deliveryId.toString('hex')];
     const hopsBefore = noteOfMark(this.#present, this.#mailboxId, name);
     if (hopsBefore === hops) return [];
     const outside = addresses.filter((address) => !this.#isOurs(address));

@@ -1,7 +1,7 @@
 /**
- * Whether an account may submit a message: it is not locked, and its limits have room for the external recipients. These
- * include the ones behind groups and an administrator's forwarding. What only the delivery reveals, such as a redirect
- * by a script, is counted before it leaves (sending/clearance.ts).
+ * Whether an account may submit a message: it is not locked, and its limits have room for the external recipients.
+ * These include the ones behind groups and an administrator's forwarding. What only the delivery reveals, such as a
+ * redirect by a script, is counted before it leaves (sending/clearance.ts).
  */
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';

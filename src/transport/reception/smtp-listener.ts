@@ -423,11 +423,16 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   /** Or why a submitted message is refused. */
   async #originOf(message: Buffer, session: SMTPServerSession): Promise<Authorship | Reply> {
     const login = loginOf(session);
-    const { clientAt, mayRedirect, acceptedDomains } = this.#ports;
-    if (login === undefined) return { origin: clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
+    const ports = this.#ports;
+    if (login === undefined)
+      return { origin: ports.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
     const authors = await inTurns(authorsOf(message), () => sleep(this.clock, 0));
     const mayUse = (author: string) => this.#mayBeAuthor(login, author);
-    return originOfSubmitted(authors, { mayUse, mayRedirect: mayRedirect(), acceptedDomains });
+    return originOfSubmitted(authors, {
+      mayUse,
+      mayRedirect: ports.mayRedirect(),
+      acceptedDomains: ports.acceptedDomains,
+    });
   }
 
   #submitted(message: Buffer, login: Login, session: SMTPServerSession, needsSender: boolean) {
