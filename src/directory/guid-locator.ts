@@ -10,7 +10,7 @@ import { tryActive } from '../copy-api/try-active.ts';
 import type { Identified } from '../mail/transit/recipient-reference.ts';
 import { listing } from './locator.ts';
 
-/** Its storage group. `undecided`: it is being moved, or a storage group is silent. */
+/** Its storage group. `undecided`: it is being moved, or a silent storage group may have it. */
 export type GuidAnswer = CopyFinder | 'unknown' | 'undecided';
 
 /** By GUID. */
@@ -40,6 +40,11 @@ export async function locateGuids(
       const guids = open.slice(from, from + directoryLimits.guidsAtOnce);
       await Promise.all(some.map((finder) => ask(finder, guids)));
     }
+  }
+  for (const { guid, address } of wanted) {
+    // A hub can queue mail for a storage group that is offline, as it does for an address.
+    const isOwner = (finder: CopyFinder): boolean => !finder.active() && finder.addresses.guidOf(address) === guid;
+    if (answers.get(guid) === 'undecided') answers.set(guid, listed.find(isOwner) ?? 'undecided');
   }
   return answers;
 }

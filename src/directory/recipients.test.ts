@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
+import { neededLevel } from '../base/format-levels.ts';
 import { silentLogger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
@@ -7,8 +8,10 @@ import { MemoryNetwork } from '../base/testing/memory-network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
+import { referenceTo } from '../mail/transit/recipient-reference.ts';
 import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
+import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import type { FoundPeople, Person } from './people-directory.ts';
@@ -431,4 +434,35 @@ test('recipients: the configured postmaster is renamed, removed and offline: the
   await store.people.remove(id);
   await settle();
   assert.equal(await reader(), 'postmaster@example.com');
+});
+
+/** The store's list has GUIDs. Anna has the catch-all. */
+async function worldWithGuids() {
+  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.recipientGuids }) });
+  await store.migrate();
+  const { mailbox } = await makeMailbox(store, 'anna@example.com');
+  await store.people.rename(mailbox.id, { added: ['*@example.com'] });
+  const parts = await peopleWorld();
+  parts.copies.activate('node1', store);
+  await settle();
+  return { ...parts, mailbox };
+}
+
+test('recipients: the GUID of a sender: a catch-all does not get the bounces of an alias in a directory of people', async () => {
+  const { directory, mailbox } = await worldWithGuids();
+  const guids = ['anna+shop@example.com', 'new.name@example.com'].map((sender) => directory.guidFor(sender));
+  assert.deepEqual(guids, [mailbox.guid, undefined]);
+});
+
+test('recipients: the storage group of a GUID is offline: its list says where mail is queued, for that GUID only', async () => {
+  const { clock, copies, directory, mailbox } = await worldWithGuids();
+  copies.crash('node1');
+  await settle();
+  const references = [mailbox, { ...mailbox, guid: 'f'.repeat(32) }].map(referenceTo);
+  const answers = directory.locateAll(references);
+  await clock.advance(directoryLimits.lookupWaitMs + 1);
+  assert.deepEqual(await answers, [
+    { outcome: 'known', address: references[0], storageGroup: STORAGE_GROUP },
+    { outcome: 'undecided' },
+  ]);
 });

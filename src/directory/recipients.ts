@@ -195,9 +195,12 @@ export class RecipientDirectory {
     return referenceOrAddress(address, this.#finderOf(storageGroup)?.addresses.guidOf(address));
   }
 
-  /** Of the mailbox or group that takes the mail for this address, by the lists alone. */
+  /**
+   * Of the mailbox or group that takes the mail for this address, by the lists alone. Never of a catch-all: a directory
+   * of people may know the address, and comes first.
+   */
   guidFor(recipient: string): string | undefined {
-    const [found] = this.namesFor(recipient).flatMap((name) => this.#recall(name) ?? []);
+    const [found] = this.namesFor(recipient).flatMap((name) => (isCatchAll(name) ? [] : (this.#recall(name) ?? [])));
     return found?.finder.addresses.guidOf(found.address);
   }
 
