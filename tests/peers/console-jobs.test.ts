@@ -244,6 +244,18 @@ test('console: a dialog: a refused value stays to be corrected; a change by some
     await page.getByRole('button', { name: 'Confirm' }).click();
     await page.getByText('Limits saved.').waitFor();
     assert.equal(await quota(), '5GB');
+    const leaver = { Identity: 'leaver@example.test' };
+    await demo.cmdlet('New-Mailbox', leaver);
+    await page.goto(consoleAt(`mailboxes/${leaver.Identity}`));
+    await page.getByRole('heading', { name: 'leaver' }).waitFor();
+    await page.getByRole('button', { name: 'Delete', exact: true }).click();
+    await demo.cmdlet('Remove-Mailbox', leaver);
+    const [newcomer] = await demo.cmdlet('New-Mailbox', leaver);
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+    await alert.getByText('has a new owner').waitFor();
+    assert.equal((await one('Get-Mailbox', leaver))['Guid'], newcomer?.['Guid']);
+    await page.keyboard.press('Escape');
+    await demo.cmdlet('Remove-Mailbox', leaver);
     await page.goto(consoleAt('mailboxes/nobody@example.test'));
     await page.getByRole('alert').getByText('nobody@example.test').waitFor();
   });

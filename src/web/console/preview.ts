@@ -1,6 +1,7 @@
 /** What the administrator is shown before a change, and whether it is still true at the moment of the change. */
 import { Refusal } from '../parts/request.ts';
 import type { Given } from './command-line.ts';
+import { textOf } from './labels.ts';
 import type { Server } from './server.ts';
 import { changesBetween, type Settings, type SettingsSource, settingsIn, settingsSources } from './settings.ts';
 import type { Task } from './task.ts';
@@ -47,6 +48,18 @@ export async function cautionsAbout(server: Server, task: Task, given: Given, ha
   const { rows } = await server.run(source.command, chosenIn(given, source));
   const changes = changesBetween(settingsIn([current], edited), settingsIn(rows, edited));
   return [...consequence, ...changes.map((change) => `${change} Confirm to overwrite that change.`)];
+}
+
+/**
+ * A page can stay open for days, and its address may be another recipient's by then. The command itself names the
+ * address and not the GUID, so that its line in the dialog and in the audit log can be read.
+ */
+export async function whyStale(server: Server, { recipient }: Task): Promise<string | undefined> {
+  if (recipient === undefined) return undefined;
+  const { Identity: address, Guid: guid } = recipient.row;
+  const { rows } = await server.run(recipient.command, { Identity: address });
+  if (rows[0]?.['Guid'] === guid) return undefined;
+  return `Nothing was changed: ${textOf(address)} has a new owner since this page was loaded. Reload the page.`;
 }
 
 function chosenIn(given: Given, { chosenBy }: SettingsSource): Given {

@@ -29,6 +29,12 @@ export interface FieldSpec {
   readonly kind?: 'time' | 'lines';
 }
 
+/** A user or group as its page has loaded it with `command`. */
+export interface ShownRecipient {
+  readonly command: string;
+  readonly row: Row;
+}
+
 export interface Task {
   /** Of the button. */
   readonly label: string;
@@ -44,6 +50,8 @@ export interface Task {
   readonly initial?: Typed;
   /** The object as the page shows it. Its values fill the fields, and only changed fields are sent. */
   readonly current?: Row;
+  /** Of a task that was started on the page of a user or group. */
+  readonly recipient?: ShownRecipient;
   /** Of the dialog's button; by default Save. */
   readonly submit?: string;
   readonly isDestructive?: boolean;

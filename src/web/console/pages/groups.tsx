@@ -4,7 +4,7 @@ import { PageHead, Panel } from '../../parts/layout.tsx';
 import { textOf } from '../labels.ts';
 import { List, ServerList } from '../parts/list.tsx';
 import { Loaded } from '../parts/notices.tsx';
-import { type PageProps, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
+import { type PageProps, RecipientContext, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
 import { linked } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
 import { addMembers, deleteGroup, newGroup, removeMember, renameGroup } from '../tasks/groups.ts';
@@ -38,7 +38,7 @@ export function GroupPage({ detail }: PageProps) {
   const query = useQuery('Get-DistributionGroup', { Identity: detail });
   const shown = query.answer?.rows[0];
   return (
-    <>
+    <RecipientContext.Provider value={shown && { command: query.command, row: shown }}>
       <PageHead title={textOf(shown?.['Name'] ?? detail)} parent={['#groups', 'Groups']} about={shown?.['Identity']}>
         {shown && <TaskButton task={deleteGroup(shown)} />}
       </PageHead>
@@ -59,7 +59,7 @@ export function GroupPage({ detail }: PageProps) {
           </>
         )}
       </Loaded>
-    </>
+    </RecipientContext.Provider>
   );
 }
 

@@ -7,7 +7,7 @@ import { shownValue, textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
 import { List } from '../parts/list.tsx';
 import { Loaded } from '../parts/notices.tsx';
-import { type PageProps, SettingsPanel, TaskButton } from '../parts/page.tsx';
+import { type PageProps, RecipientContext, SettingsPanel, TaskButton } from '../parts/page.tsx';
 import { addressOf } from '../place.ts';
 import { useQuery } from '../query.ts';
 import { mayRun, useSession } from '../session.ts';
@@ -36,7 +36,7 @@ export function UserPage({ detail }: PageProps) {
   const query = useQuery('Get-Mailbox', { Identity: detail });
   const shown = query.answer?.rows[0];
   return (
-    <>
+    <RecipientContext.Provider value={shown && { command: query.command, row: shown }}>
       <PageHead title={textOf(shown?.['Name'] ?? detail)} parent={['#mailboxes', 'Users']} about={shown?.['Identity']}>
         {shown && (
           <>
@@ -72,7 +72,7 @@ export function UserPage({ detail }: PageProps) {
         )}
       </Loaded>
       <CommandLine line={commandLine(query.command, query.parameters)} />
-    </>
+    </RecipientContext.Provider>
   );
 }
 

@@ -1,5 +1,6 @@
 /** What the console's pages have in common: panels of settings, and the buttons that start tasks. */
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, createContext } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
 import type { ClusterPicture } from '../../../admin/watching/cluster-picture.ts';
 import { Icon, type IconName } from '../../parts/icon.tsx';
@@ -8,7 +9,7 @@ import type { Happening } from '../happenings.ts';
 import { labelOf, shownValue } from '../labels.ts';
 import type { Place } from '../place.ts';
 import { allowedTask, commandCalled, mayRun, useSession } from '../session.ts';
-import type { Task } from '../task.ts';
+import type { ShownRecipient, Task } from '../task.ts';
 import { timeSpan } from '../words.ts';
 
 export interface PageProps extends Place {
@@ -43,6 +44,9 @@ export function SettingsPanel({ title, task, before, children }: SettingsProps) 
   );
 }
 
+/** Set by the page of a user or group, for all tasks on it. */
+export const RecipientContext = createContext<ShownRecipient | undefined>(undefined);
+
 interface ButtonProps {
   readonly task: Task;
   readonly kind?: 'primary' | 'small' | 'tile';
@@ -52,6 +56,7 @@ interface ButtonProps {
 /** Renders nothing if the role does not allow the command. */
 export function TaskButton({ task, kind, icon }: ButtonProps) {
   const session = useSession();
+  const recipient = useContext(RecipientContext);
   if (!mayRun(session, task.command)) return null;
   const { label, title = label, subject, isDestructive } = task;
   // A page has many small buttons called Edit or Remove, which a screen reader must tell apart.
@@ -62,7 +67,7 @@ export function TaskButton({ task, kind, icon }: ButtonProps) {
       type="button"
       class={`${kind ?? ''} ${isDestructive ? 'danger' : ''}`}
       aria-label={name}
-      onClick={() => session.start(allowedTask(session, task))}
+      onClick={() => session.start(allowedTask(session, { ...task, ...(recipient && { recipient }) }))}
     >
       {icon && <Icon name={icon} />}
       {label}

@@ -9,7 +9,7 @@ import { Fault } from '../../parts/layout.tsx';
 import { commandLine, type Given } from '../command-line.ts';
 import { labelOf } from '../labels.ts';
 import type { Typed } from '../place.ts';
-import { cautionsAbout } from '../preview.ts';
+import { cautionsAbout, whyStale } from '../preview.ts';
 import { type Command, sentenceOf } from '../server.ts';
 import { commandCalled, useSession } from '../session.ts';
 import type { FieldSpec, Task } from '../task.ts';
@@ -141,6 +141,8 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
     setFault('');
     setProgress('');
     try {
+      const stale = await whyStale(server, task);
+      if (stale !== undefined) return fail(stale);
       const now = await ask();
       if (now.some((caution) => !cautions.includes(caution))) {
         setIsConfirming(true);
