@@ -9,6 +9,8 @@ export const MAX_LOCAL_PART_BYTES = 64;
 export const MAX_DOMAIN_BYTES = 255;
 /** A path is at most 256 octets with its angle brackets (RFC 5321 4.5.3.1.3). */
 export const MAX_ADDRESS_BYTES = 254;
+/** Of one mailbox, beside its primary one. */
+export const MAX_FURTHER_ADDRESSES = 200;
 /**
  * RFC 1035 2.3.4. In Unicode a label has fewer characters than in the ASCII form
  * that DNS counts, but may have more octets.

@@ -7,6 +7,7 @@ import { isProblem, Problem, someOf } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
@@ -111,10 +112,12 @@ async function planOf(
     const fault =
       foreignOf([address, ...others], accepted) ?? (isGroup ? `${address} is a group` : takenOf(others, owners, owner));
     if (fault !== undefined) faults.push(`line ${line}: ${fault}`);
+    const added = others.filter((other) => !owners.has(canonicalAddress(other)));
+    if ((owner?.mailbox.otherAddresses?.length ?? 0) + added.length > MAX_FURTHER_ADDRESSES)
+      faults.push(`line ${line}: a mailbox may have at most ${MAX_FURTHER_ADDRESSES} aliases`);
     try {
       const named = person.storageGroup ?? storageGroup;
       const group = owner?.group ?? (named === undefined ? undefined : findStorageGroup(document, named));
-      const added = others.filter((other) => !owners.has(canonicalAddress(other)));
       return [{ person, address, group, known: owner?.mailbox, added }];
     } catch (error) {
       if (!isProblem(error)) throw error;

@@ -4,8 +4,9 @@
  */
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import type { Fact, FactOf } from '../facts.ts';
-import { MAX_FURTHER_ADDRESSES, MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
+import { MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';

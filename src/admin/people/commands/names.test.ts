@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryProblem } from '../../../base/problem.ts';
+import { MAX_FURTHER_ADDRESSES } from '../../../mail/limits.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 
@@ -96,4 +97,17 @@ test("names: a display name equals a local part in another storage group: it doe
   const unclear = { code: 'RecipientNotFound', message: /several/ };
   await assert.rejects(hoster('Add-DistributionGroupMember', { Identity: TEAM, Member: ['anna'] }), unclear);
   await assert.rejects(hoster('Set-Mailbox', { Identity: INFO, ForwardingAddress: 'anna' }), unclear);
+});
+
+test('names: a list gives a mailbox more aliases than it may have, with those that it has: nothing is created', async () => {
+  const { hoster, column } = await twoCustomers('Second');
+  const aliases = (count: number) => Array.from({ length: count }, (_, index) => `a${index}@own.test`).join(',');
+  const listOf = (row: string) => ({
+    StorageGroup: GROUP,
+    FromCsv: `EmailAddress;OtherAddresses\nbo@own.test;\n${row}\n`,
+  });
+  for (const row of [`cy@own.test;${aliases(MAX_FURTHER_ADDRESSES + 1)}`, `${ANNA};${aliases(MAX_FURTHER_ADDRESSES)}`])
+    await assert.rejects(hoster('New-Mailbox', listOf(row)), { code: 'ListInvalid', message: /line 3: .*aliases/ });
+  assert.equal((await column('Identity', 'Get-Mailbox', {})).length, 3);
+  await hoster('New-Mailbox', listOf(`cy@own.test;${aliases(MAX_FURTHER_ADDRESSES)}`));
 });
