@@ -41,6 +41,8 @@ const entrySchema = v.object({
   guid: v.optional(v.string()),
   /** The user who holds a folder right. */
   granteeGuid: v.optional(v.string()),
+  /** The target of a forwarding, if it is in another storage group. `name` is then its last known address. */
+  targetGuid: v.optional(v.string()),
   /** Whether the user may grant rights on one of the other mailbox's folders. */
   mayShare: v.optional(v.boolean()),
   details: v.optional(v.string()),

@@ -113,9 +113,10 @@ function grantedEntries({ people }: CopyStore, { id, address }: Mailbox): readon
 function forwardingEntries(store: CopyStore, mailbox: Mailbox, { ownDomains }: Scope): readonly AccessEntry[] {
   const forwarding = store.people.recipients(mailbox.id) && listed(store, mailbox).forwarding;
   if (!forwarding) return [];
-  const { to: name, keepsCopy } = forwarding;
+  const { to: name, keepsCopy, guid: targetGuid } = forwarding;
   const details = keepsCopy ? 'the mailbox keeps a copy' : 'the mailbox keeps no copy';
-  return [{ type: 'Forwarding', mailbox: mailbox.address, name, details, isExternal: !isInDomains(ownDomains, name) }];
+  const isExternal = !isInDomains(ownDomains, name);
+  return [{ type: 'Forwarding', mailbox: mailbox.address, name, targetGuid, details, isExternal }];
 }
 
 /** A delegate can change a mailbox's scripts through ManageSieve, so their effects are listed with the right. */

@@ -4,10 +4,12 @@ import { type TestContext, test } from 'node:test';
 import { storageGroupsOf } from '../../src/admin/objects.ts';
 import { migrateReferences } from '../../src/admin/people/reference-migration.ts';
 import { GROUP as FIRST } from '../../src/admin/testing/fake-cluster.ts';
+import { sleep } from '../../src/base/clock.ts';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import { ReferenceKeeper } from '../../src/node/organisation/reference-keeper.ts';
+import { redeliveryLimits } from '../../src/transport/limits.ts';
 import { subjectOf } from '../life-cycle/checks.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
 import { FRIEND, OPERATOR, SECOND, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
@@ -138,6 +140,71 @@ test('references: mail waits on the hub for a full mailbox whose address passes 
   await run('Set-Mailbox', 'cy.new@a.test', { MessageLimit: 'unlimited' });
   for (let round = 0; round < 3; round++) await world.deliverWaitingMail();
   assert.deepEqual([inbox(CY), inbox('cy.new@a.test')?.sort()], [[], [`mail-${CY}`, `mail-${TEAM}`]]);
+});
+
+test('references: mail waits on the hub for a full mailbox: it comes as soon as there is room, not at its next retry', async (t) => {
+  const { world, run, inbox } = await begin(t);
+  await run('Set-Mailbox', CY, { MessageLimit: '0' });
+  world.cluster.hosted(SECOND).stop();
+  assert.ok(await world.finish(world.frontEnd.connect('smtp').send(STRANGER, CY, 'mail-1')));
+  await world.failOver(SECOND);
+  await world.finish(sleep(world.clock, redeliveryLimits.parkedLookMs));
+  await run('Set-Mailbox', CY, { PrimarySmtpAddress: 'cy.new@a.test' });
+  await run('Set-Mailbox', CY, { RemoveEmailAddress: [CY], MessageLimit: '5' });
+  await world.finish(sleep(world.clock, 2 * redeliveryLimits.parkedLookMs));
+  assert.deepEqual(inbox('cy.new@a.test'), ['mail-1']);
+});
+
+test("references: a member elsewhere refuses the mail: the bounce comes from the group's domain", async (t) => {
+  const { world, run, create, send } = await begin(t);
+  await create('eva@b.test', SECOND);
+  await run('New-DistributionGroup', 'team@b.test', { Members: ['eva@b.test'], StorageGroup: FIRST });
+  await run('Remove-Mailbox', 'eva@b.test');
+  await send('team@b.test', 'mail-1');
+  const bounce = String(world.frontEnd.left.get(STRANGER));
+  assert.match(bounce, /^From: .*@b\.test/m);
+  assert.doesNotMatch(bounce, /a\.test|eva/);
+});
+
+test('references: a target and member elsewhere is renamed, then removed: commands and notices name who it is now', async (t) => {
+  const { world, run, create, column } = await begin(t);
+  const entries = async (identity: string, type: string) =>
+    (await run('Get-MailboxAccess', identity)).filter((row) => row['Type'] === type).map((row) => row['Name']);
+  const notices = () => {
+    const { store } = world.cluster.hosted(FIRST);
+    const folder = store.folderByName(store.mailboxByAddress(ANNA)?.id ?? 0, 'INBOX');
+    const messages = store.messages(folder?.id ?? 0, 1, MAX_UID, 99);
+    return messages.map(({ bodyId }) => /to <(.*)>/.exec(store.body(bodyId).toString())?.[1]);
+  };
+  await run('New-DistributionGroup', TEAM, { Members: [CY], StorageGroup: FIRST });
+  await run('Set-Mailbox', ANNA, { ForwardingAddress: CY });
+  await run('Set-Mailbox', CY, { PrimarySmtpAddress: 'cy.new@a.test' });
+  await run('Set-Mailbox', CY, { RemoveEmailAddress: [CY] });
+  await create(CY, SECOND);
+  assert.deepEqual(await entries(ANNA, 'Forwarding'), ['cy.new@a.test']);
+  assert.deepEqual([await entries('cy.new@a.test', 'MemberOf'), await entries(CY, 'MemberOf')], [[TEAM], []]);
+  await run('Set-Mailbox', ANNA, { ForwardingAddress: 'cy.new@a.test' });
+  assert.deepEqual(notices(), [CY]);
+  await run('Remove-Mailbox', 'cy.new@a.test');
+  assert.deepEqual(
+    [await entries(ANNA, 'Forwarding'), await column('Get-Mailbox', ANNA, 'ForwardingAddress')],
+    [[], [null]],
+  );
+});
+
+test('references: the operator gives a target to another customer: its first customer still sees where the mail goes', async (t) => {
+  const { run } = await begin(t);
+  await run('New-DistributionGroup', TEAM, { Members: [CY], StorageGroup: FIRST });
+  await run('Set-Mailbox', ANNA, { ForwardingAddress: CY });
+  await run('Set-Mailbox', CY, { PrimarySmtpAddress: 'cy@b.test', DisplayName: 'Secret' });
+  await run('Set-Mailbox', 'cy@b.test', { RemoveEmailAddress: [CY] });
+  const members = () => run('Get-DistributionGroupMember', TEAM, {}, 'a.test');
+  assert.equal((await run('Get-Mailbox', ANNA, {}, 'a.test'))[0]?.['ForwardingAddress'], 'cy@b.test');
+  assert.deepEqual(await members(), [
+    { Name: 'cy@b.test', PrimarySmtpAddress: 'cy@b.test', RecipientType: 'MailContact', Guid: null },
+  ]);
+  await run('Remove-DistributionGroupMember', TEAM, { Member: ['cy@b.test'] }, 'a.test');
+  assert.deepEqual(await members(), []);
 });
 
 /** At level 7: Cy is renamed, Dora is removed, and nobody has the address of a third member any more. */

@@ -97,9 +97,10 @@ const listRules: readonly Rule[] = [
     ownRemoved(view, await ask(people.removedMailboxes, undefined)),
   ),
   rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
+  // Only for his own references. He sees where that mail goes, as he does within one storage group.
   rule(referenceMethods.find, async (question, ask, { domains }) =>
     (await ask(referenceMethods.find, question)).map((each) =>
-      each && isInDomains(domains, each.address) ? each : null,
+      each === null || isInDomains(domains, each.address) ? each : { ...each, displayName: '', isGroup: false },
     ),
   ),
   rule(referenceMethods.page, async (question, ask, view) => {

@@ -29,7 +29,7 @@ import { mailAddress } from '../schemas.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
 import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
 import { type Forwarding, forwardMail } from './people.ts';
-import { inRequests } from './references.ts';
+import { currentRecipients, inRequests } from './references.ts';
 
 export interface NamedRecipients {
   readonly addresses: readonly string[];
@@ -160,10 +160,14 @@ async function membersNamed(
   if (identities.length === 0) return [];
   const people = new PeopleOfAll(context, await ownFirst(context, group));
   const members = await people.membersOf(group, mailbox.address);
+  // A domain administrator cannot look up a member that has left her domains, and knows it by its current address.
+  const away = context.caller.domains === undefined ? [] : members.filter((member) => 'isElsewhere' in member);
+  const currentOf = await currentRecipients(context, away);
   const stored = members.map(({ address, guid, ...rest }) => {
+    const current = currentOf({ address, guid });
     const isBound = 'isElsewhere' in rest && guid !== undefined && guid !== UNRESOLVED_GUID;
     const name = 'isElsewhere' in rest ? referenceOrAddress(address, guid) : address;
-    return { guid, key: canonicalAddress(address), isBound, name };
+    return { guid, key: canonicalAddress(typeof current === 'object' ? current.address : address), isBound, name };
   });
   const byGuid = new Map(stored.map(({ guid, name }) => [guid, name]));
   const namesOf = (some: typeof stored) => new Map(some.map(({ key, name }) => [key, name]));

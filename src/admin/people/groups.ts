@@ -1,10 +1,13 @@
 /** Groups as administration shows them, and the questions about them to an active copy. */
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import type { StorageGroup } from '../objects.ts';
-import { findOne, type ListedMailbox, recipientColumns, recipientRow } from './mailboxes.ts';
+import { addressesOf, findOne, type ListedMailbox, recipientColumns, recipientRow } from './mailboxes.ts';
 
 export interface FoundGroup {
   /** That holds it. */
@@ -25,7 +28,7 @@ export async function groupsIn(
   return lists.flat();
 }
 
-/** Those of one storage group that have a direct member with one of these addresses. */
+/** Those of one storage group that have a direct member with one of these addresses or references. */
 export async function groupsWith(
   context: AdminContext,
   group: StorageGroup,
@@ -33,6 +36,12 @@ export async function groupsWith(
 ): Promise<readonly FoundGroup[]> {
   const guids = new Set(await context.askActiveCopy(group.name, peopleMethods.groupsWith, { members }));
   return guids.size === 0 ? [] : (await groupsIn(context, [group])).filter(({ mailbox }) => guids.has(mailbox.guid));
+}
+
+/** For `groupsWith`. Another storage group knows a member by GUID, or by an earlier address that is an alias now. */
+export async function namesAsMember(context: AdminContext, mailbox: ListedMailbox): Promise<readonly string[]> {
+  const hasGuids = formatLevelOf(await context.register()) >= neededLevel.recipientGuids;
+  return [...addressesOf(mailbox), ...(hasGuids ? [referenceTo(mailbox)] : [])];
 }
 
 /** By its address, alias, display name or GUID. Problem('GroupNotFound' | 'ParameterInvalid') */

@@ -6,6 +6,7 @@
 import { parseAddress } from '../address.ts';
 import type { DeliveryTrace } from './delivery-trace.ts';
 import { originOf, withoutLogin } from './origin.ts';
+import { addressIn } from './recipient-reference.ts';
 import { saysSpam } from './spam-status.ts';
 import type { TraceField } from './trace-header.ts';
 
@@ -73,6 +74,6 @@ function senderOf(trace: DeliveryTrace, sender: string, to: Destination): Depart
 }
 
 /** The domain of ours by which the sender has reached this recipient, if the trace tells. */
-export function namedDomain({ names }: DeliveryTrace, address: string): string | undefined {
-  return parseAddress(names.get(address) ?? '')?.domain;
+export function namedDomain({ names }: DeliveryTrace, reference: string): string | undefined {
+  return parseAddress(names.get(addressIn(reference)) ?? '')?.domain;
 }

@@ -277,9 +277,9 @@ export function planRefusal(
   recipient: string,
   sizeBytes: number,
 ): 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  const found = recipientsWithInbox(present, present.queries.mailboxByAddress(recipient));
+  const found = recipientsWithInbox(present, mailboxFor(present.queries, recipient));
   if (found === undefined || found.away.length > 0) return undefined;
-  if (found.recipients.length === 0) return isElsewhere(present, recipient) ? undefined : 'MailboxUnknown';
+  if (found.recipients.length === 0) return isElsewhere(present, addressIn(recipient)) ? undefined : 'MailboxUnknown';
   return problemOfAll(present, found.recipients, sizeBytes);
 }
 

@@ -3,6 +3,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
 import type { ScriptSet } from '../../mail/sieve/script-set.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { ELSEWHERE, isAboutPeople, type RecipientsElsewhere } from '../people/people-notes.ts';
@@ -53,7 +54,9 @@ function newTargets(queries: Queries, fact: FactOf<'TakersSet' | 'AnnotationsSet
   }
   const note = isAboutPeople(fact) ? fact.values.find(({ name }) => name === ELSEWHERE)?.value : undefined;
   const targets = note ? (JSON.parse(note.toString()) as RecipientsElsewhere).addresses : [];
-  return targets.filter((target) => !before.elsewhere.includes(target));
+  const identityOf = (reference: string): string => guidIn(reference) ?? addressIn(reference);
+  const known = new Set(before.elsewhere.map(identityOf));
+  return targets.filter((target) => !known.has(identityOf(target))).map(addressIn);
 }
 
 function newRedirects(before: ScriptSet, fact: FactOf<'ScriptsChanged'>, global: ScriptSet): readonly AccessChange[] {

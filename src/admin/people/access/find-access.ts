@@ -3,13 +3,15 @@ import { neededLevel } from '../../../base/format-levels.ts';
 import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
+import { isInDomains } from '../../../mail/domains.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEachHost, reachableWith } from '../../each-host.ts';
 import { askEach, listAll } from '../../each-storage-group.ts';
 import { storageGroupsOf } from '../../objects.ts';
-import { groupsWith } from '../groups.ts';
+import { groupsWith, namesAsMember } from '../groups.ts';
 import { directorySettings } from '../ldap-directory.ts';
-import { addressesOf, type FoundMailbox, mailboxesCalled } from '../mailboxes.ts';
+import { type FoundMailbox, mailboxesCalled } from '../mailboxes.ts';
+import { currentRecipients } from '../references.ts';
 import { type OpenSession, openSessionsMethod } from './session-methods.ts';
 
 export function scopeOf({ acceptedDomains }: AdminContext) {
@@ -26,7 +28,7 @@ export async function storedAccess(context: AdminContext, { group, mailbox }: Fo
   );
   for (const { group: other, problem } of silent)
     context.reportProgress(`Not shown: the rights of ${mailbox.address} in ${other.identity}. ${problem.message}`);
-  const all = [...(await withUserNames(context, entries)), ...answers.flat()];
+  const all = [...(await withUserNames(context, await withCurrentTarget(context, entries))), ...answers.flat()];
   return { ...account, entries: account.isLocked ? all.map(underLock) : all };
 }
 
@@ -34,6 +36,18 @@ const NEEDS_LOGIN = /^(Password|AppPassword|Passkey|CanOpen|CanOpenFolder|CanSen
 
 function underLock(entry: AccessEntry): AccessEntry {
   return NEEDS_LOGIN.test(entry.type) ? { ...entry, suspendedBy: 'lock' } : entry;
+}
+
+/** A storage group has only the last known address of a target in another one. A removed target gets no mail. */
+async function withCurrentTarget(context: AdminContext, entries: readonly AccessEntry[]): Promise<AccessEntry[]> {
+  const targetOf = ({ name, targetGuid }: AccessEntry) => ({ address: name, guid: targetGuid });
+  const currentOf = await currentRecipients(context, entries.map(targetOf));
+  return entries.flatMap((entry) => {
+    const current = currentOf(targetOf(entry));
+    if (current === undefined) return entry;
+    if (current === 'gone') return [];
+    return { ...entry, name: current.address, isExternal: !isInDomains(scopeOf(context).ownDomains, current.address) };
+  });
 }
 
 /** A right of a removed user keeps its GUID as its name, by which it can be revoked. */
@@ -58,8 +72,9 @@ export async function allAccess(context: AdminContext, found: FoundMailbox): Pro
 }
 
 async function memberships(context: AdminContext, { mailbox }: FoundMailbox): Promise<readonly AccessEntry[]> {
+  const names = await namesAsMember(context, mailbox);
   const groups = await listAll(context, async (_, [group]) =>
-    group === undefined ? [] : await groupsWith(context, group, addressesOf(mailbox)),
+    group === undefined ? [] : await groupsWith(context, group, names),
   );
   return groups.map(({ mailbox: { address } }) => ({ type: 'MemberOf', mailbox: address, name: address }));
 }

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { AnswerOf } from '../../../base/wire/method.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { isInDomains } from '../../../mail/domains.ts';
 import { UNRESOLVED_GUID } from '../../../mail/transit/recipient-reference.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
@@ -45,9 +46,13 @@ export const getDistributionGroupMember = declareCommand({
       if (!('isElsewhere' in member)) return row(member);
       const { address, guid } = member;
       if (guid === undefined && !isOutside(context, address)) return rowOf(address, found.get(address));
-      if (guid === undefined) return { ...rowOf(address), RecipientType: 'MailContact' };
+      if (guid === undefined) return contactRow(address);
       const current = currentOf(member);
-      if (current !== undefined) return current === 'gone' ? [] : row({ ...current, guid });
+      if (current === 'gone') return [];
+      if (current !== undefined)
+        return isInDomains(context.caller.domains, current.address)
+          ? row({ ...current, guid })
+          : contactRow(current.address);
       if (guid !== UNRESOLVED_GUID) return { ...rowOf(address), Guid: guid };
       context.reportProgress(unresolvedWarning(mailbox.address, true, address));
       return rowOf(address);
@@ -62,6 +67,10 @@ function row({ guid, address, displayName, isGroup }: MemberHere): Row {
     RecipientType: isGroup ? 'MailUniversalDistributionGroup' : 'UserMailbox',
     Guid: guid,
   };
+}
+
+function contactRow(address: string): Row {
+  return { ...rowOf(address), RecipientType: 'MailContact' };
 }
 
 /** By the address that mail goes to, whatever the person is called by now. */

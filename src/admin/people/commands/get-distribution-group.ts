@@ -1,9 +1,6 @@
 /** Get-DistributionGroup: the groups of the storage groups, asked of their active copies. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
-import { referenceTo } from '../../../mail/transit/recipient-reference.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { firstOf } from '../../cut-list.ts';
@@ -12,7 +9,7 @@ import { adminLimits } from '../../limits.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { name } from '../../schemas.ts';
 import { peopleNamed } from '../further-recipients.ts';
-import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, noGroup } from '../groups.ts';
+import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, namesAsMember, noGroup } from '../groups.ts';
 import { addressesOf, selectNamed } from '../mailboxes.ts';
 import { withCurrentCounts } from '../references.ts';
 
@@ -61,12 +58,9 @@ export const getDistributionGroup = declareCommand({
   },
 });
 
-/** A group in another storage group knows the member by GUID, or by an earlier address, which is an alias now. */
 async function addressesOfMember(context: AdminContext, member: string): Promise<readonly string[]> {
   const [found] = await peopleNamed(context, [member]);
-  if (found === undefined) return [member];
-  const hasGuids = formatLevelOf(await context.register()) >= neededLevel.recipientGuids;
-  return [...addressesOf(found.mailbox), ...(hasGuids ? [referenceTo(found.mailbox)] : [])];
+  return found === undefined ? [member] : await namesAsMember(context, found.mailbox);
 }
 
 /** Müller is found by muller. */
