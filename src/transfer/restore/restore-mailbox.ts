@@ -43,6 +43,8 @@ export interface Backups {
 
 /** Each costs a temporary copy. */
 const MAX_SEARCHED_GROUPS = 8;
+/** The problems of a backup that does not reach back to the restore point. */
+const NOT_SO_OLD = ['BackupMissing', 'ArchiveEmpty', 'RestorePointPassed'];
 
 /** Problem('MailboxNotFound' | 'MailboxFull' | …), and those of `backups`. */
 export async function restoreMailbox(
@@ -62,7 +64,7 @@ export async function restoreMailbox(
       copy = await backups.open(group, wanted);
     } catch (error) {
       // A storage group that is newer than the restore point cannot have had the mailbox.
-      if (!isProblem(error) || !['BackupMissing', 'ArchiveEmpty'].includes(error.code)) throw error;
+      if (!isProblem(error) || !NOT_SO_OLD.includes(error.code)) throw error;
       absence ??= error;
       continue;
     }
