@@ -119,6 +119,8 @@ export const neededLevel = {
   passwordConfirmation: 8,
   /** A copy of an earlier version would write none after a failover. */
   ownerNotices: 8,
+  /** A login reads its account's generation. Front ends of an earlier version would reject that response. */
+  loginGenerations: 8,
   /** The configured postmaster is a mailbox, whatever its address. */
   postmasterGuid: 8,
   /** A move carries sending counts and what scripts remember, and jobs name their mailbox by GUID. */

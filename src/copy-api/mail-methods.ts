@@ -81,6 +81,8 @@ export const mailMethods = {
               appPasswords: v.array(v.strictObject({ name: v.string(), hash: v.string() })),
               /** To `userGuid`. */
               isOpen: v.boolean(),
+              /** From format level 8 on. The session ends when the account has another one. */
+              generation: v.optional(count),
             }),
           ),
         }),

@@ -1,6 +1,7 @@
 /** What the active copy answers to hubs and front ends while they serve (copy-api/mail-methods.ts). */
 
 import { sha256 } from '../base/checksum.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import { type AnswerOf, answering } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -68,19 +69,22 @@ export async function listAddresses({ people }: CopyStore, known: { readonly dig
 }
 
 /** What an earlier version does not know is left out where it says nothing: that could not read the answer. */
-function credentialOf({ people }: CopyStore, { id, guid, address, credential }: Mailbox, userGuid: string | undefined) {
+function credentialOf({ people, outbox }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
+  const { id, guid, address, credential } = mailbox;
+  const { generation, lockedMs } = people.account(id);
   const others = people.addressesOf(id);
   const access = people.access.isKept() && {
     guid,
     isShared: people.access.isShared(id),
     appPasswords: people.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
     isOpen: userGuid !== undefined && people.access.isDelegate(id, userGuid),
+    ...(outbox.formatLevel >= neededLevel.loginGenerations && { generation }),
   };
   return {
     mailboxId: id,
     address,
     phc: credential,
-    ...(people.account(id).lockedMs !== null && { isLocked: true }),
+    ...(lockedMs !== null && { isLocked: true }),
     ...(others.length > 0 && { others }),
     ...(access && { access }),
   };

@@ -9,6 +9,7 @@ import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newDelivery } from '../../store/testing/store-world.ts';
+import { loginWorld, makeUser } from '../testing/login-world.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
 
 const ADDRESS = 'anna@example.test';
@@ -78,6 +79,16 @@ for (const [what, level, change] of changes) {
 
 test('accounts: a new password while the old one was being checked: the session ends at the first look', async () => {
   assert.equal(await (await story(7, { phc: 'earlier' })).look(), true);
+});
+
+test('accounts: a revocation between a login and the first look: that session ends, and a later one goes on', async () => {
+  const { first, logIn, session } = await loginWorld(8);
+  await first.store.migrate();
+  const { id } = await makeUser(first.store, ADDRESS);
+  const login = await logIn(ADDRESS);
+  await first.store.data.revoke(id);
+  const [earlier, later] = [session(login), session(await logIn(ADDRESS))];
+  assert.deepEqual([await earlier(), await later()], [1, 0]);
 });
 
 test('accounts: after a loss or a restore another mailbox has the id, and the same password: the session ends', async () => {

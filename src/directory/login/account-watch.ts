@@ -22,6 +22,8 @@ export interface HeldAccount {
   readonly mailboxId: number;
   /** Absent below format level 7. */
   readonly guid?: string | undefined;
+  /** Absent below format level 8: the first look then sets it, and misses a revocation before that. */
+  readonly generation?: number | undefined;
   /** Null: a directory of people has checked the password, or it is a delegate's. */
   readonly phc: string | null;
   /** The hash of the app password, if it was one. */
@@ -40,9 +42,9 @@ export interface AccountWatchOptions {
 
 interface Session extends HeldAccount {
   readonly end: () => void;
-  /** As at the last look. A new session has neither: its password may have changed while it was being checked. */
+  /** As at the last look. A new session has none: its password may have changed while it was being checked. */
   version?: number;
-  generation?: number;
+  generation?: number | undefined;
 }
 
 export class AccountWatch {

@@ -224,6 +224,7 @@ export class Authenticator {
       storageGroup,
       mailboxId,
       guid: person.access?.guid,
+      generation: person.access?.generation,
       phc,
       isStillKnown,
       appPassword: appPassword?.hash,
