@@ -2,7 +2,7 @@
 import { directoryLimits as limits } from '../copy-api/limits.ts';
 import type { AccessEntry } from '../copy-api/review-methods.ts';
 import { isInDomains } from '../mail/domains.ts';
-import { type OutgoingAction, outgoingActions } from '../mail/sieve/outgoing-actions.ts';
+import { includedActions, type OutgoingAction, outgoingActions } from '../mail/sieve/outgoing-actions.ts';
 import { readSimpleRules, simpleScriptName } from '../mail/sieve/simple-rules.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
@@ -34,9 +34,12 @@ export function ruleEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): r
     return store.scripts.redirectsOutside(mailbox.id) ? redirect : { ...redirect, suspendedBy: 'policy' };
   };
   const own = outgoingActions(sets, 'personal').map(entryOf);
-  const included = outgoingActions(sets, 'global')
-    .filter(({ isGlobal }) => !isGlobal)
-    .map((action) => ({ ...entryOf(action), includedScript: action.script }));
+  // These redirects count as the organisation's, so neither the lock nor the policy stops them.
+  const included = includedActions(sets).map((action) => ({
+    ...entryOf(action),
+    ...(action.kind !== 'reply' && { suspendedBy: undefined }),
+    includedScript: action.script,
+  }));
   return bounded([...own, ...included]);
 }
 

@@ -45,6 +45,15 @@ export function outgoingActions(sets: ScriptSets, start: keyof ScriptSets): read
   return [...actions.values()];
 }
 
+/** Returns the actions of the personal scripts that the organisation's includes. These run even if none is active. */
+export function includedActions(sets: ScriptSets): readonly OutgoingAction[] {
+  return mayIncludePersonal(sets.global) ? outgoingActions(sets, 'global').filter(({ isGlobal }) => !isGlobal) : [];
+}
+
+export function mayIncludePersonal(global: ScriptSet): boolean {
+  return global.some(({ isActive, text }) => isActive && /include/i.test(text));
+}
+
 function actionOf({ name, values }: Command, hasVariables: boolean, hint: string) {
   const text = values[0]?.[0] ?? '';
   if (name === 'vacation') return { kind: 'reply', target: '' } as const;

@@ -1,7 +1,7 @@
 /** Finds the facts that open a new way into or out of a mailbox: credentials, forwardings and redirects. */
 import { canonicalAddress } from '../../mail/address.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
-import { outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
+import { includedActions, mayIncludePersonal, outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
 import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
@@ -64,7 +64,8 @@ function newRedirects(before: ScriptSet, fact: FactOf<'ScriptsChanged'>, global:
   const after = [...kept, ...fact.scripts].flatMap(({ name, text }) =>
     text === null ? [] : { name, text, isActive: name === fact.active },
   );
-  if (fact.active === null || !after.some(({ text }) => MAY_REDIRECT.test(text))) return [];
+  const mayRun = fact.active !== null || mayIncludePersonal(global);
+  if (!mayRun || !after.some(({ text }) => MAY_REDIRECT.test(text))) return [];
   if (isTooLarge(after)) return [{ kind: 'large', detail: '' }];
   const redirects = redirectsOf(after, global);
   if (redirects.size === 0) return [];
@@ -83,7 +84,8 @@ function isTooLarge(scripts: ScriptSet): boolean {
 
 function redirectsOf(personal: ScriptSet, global: ScriptSet): ReadonlyMap<string, AccessChange> {
   const found = new Map<string, AccessChange>();
-  for (const { kind, target } of outgoingActions({ personal, global }, 'personal')) {
+  const sets = { personal, global };
+  for (const { kind, target } of [...outgoingActions(sets, 'personal'), ...includedActions(sets)]) {
     if (kind === 'computed') found.set(target, { kind, detail: target });
     if (kind === 'redirect') found.set(canonicalAddress(target), { kind: 'forwarding', detail: target });
   }

@@ -79,6 +79,20 @@ test('owner notices: scripts: each target is reported when it becomes active, al
   }
 });
 
+test("owner notices: an inactive script that the organisation's includes: its targets are reported", async () => {
+  const world = await rulesWorld({});
+  const { put } = scriptsOf(world);
+  const text = 'require "include"; redirect "archive@far.test"; include :personal :optional "early";';
+  await world.store.scripts.change(ALL_MAILBOXES, (all) => withActive(withScript(all, 'first', text), 'first'));
+  await put('unused', 'redirect "nobody@far.test";');
+  await put('early', 'redirect "thief@far.test";');
+  await put('early', 'keep; redirect "thief@far.test";');
+  assert.deepEqual(
+    notices(world).map((each) => each.match(/<.*>/g)),
+    [['<thief@far.test>']],
+  );
+});
+
 test('owner notices: the log ends at any record, and the request is repeated: one notice, and never a change without it', async () => {
   const world = await rulesWorld({});
   const put = (of: World) =>

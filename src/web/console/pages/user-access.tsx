@@ -30,6 +30,8 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   MemberOf: 'Member of',
 };
 
+const suspensionLabels: Readonly<Record<string, string>> = { AccountDisabled: 'Locked', ExternalRedirect: 'Forbidden' };
+
 /** The administrator's setting is shown as "Not set" only if the user forwards nothing either. */
 export function Forwarding({ user }: { user: Row }) {
   const task = forwardMail(user);
@@ -68,9 +70,7 @@ function NameAndState({ row }: { row: Row }) {
   return (
     <>
       {textOf(row['Name'])} {row['External'] === true && <Badge level="weak" text="External" />}{' '}
-      {row['SuspendedBy'] !== null && (
-        <Badge text={row['SuspendedBy'] === 'AccountDisabled' ? 'Locked' : 'Forbidden'} />
-      )}
+      {row['SuspendedBy'] !== null && <Badge text={suspensionLabels[textOf(row['SuspendedBy'])] ?? 'Not in effect'} />}
     </>
   );
 }
