@@ -79,6 +79,8 @@ export const adminLimits = {
   warningsInAnswer: 100,
   /** Targets, users or devices that one warning names. */
   namesInWarning: 25,
+  /** How often a revocation checks whether the user's sessions have closed, and the time before each check. */
+  sessionEnd: { checks: 10, pauseMs: 300 },
   /** Command-line words that are looked at. */
   maxArguments: 200,
   httpRequestTimeoutMs: 30_000,

@@ -8,9 +8,11 @@ import { shown } from '../mail/sieve/script-error.ts';
 import { type ScriptSet, scriptCalled, withActive, withoutScript, withScript } from '../mail/sieve/script-set.ts';
 import {
   type Absence,
+  NO_RULES,
   readSimpleRules,
   type SimpleRules,
   simpleRuleLimits,
+  wasAbsenceRevoked,
   withSimpleRules,
 } from '../mail/sieve/simple-rules.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
@@ -40,7 +42,9 @@ export const ruleAnswers: readonly CopyAnswer[] = [
     if (parts.forwarding?.isOn === true) checkForwarding(served, mailbox, parts.forwarding);
     const next = (scripts: ScriptSet): ScriptSet => {
       const before = readSimpleRules(scripts).rules;
-      const note = absence && checked({ ...before.absence, ...given(absence), domains: domainsOf(store, mailbox) });
+      // A thief may have written the revoked reply, so a new one inherits nothing from it.
+      const kept = absence?.internal !== undefined && wasAbsenceRevoked(scripts) ? NO_RULES.absence : before.absence;
+      const note = absence && checked({ ...kept, ...given(absence), domains: domainsOf(store, mailbox) });
       return withSimpleRules(scripts, { ...before, ...given(parts), absence: note ?? before.absence });
     };
     return store.scripts.change(mailbox.id, next, served.source);

@@ -119,6 +119,11 @@ export function withSimpleRules(scripts: ScriptSet, rules: SimpleRules): ScriptS
   return withActive(written, isAnyOn ? name : alsoRuns);
 }
 
+/** Whether the automatic replies ended because all scripts were deactivated, as a revocation does. */
+export function wasAbsenceRevoked(scripts: ScriptSet): boolean {
+  return !scripts.some(({ isActive }) => isActive) && findOurs(scripts)?.stored.absence.isOn === true;
+}
+
 /** Returns the name of the script that the form has written, if there is one. */
 export function simpleScriptName(scripts: ScriptSet): string | undefined {
   return findOurs(scripts)?.script.name;

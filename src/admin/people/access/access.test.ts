@@ -6,6 +6,7 @@ import { withActive, withScript } from '../../../mail/sieve/script-set.ts';
 import { readSimpleRules, withSimpleRules } from '../../../mail/sieve/simple-rules.ts';
 import { move } from '../../../store/testing/store-moves.ts';
 import type { Row } from '../../command.ts';
+import { adminLimits } from '../../limits.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 
@@ -195,6 +196,8 @@ test("mailbox access: the organisation's script includes a user's: that survives
   assert.match(warnings, /thief@far.test.*Remove-SieveScript 'it'\\''s' -Mailbox anna@own.test$/m);
   assert.deepEqual(await access(), ['OrganizationRedirect archive@far.test', 'Redirect thief@far.test']);
   assert.deepEqual(await access(undefined, customer), ['Redirect thief@far.test']);
+  const ofLock = await warningsOf('Set-Mailbox', { Identity: ANNA, AccountDisabled: true });
+  assert.match(ofLock, /thief@far.test\. To end/, "a lock does not stop what runs as the organisation's");
 });
 
 test("mailbox access: the help desk: turns off and removes a user's script, also one behind an automatic reply, and nothing else", async () => {
@@ -297,4 +300,44 @@ test('Get-MailboxAccess: the user of a folder right has moved: both sides list i
   assert.deepEqual(await rights(BO), [[ANNA, 'INBOX (lr)', 'StorageGroup']]);
   await desk('Revoke-MailboxAccess', { Identity: ANNA });
   assert.deepEqual([await rights(ANNA), await rights(BO)], [[], []]);
+});
+
+test("Revoke-MailboxAccess: a thief's automatic reply: no part of it returns with the help desk's own", async () => {
+  const { desk, warningsOf } = await story();
+  const reply = async (given: object) => {
+    const parameters = { Identity: ANNA, AutoReplyState: 'Enabled', ...given };
+    const warnings = await warningsOf('Set-MailboxAutoReplyConfiguration', parameters);
+    return warnings + JSON.stringify(await desk('Get-MailboxAutoReplyConfiguration', { Identity: ANNA }));
+  };
+  await reply({ Subject: 'New bank', InternalMessage: 'Away', ExternalMessage: 'Pay to my new bank' });
+  await reply({ AutoReplyState: 'Disabled' });
+  assert.match(await reply({ ExternalMessage: 'Pay to my bank' }), /Warning.*"Away"/);
+  await reply({ AutoReplyState: 'Disabled' });
+  assert.match(await reply({ InternalMessage: 'Ill' }), /^Warning.*New bank.*\nWarning.*Pay to/, 'they are unchanged');
+  await desk('Revoke-MailboxAccess', { Identity: ANNA });
+  assert.doesNotMatch(await reply({ InternalMessage: 'Anna has left' }), /bank/);
+});
+
+test('Revoke-MailboxAccess: a session sets something up again before it closes: that is ended too', async (t) => {
+  const { cluster, first, mailbox, desk, script, share, access } = await story();
+  const { id, guid } = mailbox(ANNA);
+  const { sessionEnd } = adminLimits;
+  adminLimits.sessionEnd = { ...sessionEnd, pauseMs: 0 };
+  t.after(() => Object.assign(adminLimits, { sessionEnd }));
+  const session = { protocol: 'IMAP', from: '192.0.2.9', connections: 1, sinceMs: 0, userGuid: guid };
+  const { generation } = first.people.account(id);
+  const lastActions = [() => share(ANNA, ANYONE), () => script(ANNA, 'mine', 'redirect "thief@far.test";', true)];
+  cluster.answerHost = async (host) => {
+    if (host !== 'hub1') return [];
+    const act = first.people.account(id).generation === generation ? () => undefined : lastActions.shift();
+    await act?.();
+    return act === undefined ? [] : [{ ...session, user: ANNA, mailbox: ANNA }];
+  };
+  assert.deepEqual(brief(await desk('Revoke-MailboxAccess', { Identity: ANNA })), [
+    'Session IMAP from 192.0.2.9',
+    'FolderRight anyone',
+    'Redirect thief@far.test',
+    'Script mine',
+  ]);
+  assert.deepEqual(await access(ANNA), ['Password Local']);
 });

@@ -66,7 +66,7 @@ export async function allAccess(context: AdminContext, found: FoundMailbox): Pro
   return [
     ...(hasPassword || usesDirectory ? [isLocked ? underLock(password) : password] : []),
     ...entries,
-    ...(await sessionEntries(context, found)),
+    ...(await openSessions(context, found)).map((session) => sessionEntry(found, session)),
     ...(await memberships(context, found)),
   ];
 }
@@ -79,30 +79,31 @@ async function memberships(context: AdminContext, { mailbox }: FoundMailbox): Pr
   return groups.map(({ mailbox: { address } }) => ({ type: 'MemberOf', mailbox: address, name: address }));
 }
 
-/** The entry of a delegate's session in this mailbox has the delegate's `guid`. */
-export async function sessionEntries(
-  context: AdminContext,
-  { mailbox }: FoundMailbox,
-): Promise<readonly AccessEntry[]> {
+type HostSession = OpenSession & { readonly host: string };
+
+export async function openSessions(context: AdminContext, { mailbox }: FoundMailbox): Promise<readonly HostSession[]> {
   if (formatLevelOf(await context.register()) < neededLevel.accounts) {
     context.reportProgress(`Not shown: sessions, because they need format level ${neededLevel.accounts}.`);
     return [];
   }
   const hosts = await reachableWith(context, ['hub', 'access'], 'the sessions');
   const byHost = await askEachHost(context, hosts, openSessionsMethod, { guid: mailbox.guid });
-  return [...byHost].flatMap(([host, sessions]) =>
-    sessions.map((session) => ({
-      type: 'Session',
-      mailbox: mailbox.address,
-      guid: session.userGuid === mailbox.guid ? undefined : session.userGuid,
-      name: `${session.protocol} from ${session.from}`,
-      details: sessionDetails(host, session),
-      sinceMs: session.sinceMs,
-    })),
-  );
+  return [...byHost].flatMap(([host, sessions]) => sessions.map((session) => ({ ...session, host })));
 }
 
-function sessionDetails(host: string, { user, mailbox, appPassword, passkey, connections }: OpenSession): string {
+/** The entry of a delegate's session in this mailbox has the delegate's `guid`. */
+export function sessionEntry({ mailbox }: FoundMailbox, session: HostSession): AccessEntry {
+  return {
+    type: 'Session',
+    mailbox: mailbox.address,
+    guid: session.userGuid === mailbox.guid ? undefined : session.userGuid,
+    name: `${session.protocol} from ${session.from}`,
+    details: sessionDetails(session),
+    sinceMs: session.sinceMs,
+  };
+}
+
+function sessionDetails({ host, user, mailbox, appPassword, passkey, connections }: HostSession): string {
   return [
     user !== mailbox && `${user} in ${mailbox}`,
     appPassword !== undefined && `app password ${appPassword}`,

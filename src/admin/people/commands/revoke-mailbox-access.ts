@@ -1,11 +1,10 @@
 /** Revoke-MailboxAccess: ends everything that somebody with the user's password could have set up. */
 import { z } from 'zod';
-import { reviewMethods } from '../../../copy-api/review-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { name } from '../../schemas.ts';
 import { accessEntryColumns, accessEntryRow, inListingOrder } from '../access/access-rows.ts';
-import { scopeOf, sessionEntries } from '../access/find-access.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
+import { endUserAccess } from '../access/revoke-access.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 const columns = accessEntryColumns.filter((column) => !/^(SuspendedBy|EndWith)$/.test(column.name));
@@ -29,12 +28,9 @@ export const revokeMailboxAccess = declareCommand({
   examples: [{ line: 'Revoke-MailboxAccess anna@example.test', what: "Cleans up after Anna's password was stolen." }],
   handler: async (context, { Identity: identity }) => {
     const found = await findMailbox(context, identity);
-    const { guid } = found.mailbox;
-    // The sessions are listed first, because the revocation closes them. Those of delegates stay open.
-    const sessions = (await sessionEntries(context, found)).filter((session) => session.guid === undefined);
-    const ended = await context.askActiveCopy(found.group.name, reviewMethods.revoke, { guid, ...scopeOf(context) });
+    const ended = await endUserAccess(context, found);
     await warnOfRemainingAccess(context, found, accessAfter.revocation);
-    return inListingOrder([...ended, ...sessions]).map((entry) => {
+    return inListingOrder(ended).map((entry) => {
       const { SuspendedBy: _suspendedBy, EndWith: _endWith, ...row } = accessEntryRow(entry);
       return row;
     });

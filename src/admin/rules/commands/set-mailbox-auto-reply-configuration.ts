@@ -3,8 +3,11 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { ruleMethods } from '../../../copy-api/rule-methods.ts';
-import { simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
+import { shown } from '../../../mail/sieve/script-error.ts';
+import { type Absence, simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
 import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { printable } from '../../people/access/access-rows.ts';
 import { accessAfter, warnOfRemainingAccess } from '../../people/access/remaining-access.ts';
 import { findMailbox } from '../../people/mailboxes.ts';
 import { DAY_MS, parseDay, parseTime } from '../../quantities.ts';
@@ -50,7 +53,9 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
   handler: async (context, { Identity: identity, AutoReplyState: state, ExternalAudience: audience, ...given }) => {
     const { group, mailbox } = await findMailbox(context, identity);
     const { address } = mailbox;
-    const before = (await context.askActiveCopy(group.name, ruleMethods.simpleRules, { address })).rules.absence;
+    const read = async () =>
+      (await context.askActiveCopy(group.name, ruleMethods.simpleRules, { address })).rules.absence;
+    const before = await read();
     const wanted = { fromMs: timeOf(given.StartTime, 0), untilMs: timeOf(given.EndTime, DAY_MS) };
     const hasTimes = (wanted.fromMs ?? wanted.untilMs) !== undefined;
     if (state === 'Enabled' && hasTimes) throw invalid('Enabled has no times. Give -AutoReplyState Scheduled');
@@ -66,8 +71,22 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
     };
     await context.askActiveCopy(group.name, ruleMethods.setSimpleRules, { address, absence });
     if (state === 'Disabled') await warnOfRemainingAccess(context, { group, mailbox }, accessAfter.replyRemoval);
+    else if (absence.isOn && !before.isOn && (given.InternalMessage ?? given.ExternalMessage) !== undefined)
+      warnOfEarlierText(context, await read(), absence);
   },
 });
+
+/** An administrator who writes a new reply does not expect parts of an old one, which a thief may have written. */
+function warnOfEarlierText(context: AdminContext, now: Absence, given: Record<string, unknown>): void {
+  const warn = (what: string, text: string, parameter: string): void => {
+    const next = `To replace it, give -${parameter}.`;
+    context.reportProgress(printable(`Warning: the replies keep the earlier ${what} ${shown(text)}. ${next}`));
+  };
+  if (given['subject'] === undefined && now.subject !== '') warn('subject', now.subject, 'Subject');
+  if (given['internal'] === undefined) warn('text for colleagues', now.internal, 'InternalMessage');
+  if (given['external'] === undefined && now.external !== '' && now.answersOthers)
+    warn('text for other senders', now.external, 'ExternalMessage');
+}
 
 function note(description: string) {
   const most = simpleRuleLimits.noteCharacters;
