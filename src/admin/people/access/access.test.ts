@@ -16,7 +16,7 @@ const REQUIRE = 'require ["include", "variables", "vacation"];';
 const [ALL_MAILBOXES, ANYONE] = [0, 0];
 const DENIED = { code: 'PermissionDenied' };
 
-const brief = (rows: readonly Row[]): string[] => rows.map((row) => `${row['Type']} ${row['Name']}`.trim());
+const brief = (rows: readonly Row[]): string[] => rows.map((row) => [row['Type'], row['Name']].join(' ').trim());
 
 /** Anna, Bo and another customer's boss are in the first storage group, and the shared mailbox is in the second. */
 async function story() {
