@@ -73,7 +73,7 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
 }
 
 export const renewalAnswer = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
-  const mailbox = store.people.withGuid(address);
+  const mailbox = store.people.withGuid(address) ?? store.mailboxByAddress(address);
   const folder = mailbox && store.folderByName(mailbox.id, folderName);
   if (folder !== undefined) await store.renewUidValidity(folder.id);
 });

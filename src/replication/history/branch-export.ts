@@ -18,11 +18,12 @@ import { replicationLimits } from '../limits.ts';
 const exportFile = b.struct({
   exportedMs: b.varint,
   address: b.string,
-  guid,
-  createdMs: b.varint,
   folderName: b.string,
   folderId: id,
   messages: b.list(b.struct(appendedFields)),
+  /** In a file without these, the mailbox is the one that has the address. */
+  guid: b.added(guid, '0'.repeat(32)),
+  createdMs: b.added(b.varint, 0),
 });
 const CRC_BYTES = 4;
 const FILE_NAME = /^mail-\d{8}\.bin$/;
