@@ -111,7 +111,7 @@ test("mailbox access: a compromised account: everything is listed, and a revocat
   assert.ok(first.people.account(mailbox(ANNA).id).generation > generation, 'her sessions end');
   const scripts = await desk('Get-SieveScript', { Mailbox: ANNA });
   assert.deepEqual(
-    scripts.map((row) => `${row['Name']} ${row['Active']}`),
+    scripts.map((row) => `${String(row['Name'])} ${String(row['Active'])}`),
     ['hidden false', 'holdfast false', 'mine false'],
   );
   await desk('Set-MailboxAutoReplyConfiguration', {

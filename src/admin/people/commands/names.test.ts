@@ -69,7 +69,7 @@ test('names: a group is called like a mailbox: it does not capture Send As', asy
 
 test("names: the owner's storage group is silent: a display name elsewhere does not stand in", async () => {
   const { cluster, hoster, guid, callMax } = await twoCustomers('Second');
-  const { answerCopy } = cluster;
+  const answerCopy = cluster.answerCopy.bind(cluster);
   cluster.answerCopy = (group, ...request) =>
     group === GROUP ? answerCopy(group, ...request) : Promise.reject(temporaryProblem('NotActive', 'It is silent.'));
   for (const name of [ANNA, ALIAS, guid]) {

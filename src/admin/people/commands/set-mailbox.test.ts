@@ -32,7 +32,7 @@ async function office() {
   });
   /** Runs `work` once, after the command has found its mailbox and just before its change reaches the copy. */
   const beforeChange = (work: () => Promise<unknown>): void => {
-    const { answerCopy } = cluster;
+    const answerCopy = cluster.answerCopy.bind(cluster);
     cluster.answerCopy = async (group, method, body) => {
       if (method === changeMailbox.name) {
         cluster.answerCopy = answerCopy;
