@@ -261,7 +261,8 @@ test('archive: a mailbox has moved to a new storage group: that is archived too,
   await demo.cmdlet('New-StorageGroup', { Identity: 'Second', Server: 'mbx01' });
   await demo.cmdlet('Move-Mailbox', { Identity: [address], TargetDatabase: 'Second' });
   await mustSay(0, /Second +Passed/, 'Test-Archive');
-  const past = { Identity: address, RestorePoint: point, SourceStorageGroup: STORAGE_GROUP };
-  const [row] = await demo.cmdlet('Restore-Mailbox', past);
-  assert.deepEqual([row?.['InBackup'], row?.['AlreadyThere']], [62, 62]);
+  for (const source of [{ SourceStorageGroup: STORAGE_GROUP }, {}]) {
+    const [row] = await demo.cmdlet('Restore-Mailbox', { Identity: address, RestorePoint: point, ...source });
+    assert.deepEqual([row?.['InBackup'], row?.['AlreadyThere']], [62, 62]);
+  }
 });
