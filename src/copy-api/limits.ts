@@ -27,8 +27,9 @@ export const directoryLimits = {
   guidsAtOnce: 500,
   /** A page of references ends with the owner that reaches this many. */
   referencesAPage: 5_000,
-  /** Before a hub asks again for a mailbox that is being moved. */
+  /** How often a hub asks again for a mailbox that is being moved, and for how long after it accepted the mail. */
   movingPauseMs: 250,
+  movingWaitMs: 60_000,
   /** Unknown addresses that may be asked about at the same time; a dictionary attack waits for nobody. */
   maxOpenLookups: 64,
   /** How long a recipient that is not in the remembered list waits for an active copy. */

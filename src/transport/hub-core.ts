@@ -179,7 +179,7 @@ export class HubCore {
     }
     if (answer.outcome !== 'known') return answer;
     const queue = this.#ways.get(answer.storageGroup)?.queue;
-    return queue?.owesMuchTo(answer.address) === true ? { outcome: 'full' } : answer;
+    return queue?.owesMuchTo(this.#directory.referenceTo(answer)) === true ? { outcome: 'full' } : answer;
   }
 
   /** May somebody of this storage group send to an address in another domain? */

@@ -263,3 +263,15 @@ test('references: a storage group was not migrated by the command: mail goes by 
   await send(TEAM, 'mail-2');
   assert.deepEqual([inbox('cy.new@a.test'), inbox(CY)], [['mail-1', 'mail-2'], []]);
 });
+
+test('references: the move of a member never ends: its mail is deferred like any other, so that it can expire', async (t) => {
+  const { world, run, send, guids } = await begin(t);
+  await run('New-DistributionGroup', TEAM, { Members: [CY], StorageGroup: FIRST });
+  const { departing } = world.cluster.hosted(SECOND).store;
+  assert.ok(await departing.leave(guids.cy, departing.describe(guids.cy).digest, 'Lost'));
+  const { outbox } = world.cluster.hosted(FIRST).store;
+  await send(TEAM, 'mail-1');
+  assert.equal(outbox.message(outbox.lastId)?.recipients[0]?.attempts, 0);
+  await world.deliverWaitingMail();
+  assert.match(outbox.message(outbox.lastId)?.recipients[0]?.lastReply ?? '', /^451 /);
+});

@@ -5,19 +5,21 @@
  */
 
 import { canonicalAddress } from '../../mail/address.ts';
-import { addressIn } from '../../mail/transit/recipient-reference.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 
 export class OwedMail {
   readonly #bytes = new Map<string, number>();
 
-  to(address: string): number {
-    return this.#bytes.get(canonicalAddress(address)) ?? 0;
+  /** What is owed to an earlier owner of the address does not count. */
+  to(reference: string): number {
+    const byGuid = this.#bytes.get(guidIn(reference) ?? '') ?? 0;
+    return byGuid + (this.#bytes.get(canonicalAddress(addressIn(reference))) ?? 0);
   }
 
   /** Negative when it is owed no longer. */
   add(addresses: readonly string[], sizeBytes: number): void {
     for (const address of addresses) {
-      const key = canonicalAddress(addressIn(address));
+      const key = guidIn(address) ?? canonicalAddress(address);
       const bytes = (this.#bytes.get(key) ?? 0) + sizeBytes;
       if (bytes > 0) this.#bytes.set(key, bytes);
       else this.#bytes.delete(key);

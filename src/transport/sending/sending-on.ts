@@ -74,7 +74,7 @@ export class SendingOn {
     mail: MailToPeople,
     read: () => Promise<HeldMessage | string | undefined>,
   ): Promise<readonly AttemptResult[]> {
-    const { located: all, results } = await this.#locate(mail.recipients);
+    const { located: all, results } = await this.#locate(mail);
     const served = await this.#servedOf(all);
     const located = all.filter(({ mailboxes }) => mailboxes.every(({ storageGroup }) => served.has(storageGroup)));
     if (located.length === 0) return results;
@@ -86,17 +86,19 @@ export class SendingOn {
     return [...results, ...located.flatMap((each) => resultsOf(each, answers))];
   }
 
-  async #locate(
-    recipients: readonly string[],
-  ): Promise<{ readonly located: readonly Located[]; readonly results: readonly AttemptResult[] }> {
+  async #locate({
+    recipients,
+    arrival,
+  }: MailToPeople): Promise<{ readonly located: readonly Located[]; readonly results: readonly AttemptResult[] }> {
     const located: Located[] = [];
     const results: AttemptResult[] = [];
+    // A move ends within moments, so recent mail waits without backing off. Older mail is deferred, and can expire.
+    const isRecent = Math.abs(this.#options.clock.wallMs() - arrival.acceptedMs) < directoryLimits.movingWaitMs;
     const answers = await this.#options.directory.locateAll(recipients);
     for (const [index, answer] of answers.entries()) {
       const address = recipients[index] ?? '';
       if (answer.outcome === 'known') located.push({ address, mailboxes: [answer, ...(answer.others ?? [])] });
-      // Mail for a mailbox that is moving or offline waits without an attempt, so it neither backs off nor expires.
-      else if (answer.outcome !== 'undecided' || guidIn(address) === undefined)
+      else if (answer.outcome !== 'undecided' || guidIn(address) === undefined || !isRecent)
         results.push(resultOf(address, replies.recipient[answer.outcome]));
     }
     if (located.length + results.length === 0) await sleep(this.#options.clock, directoryLimits.movingPauseMs);
