@@ -113,6 +113,19 @@ test('sending limits: async mode, where the message comes back under another id:
   assert.deepEqual([reached(), inbox(CARLA).length, inbox(ANNA).length], [[], 1, 1]);
 });
 
+test('a message that comes back: a rule against duplicates keeps it, in either mode', async (t) => {
+  for (const mode of ['sync', 'async'] as const) {
+    const { story, send, script, inbox } = await begin(t);
+    story.mode = mode;
+    const once = 'if duplicate :header "subject" { discard; stop; }';
+    await script(CARLA, once + redirects([DORA]));
+    await script(BO, once + redirects(far('a', 'b', 'c', 'd')));
+    await send([CARLA, BO]);
+    await story.pass(5);
+    assert.deepEqual([inbox(CARLA).length, inbox(BO).length], [1, 1], mode);
+  }
+});
+
 test('sending limits: the answer of the other server is lost in a failover: the recipients are counted once', async (t) => {
   const { story, find, send, script, reached } = await begin(t);
   await script(CARLA, redirects(far('a', 'b')));

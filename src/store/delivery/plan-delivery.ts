@@ -208,7 +208,7 @@ class SharePlanner {
       forwarding,
       isKeeper: isKeeper(recipient),
     };
-    const fate = fateOf(landing, { name, head: fields ?? NO_HEAD });
+    const fate = fateOf(landing, { name, head: fields ?? NO_HEAD, isKeeper: landing.isKeeper });
     room.redirects -= fate.redirects.length;
     if (fate.reply !== undefined) room.replies -= 1;
     const recorded = recordedAs(present, mailbox, isNamed ? recipient : mailbox.address);

@@ -26,6 +26,8 @@ export interface Arrival {
   /** As the envelope has it. */
   readonly name: string;
   readonly head: Buffer;
+  /** As of Landing (plan-actions.ts). */
+  readonly isKeeper?: boolean;
 }
 
 /** Of each script its actions, or why it has failed. The owner's runs on what the organisation's has kept. */
@@ -125,7 +127,7 @@ export class DeliveryScripts {
     }
   }
 
-  #circumstances({ mailboxId, name, head }: Arrival): Circumstances {
+  #circumstances({ mailboxId, name, head, isKeeper }: Arrival): Circumstances {
     const present = this.#port.present();
     const { sender, deliveryId } = this.#delivery;
     const asked = <T>(steps: number, answer: () => T): T => {
@@ -152,6 +154,8 @@ export class DeliveryScripts {
         return uses.has(use.toLowerCase());
       },
       hasSeen: (id, seconds) => {
+        // In async mode it comes back under another id, and would be a duplicate of itself.
+        if (isKeeper) return false;
         const read = () => noteOfMark(present, mailboxId, ['seen', id], seconds * 1_000);
         const note = asked(STEPS_FOR_A_QUERY + id.length, read);
         return note !== undefined && note !== noteOfDelivery(deliveryId);

@@ -112,3 +112,12 @@ test('forwarding: its target is gone, and the message comes back: it is filed, w
     [[REMOTE, 'archive@far.test', STRANGER], ['INBOX: letter 1']],
   );
 });
+
+test("forwarding: the message comes back under another id, as in async mode: the organisation's copy is filed once", async () => {
+  const world = await rulesWorld({ '': 'fileinto :copy :create "Archive";' });
+  await forward(world, ANNA, REMOTE);
+  await world.store.deliver(letter(1));
+  const keeper = keeperReference(world.store.mailboxByAddress(ANNA) ?? assert.fail());
+  await world.store.deliver({ ...letter(1), deliveryId: letter(2).deliveryId, recipients: [keeper] });
+  assert.deepEqual(letters(world, ANNA).toSorted(), ['Archive: letter 1', 'INBOX: letter 1']);
+});

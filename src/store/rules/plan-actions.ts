@@ -102,7 +102,7 @@ export function unruledFate(folder: Folder): Fate {
 
 /** A script whose actions cannot all be carried out has failed. The other one still counts. */
 export function planActions(surroundings: Surroundings, landing: Landing, verdict: Verdict): Fate {
-  const { organisation } = verdict;
+  const organisation = landing.isKeeper ? withoutCopies(verdict.organisation) : verdict.organisation;
   const forwarding = forwardingAfter(organisation, landing);
   const owner = forwarding === 'only' ? replyOf(verdict.owner) : verdict.owner;
   const attempt = (first: Actions, second: Actions): Fate | string => {
@@ -141,6 +141,13 @@ function forwardingAfter(organisation: Actions | string, { forwarding }: Landing
 /** Of the script of a user who gets no copy, only the automatic reply is carried out. */
 function replyOf(owner: Actions | string): Actions {
   return typeof owner === 'string' ? KEEP : { ...KEEP, vacation: owner.vacation };
+}
+
+/** The organisation's script has filed its copies when the message first arrived. */
+function withoutCopies(actions: Actions | string): Actions | string {
+  if (typeof actions === 'string' || actions.filings.length === 0) return actions;
+  const filings = actions.filings.filter(isToInbox);
+  return actions.keep === undefined && filings.length === 0 ? actions : { ...actions, filings };
 }
 
 function withoutInbox(actions: Actions): Actions {
