@@ -170,7 +170,8 @@ function matches(record: AuditRecord, query: AuditQuery): boolean {
 
 function concerns(record: AuditRecord, { objects, guids = [], liveNames = [] }: AuditQuery): boolean {
   if (objects === undefined || record.guids?.some((guid) => guids.includes(guid))) return true;
-  const hasAllGuids = record.guids !== undefined && record.guids.length < AUDIT_GUIDS;
+  // A command that failed may not have resolved all of its names.
+  const hasAllGuids = record.result === 'Succeeded' && record.guids !== undefined && record.guids.length < AUDIT_GUIDS;
   const texts = hasAllGuids ? objects.filter((each) => !liveNames.includes(each)) : [...objects, ...liveNames];
   const given = Object.values(record.parameters).join('\n').toLowerCase();
   return texts.some((each) => given.includes(each.toLowerCase()));

@@ -74,3 +74,11 @@ test("audit search: a domain's next owner sees only her own administrators' entr
     await give('Add-AcceptedDomain', { DomainName: 'own.test' });
   }
 });
+
+test('audit search: a command that failed before it had resolved all names: is found by each of them', async (t) => {
+  const { give, found, make } = story(t);
+  for (const name of ['anna', 'bo']) await make(`${name}@own.test`);
+  await assert.rejects(give('Set-Mailbox', { Identity: 'anna@own.test', AddEmailAddress: ['bo@own.test'] }));
+  assert.deepEqual(await found('anna@own.test'), [1, 3]);
+  assert.deepEqual(await found('bo@own.test'), [2, 3]);
+});
