@@ -133,9 +133,18 @@ function formerOwner(store: Store, trace: string, { sender, acceptedMs }: Outgoi
   return store.people.sending.ownerAt(login.includes('?') ? sender : login, acceptedMs);
 }
 
-/** Who submitted a message of the outbox; undefined: it came without a login. */
-export function loginOf(store: Pick<MailStore, 'outbox'>, id: number): string | undefined {
-  return LOGIN.exec(traceOf(store, id))?.[1];
+/**
+ * The addresses of the users who chose the recipients of a message in the outbox: by submitting it, or by their rules.
+ * Empty if anybody else chose one of them.
+ */
+export function originatorsOf(store: Store, id: number): readonly string[] {
+  const message = store.outbox.message(id);
+  if (message === undefined) return [];
+  const addresses =
+    message.originalId === undefined
+      ? [LOGIN.exec(traceOf(store, id))?.[1]]
+      : message.recipients.map(({ ruleOwner }) => ruleOwner && store.people.sending.find(ruleOwner)?.address);
+  return addresses.includes(undefined) ? [] : distinct(addresses);
 }
 
 /** A damaged message is told of when it is read for sending. */

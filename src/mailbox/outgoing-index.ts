@@ -25,8 +25,6 @@ export interface OutgoingStep {
   readonly sizeBytes: number;
   /** By the wall clock of its hub. */
   readonly acceptedMs: number;
-  /** Of the envelope; '' also for mail that a mailbox or a group sends on. */
-  readonly sender: string;
   /** Of recipients who wait. */
   readonly domains: readonly string[];
 }
@@ -85,7 +83,6 @@ export class OutgoingIndex {
       reportMs: reportMs === undefined ? NEVER : nowMs + Math.max(0, reportMs - wallMs),
       sizeBytes: message.sizeBytes,
       acceptedMs: message.acceptedMs,
-      sender: message.originalId === undefined ? message.sender : '',
       domains: [...new Set(waiting.map(({ address }) => domainOf(address)))],
     });
   }

@@ -11,8 +11,9 @@ import { canonicalDomain } from '../mail/address.ts';
 import { type AddedTimes, domainsAt, isInDomains } from '../mail/domains.ts';
 import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../mail/transit/outgoing.ts';
 import { addressIn } from '../mail/transit/recipient-reference.ts';
+import type { MailStore } from '../store/mail-store.ts';
 import type { Outbox } from '../store/outbox/outbox.ts';
-import { loginOf } from './held-mail.ts';
+import { originatorsOf } from './held-mail.ts';
 import type { OutgoingIndex, OutgoingStep } from './outgoing-index.ts';
 
 /** Of the settings that hold a queue; the rest of the name is its domain. */
@@ -23,8 +24,8 @@ export interface Selection {
   readonly domain: string | null;
   readonly messageId: string | null;
   /**
-   * Only what people of these domains have submitted. Anybody can give their address as the sender, and what is sent on
-   * would tell where somebody else's mail goes.
+   * Only what users of these domains have submitted, or their rules have queued. Anybody can give their address as the
+   * sender, and what groups and forwardings send on would tell where somebody else's mail goes.
    */
   readonly senders?: readonly string[] | undefined;
   /** Mail from before these times is that of a domain's previous owner. */
@@ -53,19 +54,23 @@ function withAddresses(message: OutgoingMessage): OutgoingMessage {
   return { ...message, recipients: message.recipients.map((each) => ({ ...each, address: addressIn(each.address) })) };
 }
 
+type Store = Pick<MailStore, 'outbox' | 'people'>;
+
 export class OutgoingQueues {
+  readonly #store: Store;
   readonly #outbox: Outbox;
   readonly #index: OutgoingIndex;
   readonly #clock: Clock;
   readonly #beforeRemoval: (id: number) => void;
-  /** By id, as far as it was asked: it stands in the trace, which is read with the whole message. */
-  readonly #logins = new Map<number, string>();
+  /** By id, as far as it was asked: the login is in the trace, which is read with the whole message. */
+  readonly #originators = new Map<number, readonly string[]>();
   /** How often something was to be tried at once. */
   retries = 0;
 
-  constructor(outbox: Outbox, index: OutgoingIndex, clock: Clock, beforeRemoval: (id: number) => void) {
+  constructor(store: Store, index: OutgoingIndex, clock: Clock, beforeRemoval: (id: number) => void) {
     this.#beforeRemoval = beforeRemoval;
-    this.#outbox = outbox;
+    this.#store = store;
+    this.#outbox = store.outbox;
     this.#index = index;
     this.#clock = clock;
   }
@@ -155,16 +160,17 @@ export class OutgoingQueues {
     await this.#readAll();
     const { steps } = this.#index;
     if (senders === undefined) return [...steps];
-    for (const id of this.#logins.keys()) if (!steps.has(id)) this.#logins.delete(id);
-    const named = [...steps].filter(([, { sender }]) => sender !== '');
-    for (const [id] of named.filter(([each]) => !this.#logins.has(each))) {
-      this.#logins.set(id, loginOf({ outbox: this.#outbox }, id) ?? '');
+    for (const id of this.#originators.keys()) if (!steps.has(id)) this.#originators.delete(id);
+    const all = [...steps];
+    for (const [id] of all.filter(([each]) => !this.#originators.has(each))) {
+      this.#originators.set(id, originatorsOf(this.#store, id));
       await sleep(this.#clock, 0);
     }
     // The login decides: a user of another customer may have an alias in these domains, or Send As.
-    return named.filter(([id, { acceptedMs }]) =>
-      isInDomains(domainsAt(senders, addedMs, acceptedMs), this.#logins.get(id) ?? ''),
-    );
+    return all.filter(([id, { acceptedMs }]) => {
+      const [domains, users = []] = [domainsAt(senders, addedMs, acceptedMs), this.#originators.get(id)];
+      return users.length > 0 && users.every((address) => isInDomains(domains, address));
+    });
   }
 
   /** Others have their turn in between. */

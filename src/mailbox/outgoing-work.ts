@@ -87,7 +87,7 @@ export class OutgoingWork {
       freeFromMs: (id) => this.#leases.formerlyUntilMs(id),
     });
     this.held = new HeldMail(store, clock);
-    this.queues = new OutgoingQueues(store.outbox, this.#index, clock, (id) => this.#trackRemoval(id));
+    this.queues = new OutgoingQueues(store, this.#index, clock, (id) => this.#trackRemoval(id));
   }
 
   async take(hub: string, request: TakeRequest): Promise<{ kept: readonly number[]; work: OutgoingWorkItem[] }> {

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { moveMailbox } from '../../directory/testing/login-world.ts';
+import { withActive, withScript } from '../../mail/sieve/script-set.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { CONNECTOR } from '../../store/testing/rules-world.ts';
 import { makeMailbox, newDelivery } from '../../store/testing/store-world.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 import { holdTexts } from './held-messages.ts';
@@ -32,4 +34,29 @@ test('Get-Message: mail of a locked account: shows why it is held, also when the
   await second.people.bringBack(id, null);
   await second.people.setLocked(id, false);
   assert.equal((await reasons())[0], null);
+});
+
+test("held mail: a customer's help desk: can remove what her user sent without a sender, or redirected", async () => {
+  const { first, as, hoster } = hostingWorld(HIGHEST_LEVEL);
+  await first.migrate();
+  await first.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
+  for (const [index, address] of [ANNA, 'max@rival.test', 'cy@rival.test'].entries()) {
+    const { mailbox } = await makeMailbox(first, address);
+    const script = `redirect "redirected${index}@far.test";`;
+    await first.scripts.change(mailbox.id, (all) => withActive(withScript(all, 'a', script), 'a'));
+    const received = `from pc ([192.0.2.1], logged in as ${address}) by hub1`;
+    const trace = encodeTrace({ received, names: new Map(), submitter: mailbox.guid });
+    await first.outbox.accept(newDelivery(index + 1, [`direct${index}@far.test`], { trace, sender: '' }));
+  }
+  await first.deliver(newDelivery(4, [ANNA]));
+  await first.deliver(newDelivery(5, ['max@rival.test']));
+  await first.deliver(newDelivery(6, [ANNA, 'cy@rival.test']));
+  const helpDesk = as(['own.test'], 'Recipient Administrator');
+  const rows = await helpDesk('Get-Message');
+  assert.deepEqual(rows.flatMap((row) => row['Recipients']).sort(), [
+    'direct0@far.test (waiting)',
+    'redirected0@far.test (waiting)',
+  ]);
+  for (const { Identity } of rows) await helpDesk('Remove-Message', { Identity, WithNDR: false });
+  assert.deepEqual([(await helpDesk('Get-Message')).length, (await hoster('Get-Message')).length], [0, 4]);
 });

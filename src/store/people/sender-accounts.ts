@@ -14,6 +14,8 @@ import { planSending, type SendingVerdict } from './plan-account.ts';
 
 export interface SenderAccount {
   readonly id: number;
+  /** The last one that it had here. */
+  readonly address: string;
   /** `moved`: it is in use in another storage group, and `isLocked` may be outdated. */
   readonly place: 'here' | 'removed' | 'moved';
   readonly isLocked: boolean;
@@ -45,10 +47,11 @@ export function senderAccounts(port: ChangePort): SenderAccounts {
       const { queries } = port.present();
       const found = queries.mailboxByGuid(guid);
       if (found === undefined) return undefined;
-      const { id } = found.mailbox;
+      const { id, address } = found.mailbox;
       const isLocked = queries.accounts.of(id).lockedMs !== null;
-      if (!found.isRemoved) return { id, place: 'here', isLocked };
-      return { id, place: queries.people.moveOf(id).storageGroup === undefined ? 'removed' : 'moved', isLocked };
+      if (!found.isRemoved) return { id, address, place: 'here', isLocked };
+      const place = queries.people.moveOf(id).storageGroup === undefined ? 'removed' : 'moved';
+      return { id, address, place, isLocked };
     },
     ownerAt(address, atMs) {
       const { queries } = port.present();

@@ -17,7 +17,7 @@ export const ANNA = 'anna@example.test';
 export const BO = 'bo@example.test';
 export const STRANGER = 'carl@elsewhere.test';
 
-const CONNECTOR = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
+export const CONNECTOR = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
 
 /** Anna and Bo, and a way out. `scripts`: the active ones by address, without `require`; '' is the organisation. */
 export async function rulesWorld(scripts: Readonly<Record<string, string>>): Promise<World> {
