@@ -42,7 +42,7 @@ async function runSequences(from: number, sequences: number, maxFailures: number
 async function searchPlanted(): Promise<boolean> {
   let isAllFound = true;
   for (const fault of plantedFaults) {
-    const found = await findPlanted(fault);
+    const found = await findPlanted(fault, 1);
     isAllFound &&= found !== undefined;
     const shortest = found && (await shrink(found.failure, fault.plant));
     console.log(`${fault.name}: ${shortest ? `found by seed ${found.seed}\n${printSteps(shortest)}` : 'NOT FOUND'}\n`);

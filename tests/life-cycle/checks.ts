@@ -6,7 +6,7 @@ import type { Row } from '../../src/admin/command.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
-import { hasReaders, type Model, type Recipient, reachedFrom } from './model.ts';
+import { hasReaders, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 
@@ -21,6 +21,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   const { world, model } = scene;
   const suspects = isThorough ? () => true : nearGrants(model);
   await checkListings(scene);
+  if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkReading(scene, suspects)]));
   if (model.queued === undefined) {
     await world.finish(Promise.all([checkSending(scene, suspects), sendToAll(scene)]));
@@ -61,6 +62,20 @@ async function checkListings(scene: Scene): Promise<void> {
   const found = removed.map((row) => `${scene.labelOf(row['Guid'])} in ${storageGroupOf(row)}`);
   const expected = model.removedMailboxes.map(({ label, storageGroup }) => `${label} in ${storageGroup}`);
   compare('listing', 'The list of deleted users', found, expected);
+}
+
+/** Members are listed under their present addresses, and removed ones are not listed. */
+async function checkMembers(scene: Scene): Promise<void> {
+  for (const { label, address, members } of scene.model.live.filter(({ kind }) => kind === 'group')) {
+    const rows = await scene.list('Get-DistributionGroupMember', { Identity: address });
+    const expected = [...members].filter(({ isLive }) => isLive).map((each) => each.address);
+    compare(
+      'listing',
+      `The member list of ${label}`,
+      rows.map((row) => String(row['PrimarySmtpAddress'])),
+      expected,
+    );
+  }
 }
 
 export function storageGroupOf(row: Row | undefined): string {
@@ -161,17 +176,17 @@ async function checkSending({ world, model }: Scene, isSuspect: Suspects): Promi
 
 // ── who receives ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** One message to each address that has ever had an owner. */
-async function sendToAll(scene: Scene): Promise<void> {
+/** One message to each address that has ever had an owner. `mayDefer`: the hub need not accept it now. */
+export async function sendToAll(scene: Scene, mayDefer = false): Promise<void> {
   const attempts = usedAddresses(scene.model).map(async (address) => {
     const to = scene.model.ownerOf(address);
     const subject = await scene.sendTo(address);
     const isWanted = to !== undefined && hasReaders(to);
-    if (subject === undefined && isWanted) throw new Mismatch('receives', `Mail to ${address} is refused`);
+    if (subject === undefined && isWanted && !mayDefer) throw new Mismatch('receives', `Mail to ${address} is refused`);
     if (subject === undefined) return;
     if (to === undefined) throw new Mismatch('receives', `Mail to ${address} is accepted, which nobody has`);
     scene.model.deliver({ subject, to });
-    if (!isWanted) scene.model.unclaimed.push(subject);
+    if (reachedFrom(to).filter(keepsMail).every(mayBounce)) scene.model.unclaimed.push(subject);
   });
   await Promise.all(attempts);
 }

@@ -14,13 +14,18 @@ export type Step = (scene: Scene) => Promise<void>;
 export interface Operation {
   /** How often it is drawn, relative to the others. */
   readonly weight: number;
+  /** It is also drawn before the upgrade, in a sequence that starts at the previous format level. */
+  readonly precedesUpgrade?: boolean;
   /** Undefined: it makes no sense now. The step must not keep an object of this model. */
   readonly draw: (dice: Dice, model: Model) => Step | undefined;
 }
 
+const RECENT_RECIPIENTS = 3;
+
 export class Dice {
   readonly #random: SeededRandom;
   readonly #model: Model;
+  #recent: readonly Recipient[] = [];
   #serial = 0;
 
   constructor(seed: number, model: Model) {
@@ -41,6 +46,14 @@ export class Dice {
     return choices.length === 0 ? undefined : this.oneOf(choices);
   }
 
+  /** Often one that was drawn lately: most faults need several steps on the same recipient. */
+  recipient(candidates: readonly Recipient[]): Recipient | undefined {
+    const recent = this.chance(50) ? this.#recent.filter((each) => candidates.includes(each)) : [];
+    const recipient = this.anyOf(recent) ?? this.anyOf(candidates);
+    if (recipient !== undefined) this.#recent = [recipient, ...this.#recent].slice(0, RECENT_RECIPIENTS);
+    return recipient;
+  }
+
   /** For labels, passwords and paths: no two are the same. */
   serial(): number {
     this.#serial += 1;
@@ -56,12 +69,14 @@ export class Dice {
   /** One of its addresses, one that it once had, or its GUID. */
   nameOf({ label, addresses, everAddresses }: Recipient): string {
     if (this.chance(15)) return label;
+    const imitated = addresses.find((address) => this.#model.live.some(({ displayName }) => displayName === address));
+    if (imitated !== undefined && this.chance(70)) return imitated;
     return this.oneOf(this.chance(5) ? [...everAddresses] : addresses);
   }
 
   /** Who runs a command, and on which of the candidates. */
   subject(candidates: readonly Recipient[]): { caller: string; Identity: string } | undefined {
-    const recipient = this.anyOf(candidates);
+    const recipient = this.recipient(candidates);
     return recipient && { caller: this.caller(recipient.address), Identity: this.nameOf(recipient) };
   }
 
@@ -69,7 +84,7 @@ export class Dice {
   other({ caller, Identity }: { caller: string; Identity: string }, candidates: readonly Recipient[]): string {
     const first = this.#model.find(caller, Identity);
     const likely = candidates.filter((each) => each !== first && manages(caller, each.address));
-    const recipient = this.anyOf(this.chance(8) || likely.length === 0 ? candidates : likely);
+    const recipient = this.recipient(this.chance(8) || likely.length === 0 ? candidates : likely);
     return recipient === undefined ? this.oneOf(ADDRESSES) : this.nameOf(recipient);
   }
 

@@ -12,6 +12,8 @@ export class Recipient {
   storageGroup = '';
   /** False after its removal. Only a mailbox can come back. */
   isLive = true;
+  /** A removed mailbox was deleted permanently. */
+  isPurged = false;
   /** The primary address is first. */
   addresses: readonly string[] = [];
   displayName = '';
@@ -57,6 +59,11 @@ export class Recipient {
     return this.forwarding === undefined ? [...this.members] : [this.forwarding.to];
   }
 
+  /** Under the operator's lock a customer can only take access away. */
+  isFrozenFor(caller: string): boolean {
+    return this.lockedBy === OPERATOR && caller !== OPERATOR;
+  }
+
   setAddresses(addresses: readonly string[]): void {
     this.addresses = [...new Set(addresses)];
     for (const address of addresses) this.everAddresses.add(address);
@@ -80,24 +87,23 @@ export interface Submission {
   readonly submitter: Recipient;
   /** The owner of the envelope sender, who gets the bounce. */
   readonly sender: Recipient;
-  /** Its submitter has been removed since, so it need not leave. */
-  isOrphaned: boolean;
 }
 
 export interface BackedUpMailbox {
   readonly mailbox: Recipient;
+  /** None if it was removed at that time. */
   readonly addresses: readonly string[];
   readonly mail: readonly string[];
 }
 
 export class Model {
   readonly recipients: Recipient[] = [];
-  readonly friend = new Recipient(FRIEND, 'external');
+  readonly friend = Object.assign(new Recipient(FRIEND, 'external'), { addresses: [FRIEND] });
   /** Defined while the hub is cut off. */
   queued: WaitingMail[] | undefined;
   /** Its recipient was removed. It may arrive if that GUID returns. */
   readonly undeliverable: WaitingMail[] = [];
-  /** Incoming mail that was accepted for nobody in particular. It must reach a mailbox or bounce. */
+  /** Incoming mail that was accepted although no mailbox is sure to get it. It must arrive or bounce. */
   readonly unclaimed: string[] = [];
   submissions: Submission[] = [];
   /** By path. */
@@ -114,7 +120,22 @@ export class Model {
   }
 
   get removedMailboxes(): readonly Recipient[] {
-    return this.recipients.filter(({ isLive, kind }) => !isLive && kind === 'mailbox');
+    return this.recipients.filter(({ isLive, isPurged, kind }) => !isLive && !isPurged && kind === 'mailbox');
+  }
+
+  /** Those that something refers to, once for each reference. Their addresses matter most when they change hands. */
+  get referenced(): readonly Recipient[] {
+    return [
+      ...this.recipients.flatMap(({ targets, delegates, senders, readers }) => [
+        ...targets,
+        ...delegates,
+        ...senders,
+        ...readers,
+      ]),
+      ...this.submissions.flatMap(({ submitter, sender }) => [submitter, sender]),
+      ...(this.queued ?? []).map(({ to }) => to),
+      ...[...this.backups.values()].flat().map(({ mailbox }) => mailbox),
+    ].filter(({ kind }) => kind !== 'external');
   }
 
   ownerOf(address: string): Recipient | undefined {
@@ -134,11 +155,7 @@ export class Model {
   /** The message reaches `to` now. */
   deliver({ subject, to }: WaitingMail): void {
     if (!to.isLive) this.undeliverable.push({ subject, to });
-    for (const each of reachedFrom(to)) {
-      if (keepsMail(each)) each.mail.add(subject);
-      // The manual leaves open whether mail that is forwarded to an empty group stays or is rejected.
-      else if (each.kind === 'mailbox' && !hasReaders(each)) each.allowedMail.add(subject);
-    }
+    for (const each of reachedFrom(to).filter(keepsMail)) (mayBounce(each) ? each.allowedMail : each.mail).add(subject);
   }
 }
 
@@ -162,12 +179,18 @@ export function reachedFrom(from: Recipient, passes = (each: Recipient) => each.
   return [...reached];
 }
 
-/** A mailbox whose forwarding target is gone keeps its mail. */
+/** A mailbox keeps its mail if its forwarding target is gone, or is an empty group. */
 export function keepsMail({ kind, forwarding }: Recipient): boolean {
-  return kind !== 'group' && (forwarding === undefined || forwarding.keepsCopy || !forwarding.to.isLive);
+  return kind !== 'group' && (forwarding === undefined || forwarding.keepsCopy || !hasReaders(forwarding.to));
+}
+
+/** Its forwarding leads to a group in another storage group, which may accept the mail before it finds no member. */
+export function mayBounce({ forwarding, storageGroup }: Recipient): boolean {
+  if (forwarding === undefined || forwarding.keepsCopy || hasReaders(forwarding.to)) return false;
+  return reachedFrom(forwarding.to).some((group) => group.storageGroup !== storageGroup && group.members.size > 0);
 }
 
 /** Whether mail to it ends up anywhere. */
 export function hasReaders(recipient: Recipient): boolean {
-  return reachedFrom(recipient).some(keepsMail);
+  return reachedFrom(recipient).some(({ kind }) => kind !== 'group');
 }

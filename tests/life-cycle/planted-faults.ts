@@ -2,12 +2,20 @@
  * Faults that the life-cycle test must find. Each replaces a method of the product, or alters a request between two of
  * its parts, for the time of one sequence. The product has no switch for any of them.
  */
+import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import type { Method } from '../../src/base/wire/method.ts';
+import { claimMethods } from '../../src/copy-api/claim-methods.ts';
 import { changeMailbox, requestsOf } from '../../src/copy-api/mailbox-change.ts';
+import { movingMethods } from '../../src/copy-api/moving-methods.ts';
 import { peopleMethods } from '../../src/copy-api/people-methods.ts';
+import { RecipientDirectory } from '../../src/directory/recipients.ts';
+import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
+import { PeopleTables } from '../../src/store/people/people-tables.ts';
 import type { Mismatch } from './scene.ts';
 import { type Failure, type Plant, runSeed } from './sequence.ts';
 import { Cluster } from './world/cluster.ts';
+import { HostedGroup } from './world/hosted-group.ts';
+import { SECOND } from './world/names.ts';
 import { replace, type Undo } from './world/replace.ts';
 
 export interface PlantedFault {
@@ -22,10 +30,108 @@ export interface PlantedFault {
 export const SEARCHED_SEEDS = 500;
 
 export const plantedFaults: readonly PlantedFault[] = [
+  { name: 'members are stored by address', breaks: ['receives'], seed: 16, plant: () => [targetsByAddress('group')] },
+  {
+    name: 'forwarding targets are stored by address',
+    breaks: ['receives'],
+    seed: 49,
+    plant: () => [targetsByAddress('mailbox')],
+  },
+  {
+    name: 'queued mail goes to an address',
+    breaks: ['receives'],
+    seed: 28,
+    plant: () => [
+      replace(
+        RecipientDirectory.prototype,
+        'referenceTo',
+        () =>
+          ({ address }) =>
+            address,
+      ),
+    ],
+  },
+  {
+    name: 'a bounce goes to an address',
+    breaks: ['receives'],
+    seed: 8,
+    plant: () => [replace(RecipientDirectory.prototype, 'guidFor', () => () => undefined)],
+  },
+  {
+    name: 'a restore goes by address',
+    breaks: ['command', 'receives'],
+    seed: 27,
+    plant: () => [
+      replace(
+        Cluster.prototype,
+        'answerHost',
+        (original) =>
+          function (this: Cluster, host: string, method: string, order: object) {
+            return original.call(this, host, method, { ...order, sourceGuid: undefined });
+          },
+      ),
+    ],
+  },
+  {
+    name: 'held mail leaves when its account is removed',
+    breaks: ['held mail'],
+    seed: 18,
+    plant: () => [
+      replace(
+        HostedGroup.prototype,
+        'failOver',
+        (original) =>
+          async function (this: HostedGroup, formatLevel: number, epoch?: number) {
+            await original.call(this, formatLevel, epoch);
+            replace(this.store.people.sending, 'find', (find) => (guid) => {
+              const account = find(guid);
+              return account?.place === 'removed' ? { ...account, isLocked: false } : account;
+            });
+          },
+      ),
+    ],
+  },
+  {
+    name: 'the source of a move is listed as a deleted user',
+    breaks: ['listing'],
+    seed: 2,
+    plant: () => [
+      intercept(peopleMethods.removedMailboxes, async (_, ask) => [
+        ...(await ask(peopleMethods.removedMailboxes, undefined)),
+        ...(await ask(movingMethods.departedMailboxes, undefined)),
+      ]),
+    ],
+  },
+  {
+    name: 'the source of a move comes back under the same GUID',
+    breaks: ['unique'],
+    seed: 2,
+    plant: () => [
+      intercept(movingMethods.arriveMailbox, async (request, ask, cluster, storageGroup) => {
+        const answer = await ask(movingMethods.arriveMailbox, request);
+        const source = storageGroup === SECOND ? GROUP : SECOND;
+        await cluster.askActiveCopy(source, peopleMethods.connectMailbox, {
+          guid: request.mailbox.guid,
+          address: 'twin@a.test',
+        });
+        return answer;
+      }),
+    ],
+  },
+  {
+    name: 'an undeleted mailbox regains an alias that another storage group has given away',
+    breaks: ['unique'],
+    seed: 157,
+    plant: () => [
+      intercept(claimMethods.claim, async (request, ask) =>
+        (await ask(claimMethods.claim, request)).filter(({ address }) => address === request.addresses[0]),
+      ),
+    ],
+  },
   {
     name: 'a display name beats an alias',
     breaks: ['command', 'listing', 'reads', 'sends', 'receives'],
-    seed: 215,
+    seed: 52,
     plant: () => [
       intercept(peopleMethods.namedMailboxes, async (request, ask) => {
         const { mailboxes } = await ask(peopleMethods.mailboxPage, { after: '', limit: 100, isBrief: false });
@@ -38,9 +144,20 @@ export const plantedFaults: readonly PlantedFault[] = [
     ],
   },
   {
+    name: 'a move leaves a kind of data behind',
+    breaks: ['listing', 'reads'],
+    seed: 2,
+    plant: () => [
+      intercept(movingMethods.describeMailbox, async (request, ask) => {
+        const description = await ask(movingMethods.describeMailbox, request);
+        return { ...description, mailbox: { ...description.mailbox, access: undefined } };
+      }),
+    ],
+  },
+  {
     name: 'Set-Mailbox is applied in part',
     breaks: ['listing', 'reads', 'receives'],
-    seed: 8,
+    seed: 10,
     plant: () => [
       intercept(changeMailbox, async ({ parts }, ask) => {
         for (const { method, question } of requestsOf(parts)) await ask(method, question);
@@ -49,14 +166,39 @@ export const plantedFaults: readonly PlantedFault[] = [
   },
 ];
 
-/** The first seed from the fault's own that finds it. That sequence must pass without the fault. */
-export async function findPlanted(fault: PlantedFault): Promise<{ seed: number; failure: Failure } | undefined> {
-  for (let seed = fault.seed; seed < fault.seed + SEARCHED_SEEDS; seed++) {
+const unplantedRuns = new Map<number, Failure | undefined>();
+
+/** Runs each seed once, however many faults share it. */
+export async function runUnplanted(seed: number): Promise<Failure | undefined> {
+  if (!unplantedRuns.has(seed)) unplantedRuns.set(seed, await runSeed(seed));
+  return unplantedRuns.get(seed);
+}
+
+/** The first seed that finds it. That sequence must pass without the fault. */
+export async function findPlanted(
+  fault: PlantedFault,
+  from = fault.seed,
+): Promise<{ seed: number; failure: Failure } | undefined> {
+  for (let seed = from; seed < from + SEARCHED_SEEDS; seed++) {
     const failure = await runSeed(seed, fault.plant);
-    if (failure !== undefined && fault.breaks.some((rule) => rule === failure.rule) && !(await runSeed(seed)))
+    if (failure !== undefined && fault.breaks.some((rule) => rule === failure.rule) && !(await runUnplanted(seed)))
       return { seed, failure };
   }
   return undefined;
+}
+
+/** Of members, or of forwarding targets, in other storage groups. */
+function targetsByAddress(kind: 'group' | 'mailbox'): Undo {
+  return replace(
+    PeopleTables.prototype,
+    'recipientsOf',
+    (original) =>
+      function (this: PeopleTables, id: number) {
+        const targets = original.call(this, id);
+        const isAffected = targets !== undefined && this.isGroup(id) === (kind === 'group');
+        return isAffected ? { ...targets, elsewhere: targets.elsewhere.map(addressIn) } : targets;
+      },
+  );
 }
 
 type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;

@@ -11,13 +11,12 @@ import { reconnectHub } from './operations/failover.ts';
 import { answerWith } from './operations/submit.ts';
 import { Mismatch, Scene } from './scene.ts';
 import { withoutCryptography } from './world/front-end.ts';
+import { OPERATOR } from './world/names.ts';
 import type { Undo } from './world/replace.ts';
 import { World } from './world/world.ts';
 
-const FIRST_MAILBOXES = 3;
 const STEPS = 20;
-/** The product does not pass these yet. */
-const PENDING = ['unlock', 'move', 'remove', 'undelete', 'rename', 'removeAlias'];
+const STEPS_BEFORE_UPGRADE = 9;
 
 export interface Failure {
   readonly rule: Mismatch['rule'] | 'error';
@@ -29,8 +28,10 @@ export interface Failure {
 /** Changes the product, and returns how to undo that. */
 export type Plant = () => readonly Undo[];
 
+/** Every fifth sequence starts at the previous format level. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
-  return run((model) => drawSteps(new Dice(seed, model), model), plant);
+  const upgrades = seed % 5 === 0;
+  return run((model) => drawSteps(new Dice(seed, model), model, upgrades), upgrades, plant);
 }
 
 /** Removes steps for as long as the same rule is broken. */
@@ -40,7 +41,8 @@ export async function shrink(failure: Failure, plant?: Plant): Promise<Failure> 
     length = shortest.steps.length;
     for (let index = length - 1; index >= 0; index--) {
       const steps = shortest.steps.toSpliced(index, 1);
-      const shorter = index < shortest.steps.length ? await run(() => steps, plant) : undefined;
+      const shorter =
+        index < shortest.steps.length ? await run(() => steps, steps.includes(upgrade), plant) : undefined;
       if (shorter?.rule === failure.rule) shortest = shorter;
     }
   }
@@ -56,39 +58,58 @@ export function printFailure(seed: number, failure: Failure): string {
 }
 
 /** Each sequence leaves some operations out and favours others, so that rare combinations come up (swarm testing). */
-function* drawSteps(dice: Dice, model: Model): Iterable<Step> {
-  const urn = Object.entries(operations)
-    .filter(([n]) => !PENDING.includes(n))
-    .map(([, o]) => o)
-    .flatMap((operation) =>
-      Array<Operation>(
-        operation.weight * dice.oneOf(operation === operations.createMailbox ? [1, 2] : [0, 1, 1, 4]),
-      ).fill(operation),
-    );
+function* drawSteps(dice: Dice, model: Model, upgrades: boolean): Iterable<Step> {
+  const urn = Object.values(operations).flatMap((operation) => {
+    const factor = dice.oneOf(operation === operations.createMailbox ? [1, 2] : [0, 1, 1, 4]);
+    return Array.from({ length: factor * operation.weight }, () => operation);
+  });
+  const { createMailbox, createGroup, forward, backUp, submit, addAlias } = operations;
+  // Something must refer to a mailbox before a change of its address can do harm.
+  const opening = [
+    createMailbox,
+    createMailbox,
+    createMailbox,
+    dice.oneOf([createGroup, forward, createMailbox]),
+    dice.oneOf([backUp, submit, addAlias]),
+  ];
   for (let count = 0; count < STEPS; ) {
-    const step = (count < FIRST_MAILBOXES ? operations.createMailbox : dice.oneOf(urn)).draw(dice, model);
+    const operation: Operation = opening.shift() ?? dice.oneOf(urn);
+    if (upgrades && count < STEPS_BEFORE_UPGRADE && !operation.precedesUpgrade) continue;
+    const step = upgrades && count === STEPS_BEFORE_UPGRADE ? upgrade : operation.draw(dice, model);
     if (step === undefined) continue;
     count += 1;
     yield step;
   }
 }
 
-async function run(stepsOf: (model: Model) => Iterable<Step>, plant?: Plant): Promise<Failure | undefined> {
+const upgrade: Step = async (scene) => {
+  await scene.run(OPERATOR, 'Set-ClusterVersion', {}, true);
+  await scene.world.deliverWaitingMail();
+};
+
+async function run(
+  stepsOf: (model: Model) => Iterable<Step>,
+  upgrades: boolean,
+  plant?: Plant,
+): Promise<Failure | undefined> {
   const undos = [...withoutCryptography(), ...(plant?.() ?? [])];
-  const scene = new Scene(new World(HIGHEST_LEVEL));
+  const scene = new Scene(new World(upgrades ? HIGHEST_LEVEL - 1 : HIGHEST_LEVEL));
   const steps: Step[] = [];
   try {
     await scene.world.start();
     for (const step of stepsOf(scene.model)) {
       steps.push(step);
+      const lines = scene.transcript.length;
       await step(scene);
-      await checkAll(scene, false);
+      if (scene.transcript.length > lines) await checkAll(scene, false);
     }
     for (const step of [reconnectHub, answerWith('refused')]) await step(scene);
     await checkAll(scene, true);
     return undefined;
   } catch (error) {
     const { transcript } = scene;
+    if (upgrades) transcript.unshift(`The cluster starts at format level ${HIGHEST_LEVEL - 1}`);
+    if (upgrades && !steps.includes(upgrade)) steps.push(upgrade);
     if (error instanceof Mismatch) return { rule: error.rule, message: error.message, steps, transcript };
     return { rule: 'error', message: error instanceof Error ? String(error.stack) : String(error), steps, transcript };
   } finally {

@@ -1,14 +1,15 @@
 /** The account life cycle against its model, on fixed seeds (docs/testing.md). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findPlanted, plantedFaults, SEARCHED_SEEDS } from '../life-cycle/planted-faults.ts';
-import { printFailure, runSeed, shrink } from '../life-cycle/sequence.ts';
+import { findPlanted, plantedFaults, runUnplanted, SEARCHED_SEEDS } from '../life-cycle/planted-faults.ts';
+import { printFailure, shrink } from '../life-cycle/sequence.ts';
 
-const SEQUENCES = 15;
+/** The planted faults' seeds are known to reach the dangerous combinations. */
+const SEEDS = plantedFaults.map(({ seed }) => seed);
 
 test('life cycle: generated sequences: who receives, reads and sends is as the model says', async () => {
-  for (let seed = 1; seed <= SEQUENCES; seed++) {
-    const failure = await runSeed(seed);
+  for (const seed of SEEDS) {
+    const failure = await runUnplanted(seed);
     if (failure !== undefined) assert.fail(printFailure(seed, await shrink(failure)));
   }
 });

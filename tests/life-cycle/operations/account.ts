@@ -32,10 +32,10 @@ export const anyMailbox = (model: Model): readonly Recipient[] => model.mailboxe
 /** Those with mail in an outbox are drawn more often, because a lock holds it. */
 const likelySpammers = ({ mailboxes, submissions }: Model) => [
   ...mailboxes,
-  ...submissions.flatMap(({ submitter }) => [submitter, submitter]),
+  ...submissions.flatMap(({ submitter }) => mailboxes.map(() => submitter)),
 ];
 
-export const lock = onMailbox(4, likelySpammers, () => async (scene, { caller, Identity }, mailbox) => {
+export const lock = onMailbox(6, likelySpammers, () => async (scene, { caller, Identity }, mailbox) => {
   await scene.run(caller, 'Set-Mailbox', { Identity, AccountDisabled: true }, mailbox !== undefined);
   if (mailbox !== undefined && mailbox.lockedBy !== OPERATOR) mailbox.lockedBy = caller;
 });
@@ -44,7 +44,7 @@ const locked = ({ mailboxes }: Model) => mailboxes.filter(({ lockedBy }) => lock
 
 /** A customer cannot undo the operator's lock. */
 export const unlock = onMailbox(3, locked, () => async (scene, { caller, Identity }, mailbox) => {
-  const succeeds = mailbox !== undefined && (caller === OPERATOR || mailbox.lockedBy !== OPERATOR);
+  const succeeds = mailbox !== undefined && !mailbox.isFrozenFor(caller);
   await scene.run(caller, 'Set-Mailbox', { Identity, AccountDisabled: false }, succeeds);
   if (succeeds) mailbox.lockedBy = undefined;
 });
@@ -74,6 +74,13 @@ export const addAppPassword = onMailbox(2, anyMailbox, (dice) => {
     mailbox.appPasswords = [...mailbox.appPasswords, password];
     mailbox.everPasswords.add(password);
   };
+});
+
+export const revokeAccess = onMailbox(1, anyMailbox, () => async (scene, { caller, Identity }, mailbox) => {
+  await scene.run(caller, 'Revoke-MailboxAccess', { Identity }, mailbox !== undefined);
+  if (mailbox === undefined) return;
+  mailbox.appPasswords = [];
+  mailbox.readers.clear();
 });
 
 export const setQuota = onMailbox(1, anyMailbox, (dice) => {

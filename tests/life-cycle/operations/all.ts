@@ -1,11 +1,11 @@
 /** Every operation that a sequence is drawn from. A new feature adds a line here (docs/testing.md). */
-export { addAppPassword, convertToRegular, convertToShared, lock, setQuota, unlock } from './account.ts';
-export { createGroup, createMailbox } from './create.ts';
+export { addAppPassword, convertToRegular, convertToShared, lock, revokeAccess, setQuota, unlock } from './account.ts';
+export { createGroup, createMailbox, createTwice, reuseAddress } from './create.ts';
 export { grantFullAccess, grantSendAs, revokeFullAccess, revokeSendAs } from './delegate.ts';
 export { failOver, failOverWithWaitingMail, reconnect } from './failover.ts';
 export { invalidChange } from './invalid-change.ts';
-export { move } from './move.ts';
-export { remove, undelete } from './remove.ts';
+export { interruptedMove, move } from './move.ts';
+export { purge, remove, undelete } from './remove.ts';
 export { addAlias, impersonate, removeAlias, rename } from './rename.ts';
 export { backUp, emptyInbox, restore } from './restore.ts';
 export { share } from './share.ts';

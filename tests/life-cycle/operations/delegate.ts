@@ -25,14 +25,18 @@ function permission(weight: number, command: string, right: Right, isGranted: bo
     );
     return async (scene) => {
       const [on, user] = [scene.model.find(caller, Identity, kind), scene.model.find(caller, User, 'mailbox')];
-      const succeeds = on !== undefined && user !== undefined && isValid(right, isGranted, on, user);
+      const succeeds =
+        on !== undefined &&
+        user !== undefined &&
+        isValid(right, isGranted, on, user) &&
+        !(isGranted && on.isFrozenFor(caller));
       await scene.run(caller, command, { Identity, User }, succeeds);
       if (!succeeds) return;
       on[right][isGranted ? 'add' : 'delete'](user);
       scene.model.grants.push({ user, on });
     };
   };
-  return { weight, draw };
+  return { weight, precedesUpgrade: true, draw };
 }
 
 function isValid(right: Right, isGranted: boolean, on: Recipient, user: Recipient): boolean {

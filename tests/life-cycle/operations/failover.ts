@@ -5,6 +5,7 @@ import { STORAGE_GROUPS } from '../world/names.ts';
 
 export const failOver: Operation = {
   weight: 2,
+  precedesUpgrade: true,
   draw: (dice) => {
     const storageGroup = dice.oneOf(STORAGE_GROUPS);
     return async ({ world, transcript }) => {
@@ -15,7 +16,7 @@ export const failOver: Operation = {
 };
 
 export const failOverWithWaitingMail: Operation = {
-  weight: 4,
+  weight: 6,
   draw: (dice, { queued }) => {
     const storageGroup = dice.oneOf(STORAGE_GROUPS);
     if (queued !== undefined) return undefined;
@@ -48,17 +49,19 @@ export const reconnectHub: Step = async ({ world, model, transcript }) => {
   model.queued = undefined;
 };
 
-export const reconnect: Operation = { weight: 15, draw: (_dice, { queued }) => queued && reconnectHub };
+export const reconnect: Operation = { weight: 20, draw: (_dice, { queued }) => queued && reconnectHub };
 
 /** Delivers as far as the storage group that is online can, and returns what waits for the other one. */
 function deliverOutside(offline: string, { subject, to }: WaitingMail): readonly WaitingMail[] {
   const isOnline = ({ storageGroup, kind }: Recipient): boolean => storageGroup !== offline && kind !== 'external';
   const reached = reachedFrom(to, (each) => each.isLive && isOnline(each));
   const waiting = [to, ...reached.flatMap(({ targets }) => targets)].filter((each) => !isOnline(each));
-  // What is allowed rather than required: mail returns to a forwarder whose target is gone by then.
-  for (const each of reached) {
-    const isCertain = keepsMail(each) && (each.forwarding?.keepsCopy !== false || isOnline(each.forwarding.to));
-    (isCertain ? each.mail : each.allowedMail).add(subject);
+  const dependsOnOffline = (each: Recipient) =>
+    reachedFrom(each, () => true).some(({ storageGroup }) => storageGroup === offline);
+  for (const each of reached.filter(({ kind }) => kind === 'mailbox')) {
+    // Mail returns to a forwarder whose target is gone when the hub finally gets to it.
+    if (each.forwarding?.keepsCopy === false && dependsOnOffline(each)) each.allowedMail.add(subject);
+    else if (keepsMail(each)) each.mail.add(subject);
   }
   for (const each of waiting) if (each.kind === 'external') each.allowedMail.add(subject);
   return waiting.map((each) => ({ subject, to: each }));

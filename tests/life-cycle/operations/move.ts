@@ -1,31 +1,81 @@
-/** Move-Mailbox changes nothing but the storage group, and with -Force it ends folder rights. */
-import type { Operation } from '../dice.ts';
+/** Move-Mailbox changes nothing but the storage group. It needs -Force to separate users who share folders. */
+import { neededLevel } from '../../../src/base/format-levels.ts';
+import { movingMethods } from '../../../src/copy-api/moving-methods.ts';
+import { sendToAll } from '../checks.ts';
+import type { Dice, Operation } from '../dice.ts';
 import type { Model, Recipient } from '../model.ts';
 import { OPERATOR, STORAGE_GROUPS } from '../world/names.ts';
 
 export const move: Operation = {
   weight: 7,
+  precedesUpgrade: true,
   draw: (dice, model) => {
-    const drawn = dice.anyOf(model.mailboxes);
-    if (drawn === undefined) return undefined;
-    const TargetDatabase = dice.oneOf(STORAGE_GROUPS.filter((each) => each !== drawn.storageGroup));
-    const [name, Force] = [dice.nameOf(drawn), dice.chance(70)];
+    const [parameters, Force] = [drawMove(dice, model), dice.chance(70)];
+    if (parameters === undefined) return undefined;
     return async (scene) => {
-      const mailbox = scene.model.find(OPERATOR, name, 'mailbox');
-      if (mailbox?.storageGroup === TargetDatabase) return;
+      const mailbox = scene.model.find(OPERATOR, parameters.Identity[0], 'mailbox');
+      if (mailbox?.storageGroup === parameters.TargetDatabase) return;
       const ties = mailbox === undefined ? [] : tiesOf(scene.model, mailbox);
       const isFree = Force || ties.length === 0 || (ties.every(({ isLive }) => !isLive) && 'either');
-      const parameters = { Identity: [name], TargetDatabase, ...(Force && { Force }) };
-      const rows = await scene.run(OPERATOR, 'Move-Mailbox', parameters, mailbox !== undefined && isFree);
+      const rows = await scene.run(
+        OPERATOR,
+        'Move-Mailbox',
+        { ...parameters, ...(Force && { Force }) },
+        mailbox !== undefined && isFree,
+      );
       if (rows === undefined || mailbox === undefined) return;
-      mailbox.storageGroup = TargetDatabase;
+      mailbox.storageGroup = parameters.TargetDatabase;
+      if (scene.world.cluster.formatLevel >= neededLevel.grantedRights) return;
       mailbox.readers.clear();
       for (const each of ties) each.readers.delete(mailbox);
     };
   },
 };
 
-/** Those with whom it shares folders, in either direction. */
+/** The host crashes in the middle. Until the command is repeated, mail comes and others want the address. */
+export const interruptedMove: Operation = {
+  weight: 2,
+  draw: (dice, model) => {
+    const parameters = drawMove(dice, model);
+    if (parameters === undefined) return undefined;
+    const { leaveMailbox, arriveMailbox } = movingMethods;
+    const crashAt = dice.oneOf([leaveMailbox, arriveMailbox, arriveMailbox]).name;
+    const [StorageGroup, failing] = [dice.oneOf(STORAGE_GROUPS), dice.chance(60) && dice.oneOf(STORAGE_GROUPS)];
+    return async (scene) => {
+      const { world, model } = scene;
+      const mailbox = model.find(OPERATOR, parameters.Identity[0], 'mailbox');
+      if (mailbox === undefined || mailbox.storageGroup === parameters.TargetDatabase) return;
+      world.cluster.crashesMoveAt = crashAt;
+      await scene.run(OPERATOR, 'Move-Mailbox', { ...parameters, Force: true }, false);
+      world.cluster.crashesMoveAt = undefined;
+      scene.remark(`its host crashes before ${crashAt}${failing ? `, and ${failing} fails over` : ''}`);
+      if (failing) await world.failOver(failing);
+      await scene.run(OPERATOR, 'New-Mailbox', { Identity: mailbox.addresses.at(-1), StorageGroup }, false);
+      await scene.run(OPERATOR, 'Connect-Mailbox', { Identity: mailbox.label }, false);
+      if (model.queued === undefined) await world.finish(sendToAll(scene, true));
+      await world.deliverNewMail();
+      await scene.run(
+        OPERATOR,
+        'Move-Mailbox',
+        { Identity: [mailbox.label], TargetDatabase: parameters.TargetDatabase, Force: true },
+        true,
+      );
+      mailbox.storageGroup = parameters.TargetDatabase;
+      await scene.list('Retry-Queue');
+      await world.deliverWaitingMail();
+    };
+  },
+};
+
+function drawMove(dice: Dice, { mailboxes }: Model) {
+  const mailbox = dice.recipient(mailboxes);
+  if (mailbox === undefined) return undefined;
+  const TargetDatabase = dice.oneOf(STORAGE_GROUPS.filter((each) => each !== mailbox.storageGroup));
+  return { Identity: [dice.nameOf(mailbox)] as const, TargetDatabase };
+}
+
+/** Those in its storage group with whom it shares folders, in either direction. */
 function tiesOf({ recipients }: Model, mailbox: Recipient): readonly Recipient[] {
-  return recipients.filter((each) => each.readers.has(mailbox) || mailbox.readers.has(each));
+  const near = recipients.filter(({ storageGroup }) => storageGroup === mailbox.storageGroup);
+  return near.filter((each) => each.readers.has(mailbox) || mailbox.readers.has(each));
 }

@@ -1,36 +1,36 @@
 /** Removal and undeletion. References to a removed mailbox stay, and work again when that GUID returns. */
+import { REMOVED_MAILBOX_RETENTION_MS } from '../../../src/store/limits.ts';
 import type { Operation } from '../dice.ts';
 import { isNamed } from '../model.ts';
 
 export const remove: Operation = {
   weight: 10,
   draw: (dice, model) => {
-    const drawn = dice.anyOf([...model.live, ...model.submissions.map(({ submitter }) => submitter)]);
+    const withAliases = model.mailboxes.filter(({ addresses }) => addresses.length > 1);
+    const drawn = dice.recipient([...model.live, ...withAliases, ...model.referenced.filter(({ isLive }) => isLive)]);
     if (drawn === undefined) return undefined;
     const [{ kind }, caller, Identity] = [drawn, dice.caller(drawn.address), dice.nameOf(drawn)];
     return async (scene) => {
       const recipient = scene.model.find(caller, Identity, kind);
-      await scene.run(
-        caller,
-        kind === 'group' ? 'Remove-DistributionGroup' : 'Remove-Mailbox',
-        { Identity },
-        recipient !== undefined,
-      );
-      if (recipient === undefined) return;
+      const succeeds = recipient?.isFrozenFor(caller) === false;
+      await scene.run(caller, kind === 'group' ? 'Remove-DistributionGroup' : 'Remove-Mailbox', { Identity }, succeeds);
+      if (!succeeds) return;
       recipient.isLive = false;
-      for (const each of scene.model.submissions) each.isOrphaned ||= each.submitter === recipient;
     };
   },
 };
 
-/** Sometimes it names a live mailbox, whose move may have left data behind. */
+/** By preference a mailbox whose alias has a new owner, and sometimes a live one, whose move has left data behind. */
 export const undelete: Operation = {
-  weight: 7,
+  weight: 10,
   draw: (dice, model) => {
-    const subject = dice.subject(dice.chance(10) ? model.mailboxes : model.removedMailboxes);
+    const contested = model.removedMailboxes.filter(({ addresses }) =>
+      addresses.slice(1).some((each) => model.ownerOf(each)),
+    );
+    const subject = dice.subject(contested) ?? dice.subject(dice.chance(10) ? model.mailboxes : model.removedMailboxes);
     if (subject === undefined) return undefined;
     const { caller, Identity } = subject;
-    const User = dice.chance(35) ? dice.newAddress() : undefined;
+    const User = dice.chance(25) ? dice.newAddress() : undefined;
     return async (scene) => {
       const { model } = scene;
       const [mailbox, second] = model.removedMailboxes.filter((each) => isNamed(each, caller, Identity));
@@ -43,4 +43,22 @@ export const undelete: Operation = {
       mailbox.isLive = true;
     };
   },
+};
+
+/** Also deletes what moves have left at their sources. */
+export const purge: Operation = {
+  weight: 1,
+  draw:
+    () =>
+    async ({ world, model, transcript }) => {
+      // No mail waits for that long.
+      if (model.queued !== undefined) return;
+      transcript.push('The retention period of removed mailboxes ends');
+      for (const { store } of world.groups) {
+        // The first period holds the dates of the removals, and the second one outlasts them.
+        for (const _ of [1, 2]) await world.finish(store.deletedItems.timePassed(REMOVED_MAILBOX_RETENTION_MS + 1));
+        while ((await world.finish(store.deletedItems.purgeExpired())) > 0);
+      }
+      for (const mailbox of model.removedMailboxes) mailbox.isPurged = true;
+    },
 };

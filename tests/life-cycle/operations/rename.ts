@@ -17,13 +17,14 @@ export const rename = renaming(5, (dice, { address: old }) => {
     parameters: { PrimarySmtpAddress: address, ...(dropped.length > 0 && { RemoveEmailAddress: dropped }) },
     isValid: (recipient, caller, model) =>
       model.isAvailable(caller, address, recipient) &&
+      !(recipient.isFrozenFor(caller) && (address !== recipient.address || dropped.length > 0)) &&
       dropped.every((each) => each !== address && recipient.addresses.includes(each) && manages(caller, each)),
     apply: (recipient) =>
       recipient.setAddresses([address, ...recipient.addresses].filter((each) => !dropped.includes(each))),
   };
 });
 
-export const addAlias = renaming(4, (dice, { address }) => {
+const aliasing = renaming(4, (dice, { address }) => {
   const alias = dice.newAddress(address);
   return {
     parameters: { AddEmailAddress: [alias] },
@@ -32,19 +33,23 @@ export const addAlias = renaming(4, (dice, { address }) => {
   };
 });
 
+export const addAlias: Operation = { ...aliasing, precedesUpgrade: true };
+
 export const removeAlias = renaming(3, (dice, { addresses }) => {
   const alias = dice.anyOf(addresses.slice(1));
   if (alias === undefined) return undefined;
   return {
     parameters: { RemoveEmailAddress: [alias] },
-    isValid: (recipient, caller) => recipient.addresses.indexOf(alias) > 0 && manages(caller, alias),
+    isValid: (recipient, caller) =>
+      recipient.addresses.indexOf(alias) > 0 && manages(caller, alias) && !recipient.isFrozenFor(caller),
     apply: (recipient) => recipient.setAddresses(recipient.addresses.filter((each) => each !== alias)),
   };
 });
 
-/** The display name is an address, mostly somebody else's. */
-export const impersonate = renaming(3, (dice, _recipient, { live }) => {
-  const name = dice.oneOf(dice.chance(80) ? live.flatMap(({ addresses }) => addresses) : ADDRESSES);
+/** The display name is an address, mostly somebody's alias. */
+export const impersonate = renaming(5, (dice, _recipient, { live }) => {
+  const victim = dice.recipient(live.filter(({ addresses }) => addresses.length > 1));
+  const name = dice.oneOf(victim !== undefined && dice.chance(70) ? victim.addresses.slice(1) : ADDRESSES);
   return {
     parameters: { DisplayName: name },
     isValid: () => true,
@@ -59,7 +64,7 @@ function renaming(
   drawChange: (dice: Dice, of: Recipient, model: Model) => Renaming | undefined,
 ): Operation {
   const draw = (dice: Dice, model: Model): Step | undefined => {
-    const drawn = dice.anyOf(model.live);
+    const drawn = dice.recipient([...model.live, ...model.referenced.filter(({ isLive }) => isLive)]);
     const change = drawn && drawChange(dice, drawn, model);
     if (drawn === undefined || change === undefined) return undefined;
     const [{ kind }, caller, Identity] = [drawn, dice.caller(drawn.address), dice.nameOf(drawn)];

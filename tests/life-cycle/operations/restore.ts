@@ -7,15 +7,18 @@ import { OPERATOR } from '../world/names.ts';
 
 export const backUp: Operation = {
   weight: 3,
+  precedesUpgrade: true,
   draw: (dice) => {
     const folder = `/backup-${dice.serial()}`;
     return async ({ world, model, transcript }) => {
       transcript.push(`Each storage group is backed up into its own folder under ${folder}`);
       for (const [index, { name, log }] of world.groups.entries()) {
-        const mailboxes = model.mailboxes.filter(({ storageGroup }) => storageGroup === name);
+        const mailboxes = [...model.mailboxes, ...model.removedMailboxes].filter(
+          ({ storageGroup }) => storageGroup === name,
+        );
         const contents = mailboxes.map((mailbox) => ({
           mailbox,
-          addresses: mailbox.addresses,
+          addresses: mailbox.isLive ? mailbox.addresses : [],
           mail: [...mailbox.mail],
         }));
         world.cluster.backups.set(`${folder}/${index + 1}`, log);
@@ -28,7 +31,9 @@ export const backUp: Operation = {
 export const emptyInbox: Operation = {
   weight: 3,
   draw: (dice, model) => {
-    const address = dice.anyOf(model.mailboxes.filter(({ workingPassword }) => workingPassword !== undefined))?.address;
+    const address = dice.recipient(
+      model.mailboxes.filter(({ workingPassword }) => workingPassword !== undefined),
+    )?.address;
     if (address === undefined) return undefined;
     return async (scene) => {
       const user = scene.model.ownerOf(address);
@@ -41,20 +46,21 @@ export const emptyInbox: Operation = {
         account.changeFlags(inbox, all, { operation: 'add', flags: FLAG_DELETED, keywords: [] }),
       );
       await scene.world.finish(account.expunge(inbox));
+      for (const subject of user.mail) user.allowedMail.delete(subject);
       user.mail.clear();
-      user.allowedMail.clear();
     };
   },
 };
 
 export const restore: Operation = {
-  weight: 6,
+  weight: 10,
   draw: (dice, model) => {
-    const [Path, backup] = dice.anyOf([...model.backups].filter(([, contents]) => contents.length > 0)) ?? [];
+    const [Path, backup] = dice.anyOf([...model.backups].flatMap((entry) => entry[1].map(() => entry))) ?? [];
     if (Path === undefined || backup === undefined) return undefined;
-    const drawn = dice.oneOf(backup);
-    const Identity = dice.chance(40) ? drawn.mailbox.label : dice.oneOf(drawn.addresses);
-    const SourceMailbox = dice.chance(20) ? dice.oneOf(dice.oneOf(backup).addresses) : undefined;
+    const changed = backup.filter(({ mailbox, addresses: [address = ''] }) => model.ownerOf(address) !== mailbox);
+    const drawn = dice.anyOf(changed) ?? dice.oneOf(backup);
+    const Identity = (dice.chance(60) ? dice.anyOf(drawn.addresses) : undefined) ?? drawn.mailbox.label;
+    const SourceMailbox = dice.chance(20) ? dice.anyOf(dice.oneOf(backup).addresses) : undefined;
     return async (scene) => {
       const target = scene.model.find(OPERATOR, Identity, 'mailbox');
       const source = scene.model.backups

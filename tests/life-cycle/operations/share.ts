@@ -6,10 +6,11 @@ import { Mismatch } from '../scene.ts';
 
 export const share: Operation = {
   weight: 4,
+  precedesUpgrade: true,
   draw: (dice, { mailboxes }) => {
-    const drawn = dice.anyOf(mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));
+    const drawn = dice.recipient(mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));
     const grantee =
-      drawn && dice.anyOf(mailboxes.filter((each) => each !== drawn && (canShare(drawn, each) || dice.chance(20))));
+      drawn && dice.recipient(mailboxes.filter((each) => each !== drawn && (canShare(drawn, each) || dice.chance(20))));
     if (drawn === undefined || grantee === undefined) return undefined;
     const [name, address] = [drawn.address, dice.oneOf(grantee.addresses)];
     const rights = drawn.readers.has(grantee) ? '' : 'lr';

@@ -7,7 +7,7 @@ import { OPERATOR, PARTNER } from '../world/names.ts';
 export const submit: Operation = {
   weight: 5,
   draw: (dice, model) => {
-    const drawn = dice.anyOf(model.mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));
+    const drawn = dice.recipient(model.mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));
     if (drawn === undefined || model.queued !== undefined) return undefined;
     const senders = model.live.filter((each) => each === drawn || each.senders.has(drawn));
     const [login, from] = [dice.oneOf(drawn.addresses), dice.oneOf(dice.oneOf(senders).addresses)];
@@ -23,13 +23,13 @@ export const submit: Operation = {
       if (!(await world.finish(client.send(from, PARTNER, subject))))
         throw new Mismatch('sends', `${subject} is refused`);
       await world.deliverNewMail();
-      model.submissions.push({ subject, submitter, sender, isOrphaned: false });
+      model.submissions.push({ subject, submitter, sender });
     };
   },
 };
 
 export const answer: Operation = {
-  weight: 3,
+  weight: 2,
   draw: (dice, { submissions }) =>
     submissions.length === 0 ? undefined : answerWith(dice.chance(75) ? 'refused' : 'delivered'),
 };
@@ -44,11 +44,11 @@ export function answerWith(outcome: 'refused' | 'delivered'): Step {
     await world.deliverWaitingMail();
     world.frontEnd.partnerOutcome = 'deferred';
     const left = new Set(world.frontEnd.left.get(PARTNER)?.map(subjectOf));
-    for (const { subject, submitter, sender, isOrphaned } of model.submissions) {
-      const [hasLeft, isHeld] = [left.has(subject), submitter.lockedBy !== undefined];
+    for (const { subject, submitter, sender } of model.submissions) {
+      const [hasLeft, isHeld] = [left.has(subject), submitter.lockedBy !== undefined || submitter.isPurged];
       if (hasLeft && isHeld)
-        throw new Mismatch('held mail', `${subject} has left, although ${submitter.label} is locked`);
-      if (!hasLeft && !isHeld && !isOrphaned) throw new Mismatch('held mail', `${subject} is held without a lock`);
+        throw new Mismatch('held mail', `${subject} has left, although ${submitter.label} is locked or purged`);
+      if (!hasLeft && !isHeld) throw new Mismatch('held mail', `${subject} is held without a lock`);
       if (hasLeft && outcome === 'refused') model.deliver({ subject: bounceOf(subject), to: sender });
     }
     model.submissions = model.submissions.filter(({ subject }) => !left.has(subject));

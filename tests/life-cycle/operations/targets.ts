@@ -1,11 +1,11 @@
 /** Group members and forwarding targets. */
 import type { Operation } from '../dice.ts';
 import { type Model, manages, type Recipient, reachedFrom } from '../model.ts';
-import type { Expectation } from '../scene.ts';
 import { FRIEND } from '../world/names.ts';
 
 export const addMember: Operation = {
   weight: 5,
+  precedesUpgrade: true,
   draw: (dice, model) => {
     const subject = dice.subject(model.live.filter(({ kind }) => kind === 'group'));
     if (subject === undefined) return undefined;
@@ -15,7 +15,7 @@ export const addMember: Operation = {
       const group = scene.model.find(caller, Identity, 'group');
       const named = targetsNamed(scene.model, caller, Member);
       if (named === undefined) return;
-      const succeeds = group !== undefined && expectTargets(caller, group, named);
+      const succeeds = group !== undefined && areValidTargets(group, named);
       if (await scene.run(caller, 'Add-DistributionGroupMember', { Identity, Member }, succeeds))
         for (const member of named) if (member !== undefined) group?.members.add(member);
     };
@@ -49,6 +49,7 @@ export const removeMember: Operation = {
 
 export const forward: Operation = {
   weight: 6,
+  precedesUpgrade: true,
   draw: (dice, model) => {
     const subject = dice.subject(model.mailboxes);
     if (subject === undefined) return undefined;
@@ -64,7 +65,7 @@ export const forward: Operation = {
         caller,
         'Set-Mailbox',
         parameters,
-        mailbox !== undefined && expectTargets(caller, mailbox, named),
+        mailbox?.isFrozenFor(caller) === false && areValidTargets(mailbox, named),
       );
       if (rows && mailbox && named[0]) mailbox.forwarding = { to: named[0], keepsCopy };
     };
@@ -95,15 +96,9 @@ export function targetsNamed(model: Model, caller: string, names: readonly strin
 }
 
 /** All exist, none is named twice or is a member already, and none closes a loop. */
-export function expectTargets(
-  caller: string,
-  source: Recipient,
-  named: readonly (Recipient | undefined)[],
-): Expectation {
+export function areValidTargets(source: Recipient, named: readonly (Recipient | undefined)[]): boolean {
   const targets = [...new Set(named)].filter((each) => each !== undefined).filter((each) => !source.members.has(each));
-  const loops = (passes: (each: Recipient) => boolean) =>
-    targets.some((each) => reachedFrom(each, passes).includes(source));
-  if (targets.length < named.length || loops(({ isLive, address }) => isLive && manages(caller, address))) return false;
-  // A loop through a removed mailbox or through another customer's need not be noticed.
-  return loops(() => true) ? 'either' : true;
+  // A removed mailbox counts, because it may come back.
+  const counts = ({ isLive, isPurged, kind }: Recipient): boolean => isLive || (kind === 'mailbox' && !isPurged);
+  return targets.length === named.length && !targets.some((each) => reachedFrom(each, counts).includes(source));
 }

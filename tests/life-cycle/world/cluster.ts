@@ -7,11 +7,12 @@ import { transferMethods } from '../../../src/admin/host-methods.ts';
 import { FakeCluster, passiveView } from '../../../src/admin/testing/fake-cluster.ts';
 import { present } from '../../../src/base/assert.ts';
 import { type Clock, sleep } from '../../../src/base/clock.ts';
-import { Problem } from '../../../src/base/problem.ts';
+import { Problem, temporaryProblem } from '../../../src/base/problem.ts';
 import { call, type Method, type Peer, type QuestionOf } from '../../../src/base/wire/method.ts';
+import { formatRange } from '../../../src/cluster/register/format-level.ts';
 import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
-import { MailboxMove, type MoveOrder } from '../../../src/transfer/mailbox-moves.ts';
+import { MailboxMove, type MoveOrder, type MovePort } from '../../../src/transfer/mailbox-moves.ts';
 import { restoreMailbox } from '../../../src/transfer/restore/restore-mailbox.ts';
 import { type HostedGroup, replayed } from './hosted-group.ts';
 import { CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
@@ -24,6 +25,8 @@ export class Cluster extends FakeCluster {
   override formatLevel: number;
   /** By path: the log of one storage group up to the backup. */
   readonly backups = new Map<string, readonly StoredRecord[]>();
+  /** The host that runs a move crashes before it sends a request of this method. */
+  crashesMoveAt: string | undefined;
   readonly finders: readonly CopyFinder[];
   readonly #groups: readonly HostedGroup[];
   readonly #clock: Clock;
@@ -36,6 +39,8 @@ export class Cluster extends FakeCluster {
     this.formatLevel = formatLevel;
     this.acceptedDomains = CUSTOMERS;
     this.described = { acceptedDomains: CUSTOMERS };
+    const node = { incarnation: 1, lease: 1, formats: { ...formatRange, software: 'this' } };
+    this.nodes = Object.fromEntries(this.group.copies.map((host) => [host, node]));
     this.others = { [SECOND]: this.group };
     this.server = { ...this.server, storageGroups: STORAGE_GROUPS };
   }
@@ -45,6 +50,14 @@ export class Cluster extends FakeCluster {
       this.#groups.find(({ name }) => name === storageGroup),
       `${storageGroup} exists`,
     );
+  }
+
+  /** A new format level takes effect with a new epoch. */
+  override async changeRegister(change: Parameters<FakeCluster['changeRegister']>[0]): Promise<boolean> {
+    const before = this.formatLevel;
+    const isChanged = await super.changeRegister(change);
+    if (this.formatLevel !== before) for (const group of this.#groups) await group.failOver(this.formatLevel);
+    return isChanged;
   }
 
   override async copyReports(): Promise<readonly CopyReport[]> {
@@ -74,13 +87,21 @@ export class Cluster extends FakeCluster {
 
   #move(order: MoveOrder): Promise<unknown> {
     const [source, target] = [this.hosted(order.from), this.hosted(order.to)];
+    const crash = Promise.withResolvers<never>();
+    const asking =
+      (storageGroup: string): MovePort['askSource'] =>
+      (method, question) => {
+        if (method.name !== this.crashesMoveAt) return this.askActiveCopy(storageGroup, method, question);
+        crash.reject(temporaryProblem('ChannelClosed', 'Cannot move the mailbox: the host has crashed.'));
+        return new Promise(() => undefined);
+      };
     const move = new MailboxMove(order, {
-      askSource: (method, question) => this.askActiveCopy(source.name, method, question),
-      askTarget: (method, question) => this.askActiveCopy(target.name, method, question),
+      askSource: asking(source.name),
+      askTarget: asking(target.name),
       passSource: () => target.failOver(this.formatLevel, source.copies.epoch + 1),
       clock: this.#clock,
     });
-    return move.run(() => undefined);
+    return Promise.race([move.run(() => undefined), crash.promise]);
   }
 
   async #restore(order: RestoreOrder): Promise<unknown> {

@@ -13,22 +13,38 @@ import { Replayer } from '../../../src/store/replay.ts';
 import { StorageGroup } from '../../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../src/store/testing/memory-packs.ts';
-import { SIGNATURE } from '../../../src/store/testing/store-world.ts';
+import { makeWorld, SIGNATURE } from '../../../src/store/testing/store-world.ts';
 
 interface Files {
   readonly database: Database;
   readonly packs: Packs;
 }
 
-/** A new copy that has read `records` and nothing else. */
-export function replayed(records: readonly StoredRecord[]): Files {
+/** An empty database at the current schema, and the log that leads to it. */
+interface Beginning {
+  readonly log: readonly StoredRecord[];
+  readonly image: Uint8Array;
+}
+
+/** By format level. Creating and migrating the schema is the most expensive part of a new store. */
+const beginnings = new Map<number, Beginning>();
+
+/** A new copy that has read `records`, and nothing else. `image`: a database that holds the first of them already. */
+export function replayed(records: readonly StoredRecord[], image?: Uint8Array): Files {
   const files = {
-    database: new Database({ path: ':memory:', signature: SIGNATURE }),
+    database: new Database({ path: ':memory:', signature: SIGNATURE, ...(image && { image }) }),
     packs: new Packs(new MemoryPacks()),
   };
   const replayer = new Replayer(files);
   for (const record of records) replayer.apply(record);
   return files;
+}
+
+async function beginningAt(formatLevel: number): Promise<Beginning> {
+  const { store, database, journal } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+  await store.migrate();
+  await store.commitDatabase();
+  return { log: journal.records, image: database.connection.serialize() };
 }
 
 export class HostedGroup {
@@ -38,6 +54,7 @@ export class HostedGroup {
   readonly #random: SeededRandom;
   #host: CopyHost = 'node2';
   #earlierEpochs: readonly StoredRecord[] = [];
+  #image: Uint8Array | undefined;
   #journal = new MemoryJournal();
   #active: { readonly store: StorageGroup; readonly database: Database } | undefined;
 
@@ -58,6 +75,13 @@ export class HostedGroup {
 
   get nextLsn(): number {
     return this.#journal.nextLsn();
+  }
+
+  async start(formatLevel: number): Promise<void> {
+    const beginning = beginnings.get(formatLevel) ?? (await beginningAt(formatLevel));
+    beginnings.set(formatLevel, beginning);
+    [this.#earlierEpochs, this.#image] = [beginning.log, beginning.image];
+    await this.failOver(formatLevel, 2);
   }
 
   /** The active copy's host crashes. */
@@ -81,7 +105,7 @@ export class HostedGroup {
     const journal = new MemoryJournal({ epoch, formatLevel });
     journal.append(kind, payload);
     [this.#host, this.#earlierEpochs, this.#journal] = [host, before, journal];
-    const files = replayed(this.log);
+    const files = replayed(this.log, this.#image);
     const store = new StorageGroup({ ...files, journal, clock, random });
     await store.migrate();
     this.#active = { store, database: files.database };

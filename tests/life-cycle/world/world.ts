@@ -50,7 +50,7 @@ export class World {
   }
 
   async start(): Promise<void> {
-    for (const { name } of this.groups) await this.failOver(name);
+    for (const group of this.groups) await group.start(this.cluster.formatLevel);
     await this.finish(this.frontEnd.start());
     for (const { name } of this.groups)
       await this.finish(this.cluster.askActiveCopy(name, settingsMethods.setSendConnector, { name: 'out', connector }));
