@@ -14,6 +14,7 @@ import type { HoldReason } from '../copy-api/sender-methods.ts';
 import { decodeTrace } from '../mail/transit/delivery-trace.ts';
 import { originOf } from '../mail/transit/origin.ts';
 import type { OutgoingMessage } from '../mail/transit/outgoing.ts';
+import { guidIn } from '../mail/transit/recipient-reference.ts';
 import { trackingIdOf } from '../mail/transit/tracking.ts';
 import type { MailStore } from '../store/mail-store.ts';
 
@@ -140,10 +141,13 @@ function formerOwner(store: Store, trace: string, { sender, acceptedMs }: Outgoi
 export function originatorsOf(store: Store, id: number): readonly string[] {
   const message = store.outbox.message(id);
   if (message === undefined) return [];
+  // Of several mailboxes that redirect to one address, only the last is its rule owner.
+  const keepers = (message.fallbacks ?? []).map(({ keeper }) => keeper && guidIn(keeper));
+  const guids = [...message.recipients.map(({ ruleOwner }) => ruleOwner), ...keepers];
   const addresses =
     message.originalId === undefined
       ? [LOGIN.exec(traceOf(store, id))?.[1]]
-      : message.recipients.map(({ ruleOwner }) => ruleOwner && store.people.sending.find(ruleOwner)?.address);
+      : guids.map((guid) => guid && store.people.sending.find(guid)?.address);
   return addresses.includes(undefined) ? [] : distinct(addresses);
 }
 

@@ -42,7 +42,7 @@ test("held mail: a customer's help desk: can remove what her user sent without a
   await first.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
   for (const [index, address] of [ANNA, 'max@rival.test', 'cy@rival.test'].entries()) {
     const { mailbox } = await makeMailbox(first, address);
-    const script = `redirect "redirected${index}@far.test";`;
+    const script = `redirect "redirected${index % 2}@far.test";`;
     await first.scripts.change(mailbox.id, (all) => withActive(withScript(all, 'a', script), 'a'));
     const received = `from pc ([192.0.2.1], logged in as ${address}) by hub1`;
     const trace = encodeTrace({ received, names: new Map(), submitter: mailbox.guid });
@@ -50,13 +50,15 @@ test("held mail: a customer's help desk: can remove what her user sent without a
   }
   await first.deliver(newDelivery(4, [ANNA]));
   await first.deliver(newDelivery(5, ['max@rival.test']));
-  await first.deliver(newDelivery(6, [ANNA, 'cy@rival.test']));
+  await first.deliver(newDelivery(6, [ANNA, 'max@rival.test']));
+  // Both redirect to the same address, so one queued recipient stands for both.
+  await first.deliver(newDelivery(7, ['cy@rival.test', ANNA]));
   const helpDesk = as(['own.test'], 'Recipient Administrator');
   const rows = await helpDesk('Get-Message');
-  assert.deepEqual(rows.flatMap((row) => row['Recipients']).sort(), [
+  assert.deepEqual(rows.map((row) => String(row['Recipients'])).sort(), [
     'direct0@far.test (waiting)',
     'redirected0@far.test (waiting)',
   ]);
   for (const { Identity } of rows) await helpDesk('Remove-Message', { Identity, WithNDR: false });
-  assert.deepEqual([(await helpDesk('Get-Message')).length, (await hoster('Get-Message')).length], [0, 4]);
+  assert.deepEqual([(await helpDesk('Get-Message')).length, (await hoster('Get-Message')).length], [0, 5]);
 });
