@@ -1,7 +1,7 @@
 /**
  * The current address of the mailbox that an administrator has made postmaster. The register names it by GUID, because
- * its address can change or pass to another user. The front ends' lists have only addresses, so the copies are asked
- * for each such recipient: first the one that had the mailbox last. Concurrent lookups share one request.
+ * its address can change or pass to another user. The front ends' lists are searched by address, so the copies are
+ * asked for each such recipient: first the one that had the mailbox last. Concurrent lookups share one request.
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -65,11 +65,20 @@ export class ConfiguredPostmaster {
     ] as const;
     for (const [finders, waitMs] of rounds) {
       const answers = await Promise.all(finders.map((finder) => ask(finder, waitMs)));
-      const place = answers.find((answer) => answer.place !== undefined)?.place;
+      const place = answers.find((answer) => answer.place !== undefined)?.place ?? this.#offlinePlace(guid);
       if (place === undefined && (finders === last || answers.some(({ isSilent }) => isSilent))) continue;
       this.#last = { guid, place };
       return;
     }
     this.#last = undefined;
+  }
+
+  /** The hub queues mail for a storage group that is offline, if its list confirms a known address of the mailbox. */
+  #offlinePlace(guid: string): Located['place'] {
+    for (const address of [this.#last?.place?.address, this.#setting()?.address].filter((each) => each !== undefined)) {
+      const finder = this.#finders.find((each) => !each.active() && each.addresses.guidOf(address) === guid);
+      if (finder !== undefined) return { finder, address };
+    }
+    return undefined;
   }
 }

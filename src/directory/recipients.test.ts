@@ -436,6 +436,18 @@ test('recipients: the configured postmaster is renamed, removed and offline: the
   assert.equal(await reader(), 'postmaster@example.com');
 });
 
+test("recipients: the configured postmaster's storage group goes offline: her mail is still accepted", async () => {
+  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.recipientGuids }) });
+  await store.migrate();
+  const { address, guid } = (await makeMailbox(store, 'eva@example.com')).mailbox;
+  const { copies, directory } = await world(new MemoryCache(), { postmaster: () => ({ address, guid }) });
+  copies.activate('node1', store);
+  await settle();
+  copies.crash('node1');
+  await settle();
+  assert.equal(Reflect.get(await directory.resolve('postmaster'), 'address'), address);
+});
+
 /** The store's list has GUIDs. Anna has the catch-all. */
 async function worldWithGuids() {
   const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.recipientGuids }) });

@@ -53,12 +53,16 @@ export class HeldMail {
     message: OutgoingMessage,
     due: readonly string[],
   ): Pick<OutgoingWorkItem, 'recipients' | 'checks'> {
-    const { writer, countsFor } = this.#responsibleFor(id, message);
+    const { writer, countsFor: submitter } = this.#responsibleFor(id, message);
+    // The organisation's redirects leave first and by themselves, so that a user at her limit cannot escape an archive.
+    const exempt = new Set(message.recipients.flatMap(({ address, isUncounted }) => (isUncounted ? address : [])));
+    const first = submitter === undefined ? [] : due.filter((address) => exempt.has(address));
+    const countsFor = first.length > 0 ? undefined : submitter;
     const owners = new Map(message.recipients.map(({ address, ruleOwner }) => [address, ruleOwner]));
     const guids = distinct([writer, ...owners.values()]);
     const held = new Set<string | undefined>(guids.filter((guid) => this.#localHold(guid) || this.#isReported(guid)));
     if (held.has(writer) || (countsFor && this.#isReported(countsFor.guid))) return { recipients: [] };
-    const recipients = due.filter((address) => !held.has(owners.get(address)));
+    const recipients = (first.length > 0 ? first : due).filter((address) => !held.has(owners.get(address)));
     const accounts = this.#elsewhere(distinct([writer, ...recipients.map((address) => owners.get(address))]));
     const hasChecks = this.#hubsCheck && (accounts.length > 0 || countsFor !== undefined);
     return { recipients, ...(hasChecks && { checks: { accounts, countsFor } }) };

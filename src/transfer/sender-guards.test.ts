@@ -6,6 +6,7 @@ import { withActive, withScript } from '../mail/sieve/script-set.ts';
 import { REQUIRE_ALL } from '../mail/sieve/testing/made-scripts.ts';
 import { encodeTrace } from '../mail/transit/delivery-trace.ts';
 import { holdQueue } from '../mailbox/outgoing-queues.ts';
+import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
 import { makeMailbox } from '../store/testing/store-world.ts';
 import { ANNA, BO, CARLA, FIRST, SECOND, TwoStorageGroups } from './testing/two-storage-groups.ts';
 
@@ -92,6 +93,18 @@ test("sending limits: a colleague's redirects in another storage group: beyond t
   assert.deepEqual([await send([CARLA]), reached(), inbox(CARLA).length], [250, [], 1]);
   assert.match(inbox(ANNA).join(), /not delivered.*limit of external recipients/s);
   assert.deepEqual([await send([CARLA], { sender: '' }), reached(), inbox(CARLA).length], [250, [], 2]);
+});
+
+test("sending limits: the organisation's redirect to an archive: is not counted, and leaves beyond the limit", async (t) => {
+  const { story, send, script, reached } = await begin(t);
+  const archive = 'redirect :copy "archive@far.test";';
+  await story.here.scripts.change(ALL_MAILBOXES, (all) => withActive(withScript(all, 'a', REQUIRE_ALL + archive), 'a'));
+  await script(BO, redirects(far('a', 'b', 'c')));
+  await send([BO]);
+  assert.deepEqual(reached(), far('a', 'archive', 'b', 'c'));
+  await script(BO, redirects(far('d')));
+  await send([BO]);
+  assert.deepEqual(new Set(reached()), new Set(far('archive')));
 });
 
 test('sending limits: her own redirects: count, also for the bounces and automatic replies that she provokes', async (t) => {

@@ -53,6 +53,8 @@ export interface OutgoingRecipient {
   readonly isGone?: true;
   /** The GUID of the mailbox whose script has queued the redirect or reply, from format level 8 on. */
   readonly ruleOwner?: string;
+  /** A redirect that no user's script has sent to another domain. Sending limits do not stop it. */
+  readonly isUncounted?: true;
 }
 
 export interface OutgoingMessage {

@@ -91,8 +91,9 @@ function acceptance(
     fallbacks,
   );
   const recipients = state.recipients.map((each) => {
-    const ruleOwner = present.formatLevel < neededLevel.senderAccounts ? undefined : ruleOwners?.get(each.address);
-    return ruleOwner === undefined ? each : { ...each, ruleOwner };
+    if (ruleOwners === undefined || present.formatLevel < neededLevel.senderAccounts) return each;
+    const ruleOwner = ruleOwners.get(each.address);
+    return ruleOwner === undefined ? { ...each, isUncounted: true as const } : { ...each, ruleOwner };
   });
   return { type: 'OutgoingAccepted', ...message, ...place, state: encodeOutgoing({ ...state, recipients }) };
 }
