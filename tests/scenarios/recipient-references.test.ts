@@ -275,3 +275,13 @@ test('references: the move of a member never ends: its mail is deferred like any
   await world.deliverWaitingMail();
   assert.match(outbox.message(outbox.lastId)?.recipients[0]?.lastReply ?? '', /^451 /);
 });
+
+for (const formatLevel of [7, HIGHEST_LEVEL])
+  test(`references: level ${formatLevel}, a member moves into its group's storage group: it cannot be added twice`, async (t) => {
+    const { run } = await begin(t, formatLevel);
+    await run('New-DistributionGroup', TEAM, { Members: [CY], StorageGroup: FIRST });
+    await run('Move-Mailbox', undefined, { Identity: [CY], TargetDatabase: FIRST });
+    await assert.rejects(run('Add-DistributionGroupMember', TEAM, { Member: [CY] }), { code: 'MemberExists' });
+    await run('Remove-DistributionGroupMember', TEAM, { Member: [CY] });
+    assert.deepEqual(await run('Get-DistributionGroupMember', TEAM), []);
+  });

@@ -67,7 +67,9 @@ export function planMembers(
   const gone = new Set(removed.map((address) => memberNamed(present, members, address, change)));
   const left = members.filter((member) => !gone.has(member));
   const came = placesOf(present, added, change);
-  const all = new Set(left.map(identityOf));
+  // A member that is stored by its address may have moved here since.
+  const movedHere = left.flatMap((member) => (isHere(member) ? [] : (idFor(present.queries, member) ?? [])));
+  const all = new Set([...left.map(identityOf), ...movedHere]);
   const twice = came.findIndex((member) => all.size === all.add(identityOf(member)).size);
   if (twice >= 0) throw new Problem('MemberExists', `Cannot add ${added[twice]}: it is a member of ${group.address}.`);
   refuseLoop(present, group.id, came.filter(isHere));
