@@ -248,3 +248,13 @@ test('clock corrections: a downtime hides most of an error: no later batch is da
       .every((ms) => ms >= committedMs),
   );
 });
+
+test('clock corrections: overlapping errors until just before the restore: the times before the first are unchanged', () => {
+  const errors = [-3, -368, -365, -15, -365].map((days, index) => ({
+    sender: index + 2,
+    errorMs: days * DAY_MS,
+    batches: 1,
+  }));
+  const { readings, trueTimes, nowMs } = archiveOf([{ sender: 1, batches: 3 }, ...errors]);
+  assert.deepEqual(correctedTimes(readings, trueTimes[1] ?? 0, nowMs).slice(0, 3), trueTimes.slice(0, 3));
+});

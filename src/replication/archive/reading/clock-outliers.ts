@@ -56,7 +56,9 @@ export function findOutliers<T extends Dating>(batches: readonly T[], timeMs: nu
   let right = rightPeriods(periods, { period: undefined, place: -1, cost: 0, before: undefined }, nowMs);
   // Errors that overlap can outnumber the beginning. It still counts for a time that would otherwise lie in a downtime.
   const covers = ({ firstMs, lastMs }: Period<T>): boolean => firstMs - SKEW_MS <= timeMs && timeMs <= lastMs + SKEW_MS;
-  const isInDowntime = right.some(({ lastMs }) => lastMs < timeMs) && !right.some(covers);
+  // The period of `nowMs` has no batches: a time just before the restore can lie in a downtime too.
+  const isCovered = right.some((period) => period.members.length > 0 && covers(period));
+  const isInDowntime = right.some(({ lastMs }) => lastMs < timeMs) && !isCovered;
   if (first !== undefined && covers(first) && isInDowntime)
     right = rightPeriods(periods, { period: first, place: 0, cost: 0, before: undefined }, nowMs);
   return new Set(batches).difference(new Set(right.flatMap(({ members }) => members)));
