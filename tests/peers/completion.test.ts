@@ -46,6 +46,7 @@ for (const [shell, ask] of Object.entries(shells)) {
       execFileSync(shell, ask(script, words), { encoding: 'utf8' }).trim().split('\n');
     assert.deepEqual(complete('holdfast', 'Get-Mailbox').toSorted(), [
       'Get-Mailbox',
+      'Get-MailboxAccess',
       'Get-MailboxAutoReplyConfiguration',
       'Get-MailboxDatabase',
       'Get-MailboxPermission',
