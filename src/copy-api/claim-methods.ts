@@ -2,10 +2,9 @@
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { list, mailAddress, text } from '../base/wire/schemas.ts';
-import { byCommands } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
+import { since8 } from './people-methods.ts';
 
-const since8 = { ...byCommands, level: 8 };
 const claim = v.strictObject({
   addresses: list(mailAddress, limits.claimsAtOnce * limits.maxAddressesOfMailbox),
   storageGroup: text(limits.maxStorageGroupCharacters),

@@ -1,12 +1,10 @@
 /** Requests about the references between storage groups (mail/transit/recipient-reference.ts). Format level 8. */
 import * as v from 'valibot';
-import { neededLevel } from '../base/format-levels.ts';
 import { defineMethod } from '../base/wire/method.ts';
 import { count, list, mailAddress as reference } from '../base/wire/schemas.ts';
-import { byCommands, mailboxGuid } from './copy-protocol.ts';
+import { mailboxGuid } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
-
-const since8 = { ...byCommands, level: neededLevel.recipientGuids };
+import { since8 } from './people-methods.ts';
 
 export const referenceMethods = {
   /** In the order of the request; null for a GUID that this storage group does not know. */

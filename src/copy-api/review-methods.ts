@@ -5,9 +5,9 @@
 import * as v from 'valibot';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, text } from '../base/wire/schemas.ts';
-import { byCommands } from './copy-protocol.ts';
 import { domainList } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
+import { since8 } from './people-methods.ts';
 
 export const accessTypes = [
   'Password',
@@ -65,7 +65,6 @@ const scope = {
   domains: v.optional(domainList),
 };
 const ofMailbox = v.strictObject({ guid, ...scope });
-const since8 = { ...byCommands, level: 8 };
 
 export const reviewMethods = {
   /** Everything that is stored with the mailbox. */

@@ -45,7 +45,7 @@ export interface RelayOptions extends RelayParts {
   readonly client: RelayedClient;
   readonly finder: CopyFinder;
   readonly mailboxId: number;
-  /** Of that mailbox. Absent below format level 7. */
+  /** The GUID of that mailbox. Absent below format level 7. */
   readonly guid?: string | undefined;
   /** It is not his own. */
   readonly isDelegate?: boolean;

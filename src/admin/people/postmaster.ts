@@ -98,7 +98,7 @@ async function isReadBySomebodyElse(context: AdminContext, names: readonly strin
   return false;
 }
 
-/** Of the names that have a mailbox: whether somebody can read its mail. */
+/** For each name that has a mailbox: whether a user can read its mail. */
 async function readers(
   context: AdminContext,
   groups: readonly StorageGroup[],

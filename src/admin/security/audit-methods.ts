@@ -8,7 +8,7 @@ import { adminLimits } from '../limits.ts';
 /** Of a name, of the value of a parameter, of an error. Longer ones are cut. */
 export const AUDIT_TEXT_CHARACTERS = 1_000;
 export const AUDIT_RECORDS_AT_ONCE = 500;
-/** Of one record. A command that concerns more mailboxes is also found by the text of its parameters. */
+/** The most GUIDs in one record. A command on more mailboxes is also found by the text of its parameters. */
 export const AUDIT_GUIDS = 100;
 
 const word = text(AUDIT_TEXT_CHARACTERS);
@@ -23,7 +23,7 @@ export const auditRecordSchema = v.object({
   atMs: time,
   host: word,
   caller: word,
-  /** Of a caller who was bound to them, with their ids (hosting/domain-owners.ts). */
+  /** The domains to which the caller was bound, with their ids (hosting/domain-owners.ts). */
   domains,
   source: word,
   address: v.nullable(word),

@@ -109,7 +109,7 @@ function sortedByName(all: readonly FoundMailbox[], words: readonly string[]): r
     .map(({ found }) => found);
 }
 
-/** A login below format level 7 has only its address. One from before the mailbox was made is somebody else's. */
+/** A login below format level 7 has only its address. One older than the mailbox is an earlier owner's. */
 async function lastLogins(context: AdminContext, page: readonly FoundMailbox[]): Promise<(LastLogin | null)[]> {
   const namesOf = ({ mailbox }: FoundMailbox) => [mailbox.guid, ...addressesOf(mailbox)];
   const names = page.flatMap(namesOf);
