@@ -51,7 +51,7 @@ const peers: readonly Peer[] = [
   { command: 'slapd', debianPackages: ['slapd', 'ldap-utils'] },
   { command: 'samba', debianPackages: ['samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules'] },
   { command: 'postfix', debianPackages: ['postfix'] },
-  { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-lmtpd'] },
+  { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-pop3d', 'dovecot-lmtpd'] },
   { command: 'sieve-test', debianPackages: ['dovecot-sieve'] },
   { command: 'sieve-connect', debianPackages: ['sieve-connect'] },
   { command: 'fetchmail', debianPackages: ['fetchmail'] },
