@@ -1,6 +1,7 @@
 /**
  * The process of the role hub: SMTP, LMTP and submission in, deliveries to the active copies out, its queue between.
  */
+
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
@@ -8,6 +9,7 @@ import { FIRST_LEVEL } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import { runPeriodically } from '../cluster/run-periodically.ts';
+import { trustedAuthorities } from '../host/certificates/trusted-authorities.ts';
 import { hostFiles } from '../host/config/cluster-files.ts';
 import type { ClientPorts, HostConfig } from '../host/config/config.ts';
 import { FileDirectoryCache } from '../host/disk/directory-cache.ts';
@@ -146,6 +148,7 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleDuti
 
 function senderOf(parts: RoleParts, worker: AuthenticationWorker): SmtpSender {
   return new SmtpSender({
+    trust: trustedAuthorities,
     get hostName() {
       return publicNameOf(parts);
     },

@@ -1,4 +1,5 @@
 /** The parts that a hub's process puts together for mail that leaves, with DNS and mail servers on loopback. */
+
 import assert from 'node:assert/strict';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
@@ -10,6 +11,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { silentLogger } from '../base/logger.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { createAuthority, issueCertificate } from '../host/certificates/certificates.ts';
+import { trustedAuthorities } from '../host/certificates/trusted-authorities.ts';
 import { DnsMailExchangers } from '../host/network/mail-exchangers.ts';
 import { DnsServer } from '../host/peers/mailauth/testing/dns-server.ts';
 import { smtpSenderLimits } from '../transport/limits.ts';
@@ -51,6 +53,7 @@ async function world(t: TestContext, options: Partial<SmtpSenderOptions> = {}) {
   };
   const clock = new ManualClock();
   const sender = new SmtpSender({
+    trust: trustedAuthorities,
     hostName: 'our.test',
     exchangers: { find },
     clock,

@@ -2,12 +2,14 @@
  * HTTP by node:http, on a connection for each request. `fetch` would load its parser in a turn of the serving thread,
  * and says "fetch failed" whatever has happened.
  */
+
 import http from 'node:http';
 import https from 'node:https';
 import { Readable } from 'node:stream';
 import { streamOfPieces } from '../../base/pieces.ts';
 import { BYTES_A_TURN } from '../../base/turns.ts';
 import type { HttpPost } from '../../base/wire/http-post.ts';
+import { trustedAuthorities } from '../certificates/trusted-authorities.ts';
 
 export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, maxAnswerBytes }) => {
   const target = new URL(path, url);
@@ -15,6 +17,7 @@ export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, 
   const request = (target.protocol === 'https:' ? https : http).request(target, {
     method: 'POST',
     agent: false,
+    ...(target.protocol === 'https:' && { secureContext: trustedAuthorities() }),
     headers: { ...Object.fromEntries(fields), 'Content-Length': body.sizeBytes },
   });
   const source = Readable.from(streamOfPieces(body, BYTES_A_TURN), { objectMode: false });

@@ -7,6 +7,7 @@ import type { AlertText } from '../../admin/watching/alerts.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
+import { trustedAuthorities } from '../../host/certificates/trusted-authorities.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import { DnsMailExchangers } from '../../host/network/mail-exchangers.ts';
 import { runShellCommand } from '../../host/process/shell-command.ts';
@@ -63,7 +64,13 @@ async function sendMail(options: AlertWaysOptions, to: string, { subject, text }
   ];
   const body = Buffer.from(text).toString('base64').replace(/.{76}/g, '$&\r\n');
   const bytes = Buffer.from(`${head.join('\r\n')}\r\n\r\n${body}\r\n`);
-  const transport = new SmtpSender({ hostName: fullName, exchangers: new DnsMailExchangers(), clock, logger });
+  const transport = new SmtpSender({
+    trust: trustedAuthorities,
+    hostName: fullName,
+    exchangers: new DnsMailExchangers(),
+    clock,
+    logger,
+  });
   try {
     const job = { sender, recipients: [to], bytes, domain: to.split('@').at(-1) ?? '', isMine: () => true };
     const [result] = await transport.send({ ...job, connector: connectorTo(settings.relay) });

@@ -3,10 +3,12 @@
  * does that over one message that it cannot read. So a question has three ends: an answer, a failure that belongs to
  * what was asked for, or a server that is gone.
  */
+
 import { ImapFlow } from 'imapflow';
 import type { imapAccount } from '../../admin/host-methods.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { Checked } from '../../base/wire/method.ts';
+import { trustedAuthorities } from '../../host/certificates/trusted-authorities.ts';
 
 export type ImapAccount = Checked<typeof imapAccount>;
 
@@ -33,7 +35,9 @@ export class OldServer {
       secure: isTls,
       ...(isTls || THIS_MACHINE.test(host) ? {} : { doSTARTTLS: true }),
       auth: accessToken === undefined ? { user, pass } : { user, accessToken },
-      tls: { rejectUnauthorized: !acceptsAnyCertificate },
+      tls: acceptsAnyCertificate
+        ? { rejectUnauthorized: false }
+        : { rejectUnauthorized: true, secureContext: trustedAuthorities() },
       logger: false,
       disableAutoIdle: true,
     });

@@ -5,6 +5,7 @@ import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
+import { trustedAuthorities } from '../../host/certificates/trusted-authorities.ts';
 import type { SendConnector, SmartHost } from '../../mail/transit/send-connector.ts';
 import { MailSink } from '../testing/mail-sink.ts';
 import type { Exchangers } from './mail-exchangers.ts';
@@ -37,7 +38,13 @@ function jobFor(connector: SendConnector, rest: Partial<OutgoingJob> = {}): Outg
 
 function senderWith(found: Exchangers = { kind: 'deferred', reply: '4.4.3 nobody was to be asked' }): SmtpSender {
   const exchangers = { find: async () => found };
-  return new SmtpSender({ hostName: 'mail.example.test', exchangers, clock: realClock, logger: silentLogger });
+  return new SmtpSender({
+    trust: trustedAuthorities,
+    hostName: 'mail.example.test',
+    exchangers,
+    clock: realClock,
+    logger: silentLogger,
+  });
 }
 
 /** Speaks as the lines say, one for each that it hears; null closes the connection, and so does the last word. */
@@ -230,6 +237,7 @@ test('smtp sender: a domain names its servers (MTA-STS): no other gets the mail,
   const outcomes = async (patterns: readonly string[] | undefined) => {
     const policies = { find: async () => patterns && { patterns } };
     const sender = new SmtpSender({
+      trust: trustedAuthorities,
       hostName: 'mail.example.test',
       exchangers: { find: async () => found },
       policies,

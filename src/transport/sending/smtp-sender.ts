@@ -8,6 +8,7 @@
  */
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { SecureContext } from 'node:tls';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -27,6 +28,8 @@ export interface SmtpSenderOptions {
   /** As we greet, unless the connector says otherwise. */
   readonly hostName: string;
   readonly exchangers: MailExchangers;
+  /** The trust store. It is called only for a server that has to prove its name. */
+  readonly trust: () => SecureContext;
   /** Absent: what domains say of their servers is not asked for. */
   readonly policies?: MailServerPolicies;
   /** Those that the SMTP client measures by timers of its own. Absent: as in limits.ts. */
@@ -217,7 +220,7 @@ function needsProof({ address, mustProveName }: SendTarget, { user }: SendConnec
 function openConnection(
   target: SendTarget,
   connector: SendConnector,
-  { hostName, limits, clock }: SmtpSenderOptions,
+  { hostName, limits, clock, trust }: SmtpSenderOptions,
   withTls: boolean,
 ): Promise<SMTPConnection> {
   const { host, address, port } = target;
@@ -230,7 +233,7 @@ function openConnection(
     name: connector.fqdn ?? hostName,
     secure: port === SMTPS_PORT,
     ...(isProven || connector.requiresTls ? { requireTLS: true } : { opportunisticTLS: true, ignoreTLS: !withTls }),
-    tls: { rejectUnauthorized: isProven },
+    tls: isProven ? { rejectUnauthorized: true, secureContext: trust() } : { rejectUnauthorized: false },
     connectionTimeout: connectMs,
     greetingTimeout: connectMs,
     socketTimeout: silenceMs,

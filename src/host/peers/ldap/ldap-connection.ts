@@ -4,11 +4,13 @@
  * ended, it makes another one by itself, without StartTLS: a password would leave in the clear. So here a connection
  * ends once.
  */
+
 import net from 'node:net';
 import tls from 'node:tls';
 import { Client, type Entry, type Filter, ResultCodeError, type SearchOptions } from 'ldapts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { PeopleSettings } from '../../../copy-api/settings-methods.ts';
+import { trustedAuthorities } from '../../certificates/trusted-authorities.ts';
 import { GUID_ATTRIBUTE } from './ldap-entries.ts';
 import type { LdapLimits } from './limits.ts';
 
@@ -172,8 +174,7 @@ export class LdapConnection {
     return {
       host,
       ...(net.isIP(host) === 0 && { servername: host }),
-      // Not the system's as well: reading them holds the process up for half a second.
-      ...(authority !== null && { ca: authority }),
+      ...(authority === null ? { secureContext: trustedAuthorities() } : { ca: authority }),
       rejectUnauthorized: true,
     };
   }

@@ -1,4 +1,5 @@
 /** The thread behind authentication-worker.ts: whatever needs the library mailauth. */
+
 import { Resolver } from 'node:dns/promises';
 import { Readable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -8,6 +9,7 @@ import { present } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/problem.ts';
 import type { SigningKey } from '../../../mail/transit/dkim-key.ts';
 import { isNear } from '../../../transport/reception/near-address.ts';
+import { trustAuthoritiesByDefault } from '../../certificates/trusted-authorities.ts';
 import { messagePieces } from './message-pieces.ts';
 
 export interface SigningJob {
@@ -135,6 +137,8 @@ function resolverUntil(deadlineMs: number): (name: string, type: string) => Prom
 async function policyOf({ domain, known }: PolicyJob): Promise<Answer> {
   const resolver = async (name: string, type: string): Promise<string[]> => {
     const answers = (await dns.resolve(name, type)) as string[];
+    // The library takes no TLS options. It asks for an address only when the domain has a policy to fetch.
+    if (type !== 'TXT') trustAuthoritiesByDefault();
     return type === 'TXT' ? answers : answers.filter((address) => !isNear(address));
   };
   const { policy } = await getPolicy(domain, known as Parameters<typeof getPolicy>[1], {

@@ -1,0 +1,62 @@
+/**
+ * Decides from HTTPS_PROXY and NO_PROXY whether a connection goes through a proxy. No standard defines them, so this follows
+ * curl, with which administrators test their settings. Node's own support differs: it knows no CIDR ranges, does not extend
+ * `example.com` to its subdomains, ignores a proxy without a scheme, and puts the password of a malformed URL into its error.
+ */
+import { BlockList, isIP } from 'node:net';
+import { unescape as percentDecoded } from 'node:querystring';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface HttpProxy {
+  /** Scheme, host and port, without credentials: fit for messages. */
+  readonly origin: string;
+  /** The value of Proxy-Authorization. */
+  readonly authorization: string | undefined;
+}
+
+/** Undefined: connect directly. `host`: a name, or an address without brackets. Throws if the variable is unusable. */
+export function proxyFor(host: string, port: number, environment: Environment): HttpProxy | undefined {
+  const variable = environment['https_proxy']?.trim() ? 'https_proxy' : 'HTTPS_PROXY';
+  const value = environment[variable]?.trim();
+  if (!value) return undefined;
+  const exceptions = (environment['no_proxy'] || environment['NO_PROXY'] || '').toLowerCase().split(/[\s,]+/);
+  const target = host.toLowerCase().replace(/\.$/, '');
+  return exceptions.some((entry) => covers(entry, target, port)) ? undefined : parseProxy(variable, value);
+}
+
+function parseProxy(variable: string, value: string): HttpProxy {
+  const url = URL.parse(value.includes('://') ? value : `http://${value}`);
+  // An unescaped `/`, `?` or `#` in a password makes the user name the host, and may make digits of the password the port.
+  if (
+    url === null ||
+    !['http:', 'https:'].includes(url.protocol) ||
+    `${url.pathname}${url.search}${url.hash}`.includes('@')
+  )
+    throw new Error(
+      `${variable} is not of the form http://HOST:PORT or https://HOST:PORT. Percent-encode special characters in USER:PASSWORD@`,
+    );
+  const login = `${percentDecoded(url.username)}:${percentDecoded(url.password)}`;
+  const authorization = login === ':' ? undefined : `Basic ${Buffer.from(login).toString('base64')}`;
+  return { origin: url.origin, authorization };
+}
+
+function covers(entry: string, host: string, port: number): boolean {
+  if (entry === '*') return true;
+  const [, withoutPort, onlyPort] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
+  if (onlyPort !== undefined && Number(onlyPort) !== port) return false;
+  const pattern = (withoutPort ?? entry).replace(/[[\]]/g, '');
+  if (isIP(host) !== 0) return isInRange(host, pattern);
+  const domain = pattern.replace(/^\*?\.|\.$/g, '');
+  return domain !== '' && `.${host}`.endsWith(`.${domain}`);
+}
+
+/** `range`: an address, or one with the length of its prefix. */
+function isInRange(address: string, range: string): boolean {
+  const [family, bits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
+  const [, network = '', prefix = bits] = /^([^/]*)(?:\/(\d+))?$/.exec(range) ?? [];
+  if (isIP(network) !== isIP(address) || Number(prefix) > bits) return false;
+  const list = new BlockList();
+  list.addSubnet(network, Number(prefix), family);
+  return list.check(address, family);
+}
