@@ -25,7 +25,10 @@ export function knownAuthorities(): string[] {
   return [...new Map(all.map((pem) => [pem.replace(/\s/g, ''), pem])).values()];
 }
 
-/** For a library that takes no TLS options. It affects the calling thread only, and no connection that names its own `ca`. */
+/**
+ * For a library that takes no TLS options. It affects the calling thread only, and no connection that names its own
+ * `ca`.
+ */
 export function trustAuthoritiesByDefault(): void {
   if (!isDefault) setDefaultCACertificates(knownAuthorities());
   isDefault = true;

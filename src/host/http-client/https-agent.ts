@@ -1,6 +1,7 @@
 /**
- * The agent of HTTPS requests to services outside the cluster. It verifies the server against the trust store, and goes through
- * the proxy in HTTPS_PROXY by a CONNECT tunnel (RFC 9110 9.3.6). So TLS ends at the server, and the proxy resolves its name.
+ * The agent of HTTPS requests to services outside the cluster. It verifies the server against the trust store, and goes
+ * through the proxy in HTTPS_PROXY by a CONNECT tunnel (RFC 9110 9.3.6). So TLS ends at the server, and the proxy
+ * resolves its name.
  */
 import http from 'node:http';
 import https from 'node:https';

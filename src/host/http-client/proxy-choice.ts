@@ -1,7 +1,8 @@
 /**
- * Decides from HTTPS_PROXY and NO_PROXY whether a connection goes through a proxy. No standard defines them, so this follows
- * curl, with which administrators test their settings. Node's own support differs: it knows no CIDR ranges, does not extend
- * `example.com` to its subdomains, ignores a proxy without a scheme, and puts the password of a malformed URL into its error.
+ * Decides from HTTPS_PROXY and NO_PROXY whether a connection goes through a proxy. No standard defines them, so this
+ * follows curl, with which administrators test their settings. Node's own support differs: it knows no CIDR ranges,
+ * does not extend `example.com` to its subdomains, ignores a proxy without a scheme, and puts the password of a
+ * malformed URL into its error.
  */
 import { BlockList, isIP } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
@@ -27,7 +28,8 @@ export function proxyFor(host: string, port: number, environment: Environment): 
 
 function parseProxy(variable: string, value: string): HttpProxy {
   const url = URL.parse(value.includes('://') ? value : `http://${value}`);
-  // An unescaped `/`, `?` or `#` in a password makes the user name the host, and may make digits of the password the port.
+  // An unescaped `/`, `?` or `#` in a password makes the user name the host, and may make digits of the password the
+  // port.
   if (
     url === null ||
     !['http:', 'https:'].includes(url.protocol) ||

@@ -1,6 +1,6 @@
 /**
- * One small HTTP request to a service outside the cluster, on a connection of its own. Use it instead of `fetch`, which knows
- * neither the trust store nor the proxy, loads 3 MB, and says "fetch failed" whatever has happened.
+ * One small HTTP request to a service outside the cluster, on a connection of its own. Use it instead of `fetch`, which
+ * knows neither the trust store nor the proxy, loads 3 MB, and says "fetch failed" whatever has happened.
  */
 import http from 'node:http';
 import https from 'node:https';

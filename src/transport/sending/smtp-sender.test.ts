@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
+import { createSecureContext } from 'node:tls';
 import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import { trustedAuthorities } from '../../host/certificates/trusted-authorities.ts';
 import type { SendConnector, SmartHost } from '../../mail/transit/send-connector.ts';
 import { MailSink } from '../testing/mail-sink.ts';
 import type { Exchangers } from './mail-exchangers.ts';
@@ -39,7 +39,7 @@ function jobFor(connector: SendConnector, rest: Partial<OutgoingJob> = {}): Outg
 function senderWith(found: Exchangers = { kind: 'deferred', reply: '4.4.3 nobody was to be asked' }): SmtpSender {
   const exchangers = { find: async () => found };
   return new SmtpSender({
-    trust: trustedAuthorities,
+    trust: createSecureContext,
     hostName: 'mail.example.test',
     exchangers,
     clock: realClock,
@@ -237,7 +237,7 @@ test('smtp sender: a domain names its servers (MTA-STS): no other gets the mail,
   const outcomes = async (patterns: readonly string[] | undefined) => {
     const policies = { find: async () => patterns && { patterns } };
     const sender = new SmtpSender({
-      trust: trustedAuthorities,
+      trust: createSecureContext,
       hostName: 'mail.example.test',
       exchangers: { find: async () => found },
       policies,
