@@ -18,6 +18,7 @@ const QUIET_MS = 5_000;
 /** Long enough for a database commit to survive a loss of power. */
 const CHECKPOINT_MS = 60_000;
 const SHORT_LOG = { circularLogging: true, fileSizeBytes: 12_288, logBounds: { ...logBounds, keptLogFiles: 1 } };
+const NO_LOG_FOR_THE_ABSENT = { ...SHORT_LOG, logBounds: { ...SHORT_LOG.logBounds, absentLogBytes: 0 } };
 
 const uidsOf = async (stage: Stage) => (await stage.look()).messages.map(({ uid }) => uid);
 const groupOf = ({ cluster }: Stage) => present(cluster.group, 'The register has the storage group');
@@ -166,6 +167,18 @@ test('case 24: the passive node is reverted while the active one dies: no UID is
     await hasMessages(stage, 6);
     assert.equal((await stage.look()).uidValidity, before.uidValidity);
   }));
+
+test('case 24: the dead node returns after the log was dropped: mail of its last second is still merged back', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const revert = await snapshotWithinHint(stage, passive);
+    active.losePower();
+    revert();
+    passive.start();
+    await outgrowLog(stage, passive);
+    active.start();
+    await hasMessages(stage, 155);
+  }, NO_LOG_FOR_THE_ABSENT));
 
 test('case 25: the passive node and the witness are reverted and start first: the fork is recorded and merged', () =>
   scenario(async (stage) => {

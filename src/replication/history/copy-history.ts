@@ -18,7 +18,7 @@ import { replicationLimits } from '../limits.ts';
 import type { SharedEnd } from '../passive/continuation.ts';
 import type { SourceProgress } from '../protocol.ts';
 import { CommitNote } from './commit-note.ts';
-import { type ForkFacts, forkPoint, isFork, skipsPast } from './find-fork.ts';
+import { endBeforeUnverified, type ForkFacts, forkPoint, isFork, skipsPast } from './find-fork.ts';
 import { chainAt, type HistoryDescription, serveHistory } from './history-service.ts';
 import { PeerHistory, type PeerOptions } from './peer-history.ts';
 
@@ -156,12 +156,13 @@ export class CopyHistory {
     const facts = await this.#compareWith(source, epoch);
     const { commonLsn } = facts;
     const note = isFork(facts) ? this.#foundFork(source, facts) : undefined;
-    if (note === undefined && (commonLsn === 0 || commonLsn >= proposedLsn)) return 'unchanged';
+    const cutLsn = note === undefined && commonLsn === 0 ? endBeforeUnverified(facts) : commonLsn;
+    if (cutLsn === undefined || (note === undefined && commonLsn > 0 && commonLsn >= proposedLsn)) return 'unchanged';
     if (note !== undefined && (commonLsn === 0 || files.committedLsn > commonLsn)) {
       this.#heldFork = { ...note, behindLsn: forkPoint(facts), isBeyondLog: commonLsn === 0 };
       return 'needs-seed';
     }
-    await files.endAt(commonLsn, { folder: `${QUARANTINE}/before-epoch-${epoch}`, returns: true, ...note });
+    await files.endAt(cutLsn, { folder: `${QUARANTINE}/before-epoch-${epoch}`, returns: true, ...note });
     this.reset();
     return 'cut';
   }

@@ -26,6 +26,20 @@ export function forkPoint({ own, active, commonLsn }: ForkFacts): number {
   return commonLsn > 0 ? commonLsn : (jumpOver(own, active)?.fromLsn ?? 0);
 }
 
+/**
+ * Where the logs have no record in common: the last record of this copy before the active copy began to serve
+ * unverified, if this log goes on after it. The rest may have been acknowledged, although this copy had not heard so.
+ */
+export function endBeforeUnverified({ own, active }: ForkFacts): number | undefined {
+  const { unverified } = active;
+  const last = own.epochs.at(-1);
+  if (unverified === undefined || last === undefined || own.signature !== active.signature) return undefined;
+  if (hasLossAfter(own, active) || last.epoch >= unverified.epoch || last.lastLsn <= unverified.fromLsn)
+    return undefined;
+  const range = own.epochs.findLast(({ firstLsn }) => firstLsn <= unverified.fromLsn);
+  return range && Math.min(range.lastLsn, unverified.fromLsn);
+}
+
 /** Whether the active history skipped past this copy's epochs and UIDs at the very point where the two part. */
 export function skipsPast({ own, active, commonLsn }: ForkFacts): boolean {
   const jump = jumpOver(own, active);
