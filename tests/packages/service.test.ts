@@ -39,8 +39,22 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
   await waitFor('the new node is up', isUp);
 
   await killAndStop(machine, () => waitFor('the new node is up again', isUp));
-  await machine.type('systemctl stop holdfast');
+  await upgradesRespectTheUnit(machine);
 });
+
+/** Runs the maintainer scripts as dpkg does in an upgrade, which saves unpacking the package three times. */
+async function upgradesRespectTheUnit(machine: SystemdMachine) {
+  const upgrade = 'cd /var/lib/dpkg/info && ./holdfast.prerm upgrade 9 && ./holdfast.postinst configure 1';
+  const stateAfter = async (line: string, scripts = upgrade) => {
+    await machine.type(`systemctl reset-failed; ${line} && ${scripts}`);
+    return await machine.type('echo $(systemctl is-enabled holdfast) $(systemctl is-active holdfast)');
+  };
+  assert.equal(await stateAfter('systemctl disable holdfast'), 'disabled active\n');
+  assert.equal(await stateAfter('systemctl stop holdfast'), 'disabled inactive\n');
+  assert.equal(await stateAfter('systemctl mask holdfast'), 'masked inactive\n');
+  const install = '/var/lib/dpkg/info/holdfast.postinst configure';
+  assert.equal(await stateAfter('true', install), 'masked inactive\n');
+}
 
 /** Its service dies, and later it hangs: both times systemd starts it again, and not in between. */
 async function killAndStop(machine: SystemdMachine, untilUp: () => Promise<unknown>) {
