@@ -17,6 +17,8 @@ export interface HostSpecification {
   readonly name: string;
   readonly roles: readonly HostConfig['hosts'][number]['roles'][number][];
   readonly address: string;
+  /** For hosts that share an address. Absent: the usual one. */
+  readonly clusterPort?: number;
   readonly location?: HostLocation;
   /** Its copies are standby ones. */
   readonly standby?: StandbyLag;
@@ -77,7 +79,7 @@ export interface ClusterSpecification {
 }
 
 /** Offsets from the base port. The copies are reached through the cluster's. */
-const CLUSTER_PORT = 3343;
+export const CLUSTER_PORT = 3343;
 const clientPortOffsets = {
   smtp: 25,
   lmtp: 24,
@@ -103,7 +105,7 @@ export function configurationsOf(
     name: host.name,
     roles: [...host.roles],
     address: host.address,
-    clusterPort: basePort + CLUSTER_PORT,
+    clusterPort: host.clusterPort ?? basePort + CLUSTER_PORT,
     copyPorts: Object.fromEntries(
       copies
         .filter(({ copy }) => isOn(copy, host.name))

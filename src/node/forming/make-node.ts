@@ -16,6 +16,8 @@ import { etcdIn, presentEtcd, withEtcd } from './reach-etcd.ts';
 export interface NewNode {
   readonly name: string;
   readonly address: string;
+  /** Absent: that of the present nodes. */
+  readonly clusterPort?: number;
   /** By network, where there is a list of networks. */
   readonly addresses: Readonly<Record<string, string>>;
   /** Absent: those of the present nodes. */
@@ -75,6 +77,7 @@ function withNode(known: HostConfig, node: NewNode): HostConfig {
   if (like === undefined) {
     throw new Problem('NoNodeToBeLike', `Cannot create ${name}: the cluster has no node to use as a template.`);
   }
+  const { clusterPort = like.clusterPort } = node;
   const networks = config.networks?.map((network) => {
     const there = addresses[network.name];
     return there === undefined ? network : { ...network, addresses: { ...network.addresses, [name]: there } };
@@ -82,7 +85,7 @@ function withNode(known: HostConfig, node: NewNode): HostConfig {
   return {
     ...config,
     host: name,
-    hosts: [...hosts, { ...withRoles(withoutKey(like), roles), name, address }],
+    hosts: [...hosts, { ...withRoles(withoutKey(like), roles), name, address, clusterPort }],
     ...(networks === undefined ? {} : { networks }),
   };
 }

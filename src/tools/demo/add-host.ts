@@ -8,11 +8,20 @@ import { readIdentity } from '../../host/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { type ClusterMarker, writeMarker } from '../../host/config/cluster-marker.ts';
 import type { HostConfig } from '../../host/config/config.ts';
-import { loadConfig } from '../../host/config/config.ts';
+import { hostEntry, loadConfig } from '../../host/config/config.ts';
 import { PROGRAM_NAME } from '../../host/config/own-name.ts';
-import { makeNodeFolder } from '../../node/forming/make-node.ts';
+import { makeNodeFolder, type NewNode } from '../../node/forming/make-node.ts';
 import { parseHostOptions } from './options.ts';
-import { type DemoNode, demoNode, demoNodeCalled, MAX_NODES, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
+import {
+  type DemoNode,
+  demoNode,
+  demoNodeCalled,
+  HUB_NAME,
+  MAX_NODES,
+  portOnOneAddress,
+  SERVER_NAME,
+  STORAGE_GROUP,
+} from './specification.ts';
 import { formedDemo } from './start-host.ts';
 import { dataOption } from './summary.ts';
 
@@ -23,12 +32,11 @@ export async function addHost(words: readonly string[]): Promise<void> {
   const known = knownConfiguration(folder, marker, host);
   const dataFolder = clusterFiles.host(folder, host);
   const authority = readIdentity(clusterFiles.authority(folder));
-  const { name, address, privateAddress } = node;
-  const addresses = { Private: privateAddress, Public: address };
+  const placed = placeNode(node, known);
   const knownFolder = clusterFiles.host(folder, known.host);
-  await makeNodeFolder(dataFolder, { name, address, addresses }, { known, knownFolder, authority });
+  await makeNodeFolder(dataFolder, placed, { known, knownFolder, authority });
   writeMarker(folder, { ...marker, hosts: [...marker.hosts.filter((name) => name !== host), host] });
-  process.stdout.write(nextSteps(folder, node));
+  process.stdout.write(nextSteps(folder, placed));
 }
 
 /** Problem('HostNameUnfit' | 'HostFolderExists') */
@@ -64,11 +72,19 @@ function knownConfiguration(folder: string, marker: ClusterMarker, host: string)
   );
 }
 
-function nextSteps(folder: string, { name, address, privateAddress }: DemoNode): string {
+/** A demo without a list of networks runs on one address. */
+function placeNode({ name, address, privateAddress }: DemoNode, known: HostConfig): NewNode {
+  if (known.networks !== undefined) return { name, address, addresses: { Private: privateAddress, Public: address } };
+  const hub = hostEntry(known, HUB_NAME);
+  return { name, address: hub.address, clusterPort: portOnOneAddress(hub.clusterPort, address), addresses: {} };
+}
+
+function nextSteps(folder: string, { name, address, addresses, clusterPort }: NewNode): string {
   const data = dataOption(folder);
-  const networks = `-NetworkAddresses Private=${privateAddress},Public=${address}`;
+  const networks = Object.entries(addresses).map((pair) => pair.join('='));
+  const place = clusterPort === undefined ? `-NetworkAddresses ${networks.join()}` : `-ClusterPort ${clusterPort}`;
   return `${name} is created. To make it a node with a copy:\n  ${PROGRAM_NAME} demo start-host ${name}${data}
-  ${PROGRAM_NAME} Add-ClusterNode ${name} -Address ${address} ${networks}${data}
+  ${PROGRAM_NAME} Add-ClusterNode ${name} -Address ${address} ${place}${data}
   ${PROGRAM_NAME} Enable-StorageGroupCopy '${SERVER_NAME}\\${STORAGE_GROUP}' ${name}${data}
 `;
 }

@@ -39,6 +39,7 @@ import {
   checkPorts,
   clientPortsAt,
   firstFreeBase,
+  hasAddresses,
   holdBlock,
   type ListenedPort,
   portsOf,
@@ -48,7 +49,7 @@ import { runningGroup } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { sendMail } from './send-mail.ts';
-import { DEFAULT_NODES, demoSpecification, HUB_NAME, PASSWORD } from './specification.ts';
+import { DEFAULT_NODES, demoSpecification, HUB_NAME, onOneAddress, PASSWORD } from './specification.ts';
 import { machinesOf, startHost } from './start-host.ts';
 import { type Summary, summaryText } from './summary.ts';
 import { makeUsers } from './users.ts';
@@ -80,6 +81,14 @@ async function withPorts(options: DemoOptions): Promise<DemoOptions> {
   }
   refuseUnfitShape(options);
   if (options.witness === 'etcd') findEtcd();
+  const { addresses = [] } = newSpecification(options);
+  if (await hasAddresses([...newPorts(options).map(({ address }) => address), ...addresses]))
+    return await withFreePorts(options);
+  process.stdout.write('This machine lacks further loopback addresses, so all hosts use 127.0.0.1 (docs/start.md).\n');
+  return await withFreePorts({ ...options, isOnOneAddress: true });
+}
+
+async function withFreePorts(options: DemoOptions): Promise<DemoOptions> {
   const portsFrom = (base: number) => newPorts({ ...options, basePort: base });
   if (options.basePort !== undefined) {
     await checkPorts(portsFrom(options.basePort));
@@ -191,7 +200,8 @@ function newSpecification(options: DemoOptions): ClusterSpecification {
     hasStandby: topology === 'scr',
     hasNodeFrontEnds: frontEnds !== 'hub',
   };
-  const specification = demoSpecification(options.basePort ?? DEFAULT_BASE_PORT, shape);
+  const usual = demoSpecification(options.basePort ?? DEFAULT_BASE_PORT, shape);
+  const specification = options.isOnOneAddress === true ? onOneAddress(usual) : usual;
   if (topology !== 'scc') return specification;
   return { ...specification, sharedStorage: { folder: clusterFiles.sharedStorage(options.folder) } };
 }

@@ -27,6 +27,8 @@ export interface DemoOptions {
   readonly copies: number | undefined;
   readonly topology: Topology | undefined;
   readonly frontEnds: FrontEnds | undefined;
+  /** Found out at the start: this machine lacks the hosts' own addresses. */
+  readonly isOnOneAddress?: boolean;
   readonly users: number;
   readonly fresh: boolean;
   readonly mail: boolean;

@@ -52,6 +52,17 @@ export async function checkPorts(ports: readonly ListenedPort[]): Promise<void> 
   for (const place of ports) await tryPort(place);
 }
 
+/** Linux has all of 127.0.0.0/8. macOS has only 127.0.0.1, unless aliases were added. */
+export async function hasAddresses(addresses: readonly string[]): Promise<boolean> {
+  try {
+    await checkPorts([...new Set(addresses)].map((address) => ({ name: 'a test', address, port: 0 })));
+    return true;
+  } catch (problem) {
+    if (isProblem(problem, 'AddressMissing')) return false;
+    throw problem;
+  }
+}
+
 export interface FreeBase {
   readonly basePort: number;
   /** What was in the way of the first one. */
