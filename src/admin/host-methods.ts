@@ -87,6 +87,13 @@ export const hostMethods = {
     level: 8,
     answer: v.object({ hasMajority: v.boolean(), addresses: texts }),
   }),
+  /** The caller has run the administrator's program for this address (cluster/addresses/repeated-add.ts). */
+  addressCommandRan: defineMethod('address-command-ran', {
+    callers: ['mailbox'],
+    timeoutMs: 2_000,
+    level: 8,
+    question: text,
+  }),
   condition: defineMethod('host-condition', {
     ...report,
     timeoutMs: 2_500,

@@ -13,6 +13,7 @@ import {
   placeFor,
   type WrittenAddress,
 } from '../../cluster/addresses/moving-address.ts';
+import { RepeatedAdd } from '../../cluster/addresses/repeated-add.ts';
 import { nearbyV4 } from '../../cluster/networks/ip-address.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import {
@@ -24,7 +25,7 @@ import {
   lendNewV6Address,
   otherHolder,
   otherV6Holder,
-  runAddressCommand,
+  type runAddressCommand,
   takeAddress,
 } from './address-program.ts';
 import { type DuplicateProbe, DuplicateWatch, type PlacedAddress } from './duplicate-watch.ts';
@@ -53,6 +54,10 @@ export interface HeldAddressesOptions {
   readonly neighbours: () => readonly string[];
   /** The front ends listen there too, from now on, and nowhere else. */
   readonly listenAt: (addresses: readonly string[]) => void;
+  readonly runCommand: typeof runAddressCommand;
+  /** Calls `commandRanElsewhere` on the other nodes that can be reached. Never rejects. */
+  readonly notifyNodes: (address: string) => Promise<void>;
+  readonly isNodeUnreachable: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -67,6 +72,8 @@ interface Held extends MovingAddress, Pick<WrittenAddress, 'text' | 'ip'> {
 export class HeldAddresses {
   readonly #options: HeldAddressesOptions;
   readonly #held = new Map<string, Held>();
+  /** By address, for those that the administrator's program moves. */
+  readonly #repeats = new Map<string, RepeatedAdd>();
   #wanted: readonly MovingAddress[] = [];
   #loop: Periodical | undefined;
   #duplicates: DuplicateWatch | undefined;
@@ -106,6 +113,12 @@ export class HeldAddresses {
     });
   }
 
+  /** Another node has run the administrator's program, which may have taken the address from this one. */
+  commandRanElsewhere(address: string): void {
+    this.#repeats.get(address)?.notify();
+    this.#loop?.nudge();
+  }
+
   async stop(): Promise<void> {
     this.#loop?.stop();
     this.#duplicates?.stop();
@@ -126,7 +139,7 @@ export class HeldAddresses {
     if (gone.length > 0) {
       this.#tellFrontEnds();
       await sleep(this.#options.clock, GOODBYE_MS);
-      await Promise.all(gone.map((held) => this.#tried(() => giveBack(held))));
+      await Promise.all(gone.map((held) => this.#tried(() => this.#release(held))));
     }
     await Promise.all(wanted.map((each) => this.#tried(() => this.#keep(each))));
     if (wanted.length > 0) this.#tellFrontEnds();
@@ -153,14 +166,56 @@ export class HeldAddresses {
     let held = this.#held.get(wanted.address);
     if (held === undefined) {
       held = { ...placeOf(wanted), sinceMs: nowMs, announcedMs: Number.NEGATIVE_INFINITY };
-      await begin(held);
+      await this.#acquire(held);
       this.#held.set(wanted.address, held);
       // One that takes longer keeps nobody from this one.
       this.#tellFrontEnds();
       logger.info({ address: held.text, card: held.card ?? null }, 'this host has the address of the server');
       for (const delayMs of FIRST_ANNOUNCEMENTS_MS) clock.after(delayMs, () => this.#announceAgain(wanted.address));
     } else if (held.card !== undefined) await lendAddress(held.text, held.card);
+    else if (held.command !== undefined) await this.#repeatAdd(held, held.command);
     await (isV6(held.text) ? this.#defendV6(held, nowMs) : this.#announce(held, nowMs));
+  }
+
+  async #acquire({ text, card, command }: Held): Promise<void> {
+    if (card !== undefined) return await (isV6(text) ? lendNewV6Address(text, card) : lendAddress(text, card));
+    if (command === undefined) return;
+    const { runCommand, notifyNodes, clock } = this.#options;
+    this.#repeats.set(text, new RepeatedAdd(clock.monotonicMs()));
+    try {
+      await runCommand(command, 'add', text);
+    } catch (error) {
+      this.#repeats.delete(text);
+      // A request that timed out may still have taken the address from the next holder.
+      await notifyNodes(text);
+      throw error;
+    }
+  }
+
+  async #release({ text, card, command }: Held): Promise<void> {
+    if (card !== undefined) return await takeAddress(text, card);
+    if (command === undefined) return;
+    const { runCommand, notifyNodes } = this.#options;
+    this.#repeats.delete(text);
+    await runCommand(command, 'remove', text).finally(() => notifyNodes(text));
+  }
+
+  async #repeatAdd(held: Held, command: string): Promise<void> {
+    const { runCommand, isNodeUnreachable, clock, logger } = this.#options;
+    const { address, text } = held;
+    if (this.#repeats.get(text)?.takeDue(clock.monotonicMs(), isNodeUnreachable()) !== true) return;
+    try {
+      await runCommand(command, 'add', text);
+    } catch (error) {
+      // The program may refuse an address that it has added already, as `ip addr add` does.
+      logger.warn({ address: text, reason: messageOf(error) }, 'the address is removed and added again');
+      await runCommand(command, 'remove', text).catch(() => undefined);
+      await runCommand(command, 'add', text).catch((again: unknown) => {
+        // The next round acquires it anew.
+        this.#held.delete(address);
+        throw again;
+      });
+    }
   }
 
   #announceAgain(address: string): void {
@@ -214,14 +269,4 @@ function placeOf(moving: MovingAddress): Pick<Held, 'address' | 'command' | 'tex
   const card = placeFor(written, cardAddresses())?.card;
   if (card !== undefined) return { ...moving, text, ip, card };
   throw new Problem('AddressOutside', `Cannot hold ${text}: no network card that is up has its subnet`);
-}
-
-async function begin({ text, card, command }: Held): Promise<void> {
-  if (command !== undefined) await runAddressCommand(command, 'add', text);
-  else if (card !== undefined) await (isV6(text) ? lendNewV6Address(text, card) : lendAddress(text, card));
-}
-
-async function giveBack({ text, card, command }: Held): Promise<void> {
-  if (command !== undefined) await runAddressCommand(command, 'remove', text);
-  else if (card !== undefined) await takeAddress(text, card);
 }

@@ -119,7 +119,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOpt
   readonly copyMoves: CopyMoves;
   readonly conditions: HostConditions;
   readonly hostList: HostList;
-  readonly addresses: Pick<HostAddresses, 'claim'>;
+  readonly addresses: Pick<HostAddresses, 'claim' | 'commandRanElsewhere'>;
   readonly notes: RegisterNotes;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
   readonly onChanged: (document: RegisterDocument) => void;
@@ -237,6 +237,7 @@ export class AdminService {
         highestLevel: HIGHEST_LEVEL,
       })),
       answering(hostMethods.addressClaim, () => options.addresses.claim()),
+      answering(hostMethods.addressCommandRan, (address) => options.addresses.commandRanElsewhere(address)),
       answering(hostMethods.nudge, () => cluster.nudge()),
       answering(hostMethods.copyReports, () => this.#reports.local()),
       answering(hostMethods.condition, () => options.conditions.own()),

@@ -6,11 +6,12 @@ import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
-import { type FrontEndState, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { type AddressClaim, OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, networksOf } from '../../host/config/config.ts';
+import { runAddressCommand } from '../../host/network/address-program.ts';
 import { HeldAddresses } from '../../host/network/held-addresses.ts';
 import { isConnected } from '../../host/network/network-cards.ts';
 import type { HostFrontEnds } from './host-front-ends.ts';
@@ -52,6 +53,9 @@ export class HostAddresses implements AddressPort {
     this.#held = new HeldAddresses({
       neighbours: () => neighboursOf(config),
       listenAt: (addresses) => frontEnds.listenAt(addresses),
+      runCommand: runAddressCommand,
+      notifyNodes: (address) => this.#notifyNodes(address),
+      isNodeUnreachable: () => this.#isNodeUnreachable(),
       clock,
       logger,
     });
@@ -84,6 +88,23 @@ export class HostAddresses implements AddressPort {
 
   claim(): AddressClaim {
     return this.#outage.claim();
+  }
+
+  commandRanElsewhere(address: string): void {
+    this.#held.commandRanElsewhere(address);
+  }
+
+  /** A node that misses this repeats its `add` anyway, only later. */
+  async #notifyNodes(address: string): Promise<void> {
+    const { config, links } = this.#options;
+    const notify = (node: string) => links.ask(node, hostMethods.addressCommandRan, address);
+    await Promise.allSettled(otherCandidates(config).map(notify));
+  }
+
+  #isNodeUnreachable(): boolean {
+    const { config, networks } = this.#options;
+    const status = networks.status();
+    return otherCandidates(config).some((node) => !status.some(({ peer, state }) => peer === node && state === 'up'));
   }
 
   /** A check that ends after `stop` must not bring an address back. */
@@ -125,6 +146,12 @@ export class HostAddresses implements AddressPort {
       .filter(({ network, state }) => forClients.includes(network) && state !== 'starting')
       .map(({ state, isLate }) => state === 'up' && !isLate);
   }
+}
+
+/** The other nodes that can hold an address. */
+function otherCandidates({ host, hosts }: HostConfig): readonly string[] {
+  const candidates = hosts.filter((each) => each.name !== host && each.roles.includes('mailbox') && isFrontEnd(each));
+  return candidates.map(({ name }) => name);
 }
 
 function neighboursOf(config: HostConfig): readonly string[] {
