@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { Problem } from '../../src/base/problem.ts';
 import { ManualClock } from '../../src/base/testing/manual-clock.ts';
 import { readFrame } from '../../src/log/record.ts';
 import { openWorld } from '../../src/log/testing/log-story.ts';
@@ -51,8 +52,12 @@ const backupsOn = (disk: MemoryDisk, minute = 0): BackupFolder =>
   new BackupFolder(disk, BACKUPS, { wallMs: () => TAKEN_MS + minute * 60_000 });
 
 async function backUp(disk: MemoryDisk, storage: StorageOnMemoryDisk, type: BackupType, minute: number) {
+  return await takeBackup(sourceOf(storage, minute), backupsOn(disk, minute), type);
+}
+
+function sourceOf(storage: StorageOnMemoryDisk, minute: number) {
   const { log } = storage;
-  const source = {
+  return {
     host: 'node1',
     storageGroup: 'First Storage Group',
     signature: storage.signature,
@@ -65,7 +70,6 @@ async function backUp(disk: MemoryDisk, storage: StorageOnMemoryDisk, type: Back
     clock: new ManualClock({ wallMs: TAKEN_MS + minute * 60_000 }),
     onProgress: () => undefined,
   };
-  return await takeBackup(source, backupsOn(disk, minute), type);
 }
 
 /** What was said to be finished, of the run that the state comes from. */
@@ -104,6 +108,42 @@ test('crash: backups while mail comes in: each is whole or counts for nothing, a
       await assertServes(state, promised, label);
     },
   });
+});
+
+test('backup: the share fails for a while, at any call: only the current file is written again', async () => {
+  const { storage, work } = await beginWork(new MemoryDisk(), { lsn: 0, count: 0 });
+  await work.deliver(4);
+  await storage.commit(true);
+  await work.deliver(3);
+  /** `failures` calls in a row fail, from the call `first` on. */
+  const backUpDespite = async (first: number, failures: number) => {
+    const share = new MemoryDisk();
+    const starts: string[] = [];
+    let calls = 0;
+    const failing =
+      <A extends unknown[], R>(call: (...args: A) => Promise<R>) =>
+      async (...args: A) => {
+        calls += 1;
+        if (calls >= first && calls < first + failures) throw new Problem('DiskFailed', 'Cannot write: EIO.');
+        if (args[1] === 0 && args[2] instanceof Uint8Array) starts.push(String(args[0]));
+        return await call.apply(share, args);
+      };
+    Object.assign(share, {
+      write: failing(share.write),
+      sync: failing(share.sync),
+      syncFolder: failing(share.syncFolder),
+    });
+    const source = sourceOf(storage, 0);
+    const onProgress = (line: string) => line.includes('Retrying') && setImmediate(() => source.clock.advance(30_000));
+    const { id, files } = await takeBackup({ ...source, onProgress }, backupsOn(share), 'Full');
+    for (const file of files) await backupsOn(share).check(id, file);
+    assert(starts.length <= new Set(starts).size + 1, starts.join());
+    return { calls, files };
+  };
+  const undisturbed = await backUpDespite(0, 0);
+  for (let first = 2; first <= undisturbed.calls; first++)
+    assert.deepEqual((await backUpDespite(first, 3)).files, undisturbed.files);
+  await assert.rejects(backUpDespite(3, 100), { code: 'DiskFailed' });
 });
 
 async function assertFinishedOnesAreWhole(state: MemoryDisk, label: string): Promise<readonly BackupManifest[]> {

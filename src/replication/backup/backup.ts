@@ -17,6 +17,7 @@ import { replicationLimits } from '../limits.ts';
 import type { SeedSnapshot } from '../seeding/seed-manifest.ts';
 import { SeedProgress } from '../seeding/seed-progress.ts';
 import { BACKUP_FORMAT, type BackupFile, type BackupManifest, type BackupType, baseFor } from './backup-manifest.ts';
+import { retryDiskErrors } from './disk-retries.ts';
 import { PackCheck } from './pack-check.ts';
 
 /** A folder that keeps the backups of a storage group. */
@@ -45,7 +46,7 @@ export interface BackupSource {
   /** The last LSN that is committed and applied here. */
   committedLsn(): number;
   takeSnapshot(): Promise<SeedSnapshot>;
-  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
+  readonly clock: Clock;
   onProgress(line: string): void;
 }
 
@@ -70,7 +71,7 @@ export async function takeBackup(source: BackupSource, place: BackupPlace, type:
       endChain: log.endChain,
       files: [...parts.files, ...log.files],
     };
-    await place.finish(manifest);
+    await retryDiskErrors(source, () => place.finish(manifest));
     return manifest;
   } catch (error) {
     // Why it failed matters more than what it leaves: a folder without a manifest is nothing.
@@ -115,8 +116,12 @@ async function copySnapshot(
     const progress = new SeedProgress(source.clock, (line) => source.onProgress(line), null);
     progress.begin(snapshot.manifest.files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
     for (const { name, sizeBytes } of snapshot.manifest.files) {
-      const onRead = (bytes: number): void => progress.add(bytes, 0);
-      files.push(await place.write(id, name, readInChunks(snapshot, { name, sizeBytes, onRead })));
+      let countedBytes = 0;
+      const onRead = (endByte: number): void => {
+        progress.add(Math.max(0, endByte - countedBytes), 0);
+        countedBytes = Math.max(countedBytes, endByte);
+      };
+      files.push(await writeFile(source, place, id, name, () => readInChunks(snapshot, { name, sizeBytes, onRead })));
     }
     return { startLsn: snapshot.manifest.lsn, files };
   } finally {
@@ -124,9 +129,33 @@ async function copySnapshot(
   }
 }
 
+/** Writes the file again after an error of the backup's disk. An error of the copy's own disk ends the backup. */
+async function writeFile(
+  source: BackupSource,
+  place: BackupPlace,
+  id: string,
+  name: string,
+  read: () => AsyncIterable<Buffer> | Iterable<Buffer>,
+): Promise<BackupFile> {
+  let isReadable = true;
+  async function* chunks(): AsyncGenerator<Buffer> {
+    try {
+      yield* read();
+    } catch (error) {
+      isReadable = false;
+      throw error;
+    }
+  }
+  return await retryDiskErrors(
+    source,
+    () => place.write(id, name, chunks()),
+    () => isReadable,
+  );
+}
+
 async function* readInChunks(
   snapshot: SeedSnapshot,
-  { name, sizeBytes, onRead }: { name: string; sizeBytes: number; onRead: (bytes: number) => void },
+  { name, sizeBytes, onRead }: { name: string; sizeBytes: number; onRead: (endByte: number) => void },
 ): AsyncGenerator<Buffer> {
   const check = PackCheck.of(name);
   for (let position = 0; position < sizeBytes; position += replicationLimits.seedChunkBytes) {
@@ -134,7 +163,7 @@ async function* readInChunks(
     const chunk = await snapshot.read(name, position, length);
     check?.add(chunk);
     yield chunk;
-    onRead(length);
+    onRead(position + length);
   }
   check?.finish();
 }
@@ -154,7 +183,10 @@ async function copyLog(source: BackupSource, place: BackupPlace, id: string, sta
   const totalBytes = source.reader.sizeBytesUpTo(first, limitLsn);
   const progress = new ByteProgress(source.clock, totalBytes, (line) => source.onProgress(line));
   for (let file = await items.nextFile(); file !== undefined; file = await items.nextFile()) {
-    const written = await place.write(id, `log/${closedName(file.generation)}`, file.chunks);
+    // The log is read only once, so a retry needs this file in memory.
+    const chunks: Buffer[] = [];
+    for await (const chunk of file.chunks) chunks.push(Buffer.from(chunk));
+    const written = await writeFile(source, place, id, `log/${closedName(file.generation)}`, () => chunks);
     files.push(written);
     progress.add(written.sizeBytes);
   }

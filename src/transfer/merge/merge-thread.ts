@@ -29,8 +29,17 @@ export type FromThread =
   | { readonly problem: ToldProblem };
 export type ToThread = { readonly answer: Uint8Array } | { readonly problem: ToldProblem };
 
-/** Between two attempts: a failover takes seconds. */
-const REST_MS = 1_000;
+const FIRST_PAUSE_MS = 1_000;
+const PAUSE_GROWTH = 1.25;
+const LONGEST_PAUSE_MS = 60_000;
+
+/**
+ * The pause after `failures` requests in a row have failed. A failover takes seconds. But an export or a restore that
+ * gives up loses what it has prepared, so its 30 attempts last a quarter of an hour: long enough for a node to restart.
+ */
+export function pauseAfter(failures: number): number {
+  return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * PAUSE_GROWTH ** Math.max(0, failures - 1));
+}
 
 /** To be called once, as what the thread is for. */
 export async function runThread(
@@ -38,18 +47,20 @@ export async function runThread(
 ): Promise<void> {
   const port = present(parentPort, 'This runs in a thread');
   const tell = (message: FromThread): void => port.postMessage(message);
+  let failures = 0;
   /** One question at a time. */
   const ask = async (method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer> => {
     const answered = deferred<ToThread>();
     port.once('message', (message: ToThread) => answered.resolve(message));
     tell({ method, body, timeoutMs });
     const answer = await answered.promise;
+    failures = 'answer' in answer ? 0 : failures + 1;
     if ('answer' in answer) return Buffer.from(answer.answer);
     const { code, message, temporary } = answer.problem;
     throw new Problem(code, message, { temporary });
   };
   try {
-    tell({ result: await work({ ask, rest: () => pause(REST_MS) }, (progress) => tell({ progress })) });
+    tell({ result: await work({ ask, rest: () => pause(pauseAfter(failures)) }, (progress) => tell({ progress })) });
   } catch (error) {
     if (!isProblem(error)) throw error;
     tell({ problem: { code: error.code, message: messageOf(error), temporary: error.temporary } });

@@ -3,12 +3,14 @@
  * everything behind it cut at the point, and the log replayed. Every file is held against its checksum before it is
  * used, every record against its chain. The folder appears under its name only when it is finished.
  */
-import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import { openBackupFolder } from '../../host/disk/backup-folder.ts';
 import { FileSystemDisk } from '../../host/disk/disk.ts';
+import { inOurWords } from '../../host/disk/disk-problem.ts';
 import { freshFolder } from '../../host/disk/folders.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import {
@@ -22,6 +24,7 @@ import {
 } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
 import { type BackupManifest, planRestore } from '../../replication/backup/backup-manifest.ts';
+import { retryDiskErrors } from '../../replication/backup/disk-retries.ts';
 import { type RestorePoint, TimeSearch } from '../../replication/backup/time-search.ts';
 import { checkedDigest, damagedBackup, replayCopy } from './replay-copy.ts';
 
@@ -54,16 +57,19 @@ export async function assembleCopy(options: AssembleOptions): Promise<AssembledC
   const last = chain.at(-1);
   if (full === undefined || last === undefined) throw new Problem('BackupMissing', `Cannot restore: ${from} is empty.`);
   const folder = openBackupFolder(resolve(from), machineClock);
+  const retried = (step: () => Promise<void>) =>
+    retryDiskErrors({ clock: machineClock, onProgress }, () => step().catch(inOurWords(`restore from ${from}`)));
   for (const backup of chain) {
     onProgress(`checking ${backup.id}`);
-    for (const file of backup.files) await folder.check(backup.id, file);
+    for (const file of backup.files) await retried(() => folder.check(backup.id, file));
   }
   mkdirSync(join(target.temporary, 'packs'), { recursive: true, mode: 0o700 });
   onProgress(`restoring the database of ${full.id}`);
   for (const { name } of full.files) {
-    if (!name.startsWith('log/')) copyFileSync(join(from, full.id, name), join(target.temporary, name));
+    if (!name.startsWith('log/'))
+      await retried(() => copyFile(join(from, full.id, name), join(target.temporary, name)));
   }
-  await writeLog(options, chain, target.temporary);
+  await retried(() => writeLog(options, chain, target.temporary));
   onProgress('replaying the log');
   const { generation } = await replayCopy(target.temporary);
   const { lsn, sha256: digest } = checkedDigest(target.temporary);
