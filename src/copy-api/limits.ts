@@ -96,6 +96,8 @@ export const directoryLimits = {
   maxContentsPerQuestion: 5_000,
   maxImportedMessages: 200,
   maxSubscriptionsPerQuestion: 1_000,
+  /** Each is a commit or two. */
+  maxImportedFolders: 50,
   maxCredentialCharacters: 1_000,
   /** Who may send as one mailbox, beside its owner. */
   maxSendersOfMailbox: 1_000,

@@ -50,6 +50,22 @@ export const messageMethods = {
     ...merging,
     question: v.strictObject({ address, folderNames: list(folderName, limits.maxSubscriptionsPerQuestion) }),
   }),
+  /**
+   * Creates an import's folders and sets their subscriptions; null leaves one as it is. `isRepeated`: an earlier import
+   * has sent this folder with another subscription. The response lists the folders that were refused.
+   */
+  importFolders: defineMethod('import-folders', {
+    ...merging,
+    level: 8,
+    question: v.strictObject({
+      address,
+      folders: list(
+        v.strictObject({ name: folderName, isSubscribed: v.nullable(v.boolean()), isRepeated: v.boolean() }),
+        limits.maxImportedFolders,
+      ),
+    }),
+    answer: v.array(v.object({ name: v.string(), why: v.string() })),
+  }),
   /** What a backup has of a mailbox beside its mail (store/data). The answer is sentences for the administrator. */
   restoreData: defineMethod('restore-mailbox-data', {
     ...merging,

@@ -4,6 +4,7 @@
  * that were delivered once bring along by whom and from where.
  */
 import * as b from '../base/binary.ts';
+import { isProblem, messageOf } from '../base/problem.ts';
 import type { AnswerOf, QuestionOf } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
@@ -47,6 +48,19 @@ export const mergeAnswers: readonly CopyAnswer[] = [
     const parsed = messages.map((message) => ({ ...message, structure: parseMessage(message.bytes) }));
     await store.append(folder.id, parsed);
   }),
+  committed(messageMethods.importFolders, async (store, { address, folders }) => {
+    const { id } = mailboxAt(store, address);
+    const refused: { name: string; why: string }[] = [];
+    for (const folder of folders) {
+      try {
+        await importFolder(store, id, folder);
+      } catch (error) {
+        if (!isProblem(error, 'TooManyFolders') && !isProblem(error, 'FolderNameInvalid')) throw error;
+        refused.push({ name: folder.name, why: messageOf(error) });
+      }
+    }
+    return refused;
+  }),
   committed(messageMethods.restoreData, (store, { address, saved }) =>
     store.data.restore(mailboxAt(store, address).id, saved),
   ),
@@ -84,6 +98,19 @@ export async function folderFor(store: CopyStore, mailbox: number, name: string)
   const made = await store.createFolder(mailbox, name, undefined, undefined, true);
   await store.setSubscribed(mailbox, made.name, true);
   return made;
+}
+
+/** A first import leaves the subscription of a folder that has held mail alone, since its user may have chosen it. */
+async function importFolder(
+  store: CopyStore,
+  mailbox: number,
+  { name, isSubscribed, isRepeated }: QuestionOf<typeof messageMethods.importFolders>['folders'][number],
+): Promise<void> {
+  // The user has deleted or renamed it.
+  if (isRepeated && store.folderByName(mailbox, name) === undefined) return;
+  const folder = await folderFor(store, mailbox, name);
+  if (isSubscribed !== null && (isRepeated || folder.uidNext === 1))
+    await store.setSubscribed(mailbox, folder.name, isSubscribed);
 }
 
 export function encodeImport({ address, folderName, messages }: MessageImport): Buffer {

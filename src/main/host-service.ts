@@ -167,7 +167,11 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     void orders.copyMoves.look(document);
     forgetOldTokens(document, register);
   };
-  const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };
+  const orders = {
+    ...mailboxOrders({ ...common, logger }),
+    notes,
+    copyMoves: openCopyMoves(parts, copies, () => admin),
+  };
   const served = { ...common, ...orders, keptRegister, frontEnds, onChanged: onSeen, clock: machineClock, logger };
   const admin: AdminService = new AdminService({ ...served, addresses, local });
   const edited = openEdited(parts, hostList, admin);
@@ -304,11 +308,12 @@ function mailboxOrders({
   dataFolder,
   register,
   network,
-}: Pick<AdminServiceOptions, 'dataFolder' | 'register' | 'network'>) {
+  logger,
+}: Pick<AdminServiceOptions, 'dataFolder' | 'register' | 'network'> & { readonly logger: Logger }) {
   const common = { dataFolder, register, network, clock: machineClock };
   return {
     mailboxRestores: new MailboxRestores(common),
-    mailboxImports: new MailboxImports(common),
+    mailboxImports: new MailboxImports({ ...common, logger }),
     mailboxMoves: new MailboxMoves(common),
   };
 }

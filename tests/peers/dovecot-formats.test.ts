@@ -11,6 +11,7 @@ import { hasProgram } from '../../scripts/peers.ts';
 import { FLAG_FLAGGED } from '../../src/mail/flags.ts';
 import { handlersOver } from '../../src/mailbox/testing/handlers.ts';
 import { makeMailbox, makeWorld } from '../../src/store/testing/store-world.ts';
+import { Downloads } from '../../src/transfer/import/downloads.ts';
 import { MailSearch, readFound } from '../../src/transfer/import/found-mail.ts';
 import { ImapMail } from '../../src/transfer/import/imap-mail.ts';
 import { importMail } from '../../src/transfer/import/import-mail.ts';
@@ -47,7 +48,7 @@ async function bring(
     Buffer.from((await handlers[method]?.(Buffer.from(body), '')) ?? []);
   const account = { host: '127.0.0.1', port, isTls: false, user: ANNA, ...login, acceptsAnyCertificate: false };
   const readBefore = new ReadBefore(join(root, 'known.json'));
-  const mail = new ImapMail(account, { folder: join(root, 'fetched'), readBefore });
+  const mail = new ImapMail(account, { downloads: new Downloads(join(root, 'fetched')), readBefore });
   try {
     await mail.open(() => undefined);
     const target = { address: ANNA, targetFolder: null };

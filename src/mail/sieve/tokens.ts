@@ -10,6 +10,9 @@ export interface Token {
   /** Words and tags in lower case, without the colon; numbers in digits. */
   readonly text: string;
   readonly line: number;
+  /** Offsets in the script without its byte-order mark, and with LF for CR LF. */
+  readonly start: number;
+  readonly end: number;
 }
 
 const WORD = /:?[a-z_]\w*/iy;
@@ -47,6 +50,12 @@ export class Tokens {
 
   #read(): Token {
     this.#skipBlanks();
+    const start = this.#position;
+    const { kind, text, line } = this.#token();
+    return { kind, text, line, start, end: this.#position };
+  }
+
+  #token(): Omit<Token, 'start' | 'end'> {
     const line = this.#line;
     const first = this.#text.charAt(this.#position);
     if (first === '') return { kind: 'end', text: '', line };

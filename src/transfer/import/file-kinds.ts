@@ -9,7 +9,7 @@ export const COMPANIONS =
   /^\.|\.(msf|dat|lock|index|cache|log|sqlite|db|plist|emlxpart|cmeta|svbin)$|^(dovecot[.-]|cyrus\.|Envelope Index|table_of_contents$|desktop\.ini$|filterlog\.html$)/i;
 
 const OUTLOOK = 'an Outlook data file: let Outlook copy it to the mailbox, or convert it to mbox with readpst';
-const BY_IMAP = 'import from its server, with -From imaps://';
+export const BY_IMAP = 'import from its server, with -From imaps://';
 
 const BY_BEGINNING: readonly (readonly [RegExp, string])[] = [
   [/^!BDN/, OUTLOOK],

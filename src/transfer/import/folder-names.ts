@@ -26,8 +26,16 @@ export function folderNameOf(levels: readonly string[]): string | undefined {
 export function maildirLevels(name: string): readonly string[] {
   if (KMAIL_BELOW.test(name)) return [levelOfFile(name)];
   const levels = name.startsWith('.') ? name.split('.').filter((level) => level !== '') : [name];
-  // In modified UTF-7 or, as some write it, in UTF-8. Dovecot writes a dot within a name as the standard would not.
-  return levels.map((level) => decodeModifiedUtf7(level.replaceAll('&AC4-', '.')) ?? level);
+  return levels.map(serverLevel);
+}
+
+/**
+ * One level as a server writes it: in modified UTF-7 or in UTF-8. A dot within it is `&AC4-`, which the standard does
+ * not allow, or `\2e` with Dovecot's listescape.
+ */
+export function serverLevel(level: string): string {
+  const plain = level.replace(/\\(2e|2f|5c|7e)/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return decodeModifiedUtf7(plain.replaceAll('&AC4-', '.')) ?? plain;
 }
 
 /** What is below KMail's folder `Work` lies in `.Work.directory`. */

@@ -3,7 +3,7 @@
  * no message, or cannot be read, is named with the reason and keeps nothing else from being read. Nothing is changed.
  */
 import { statSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { crc32 } from '../../base/checksum.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
@@ -18,7 +18,10 @@ import type { OldMessage } from './import-mail.ts';
 import { type MailFile, MailFiles } from './mail-files.ts';
 import { isMaildirName } from './maildir.ts';
 import { beginningOf, type KeptMail, rangesOf, readPart, readSingle, withFile } from './message-files.ts';
+import { OldNames } from './old-names.ts';
 import { isSieveName, SieveFiles } from './sieve-files.ts';
+import type { SourceFolder } from './source-folders.ts';
+import { subscribedIn } from './subscription-files.ts';
 import { Tally, TOO_LARGE } from './tally.ts';
 
 export interface FoundMessage extends OldMessage {
@@ -29,9 +32,13 @@ export interface FoundMessage extends OldMessage {
 
 const READ: Marks = { flags: FLAG_SEEN, keywords: [], isGone: false };
 const UNREAD: Marks = { ...READ, flags: 0 };
+/** Dovecot, UW IMAP and Pine keep a folder's UIDs in a first message that they never show. */
+const FOLDER_DATA = /^Subject: DON'T DELETE THIS MESSAGE -- FOLDER INTERNAL DATA\r?$/m;
 
 export class MailSearch extends Tally {
   readonly messages: FoundMessage[] = [];
+  /** All of them, also the empty ones. */
+  folders: SourceFolder[] = [];
   readonly scripts = new SieveFiles();
   readonly #onFile: () => void;
   /** Takeout's file for each label has a message with all its labels: in which file it was first. */
@@ -45,14 +52,40 @@ export class MailSearch extends Tally {
 
   /** Problem('SourceMissing') */
   search(root: string): void {
-    new MailFiles(this, this.scripts, (file) => {
+    const onFile = (file: MailFile): void => {
       try {
         this.#file(file);
       } catch (error) {
         this.passOver(file.path, messageOf(error));
       }
       this.#onFile();
-    }).walk(root);
+    };
+    const onFolder = (levels: readonly string[], path: string): void => this.#folder(levels, path);
+    const top = new MailFiles(this, this.scripts, { onFile, onFolder }).walk(root);
+    if (top !== undefined) this.#subscribe(top.store, top.home);
+  }
+
+  #folder(levels: readonly string[], path: string): void {
+    const folderName = folderNameOf(levels);
+    if (folderName !== undefined) this.folders.push({ folderName, path });
+  }
+
+  #subscribe(store: string, home: string): void {
+    try {
+      const names = new OldNames(
+        this.folders.map(({ folderName }) => folderName),
+        this.scripts.layout,
+      );
+      const subscribed = subscribedIn(store, names) ?? subscribedIn(home, names);
+      if (subscribed === undefined) return;
+      this.folders = this.folders.map((folder) =>
+        folder.path?.startsWith(join(store, '/')) === true
+          ? { ...folder, isSubscribed: subscribed.has(folder.folderName) }
+          : folder,
+      );
+    } catch (error) {
+      this.remark(store, `its subscriptions were not imported: ${messageOf(error)}`);
+    }
   }
 
   #file(file: MailFile): void {
@@ -63,6 +96,7 @@ export class MailSearch extends Tally {
     if (beginsAsMbox(beginning)) return isOne || /\.eml$/i.test(name) ? this.#single(file) : this.#mbox(file);
     const isMessage = looksLikeMessage(bytes);
     if (isSieveName(name) && !isMessage) return this.scripts.addFile(file.path);
+    if (file.isInHome === true && !/\.(eml|mbox|pst)$/i.test(name)) return;
     const isPacked = isCompressed(bytes) && (file.part !== undefined || /\.eml\.\w+$/i.test(name));
     const other = isMessage || isPacked ? undefined : otherFormatOf(name, beginning);
     if (other !== undefined) return this.passOver(file.path, other);
@@ -79,12 +113,18 @@ export class MailSearch extends Tally {
       const ranges = rangesOf(file);
       if (ranges.length === 0) return mayBeOne ? this.#single(found) : this.passOver(path, 'no message is in it');
       this.inSource += ranges.length;
+      let isLabelled = false;
       const unmarked: number[] = [];
       let isMarking = false;
       for (const [index, range] of ranges.entries()) {
         const place = `${path}, message ${index + 1}`;
         try {
           const mail = readPart(file, range);
+          isLabelled ||= mail.folders !== undefined;
+          if (index === 0 && isFolderData(mail.bytes)) {
+            this.inSource -= 1;
+            continue;
+          }
           const next = this.messages.length;
           this.#add({ path, range, place }, mail, levels);
           if (mail.marks === undefined && this.messages.length > next) unmarked.push(next);
@@ -93,6 +133,7 @@ export class MailSearch extends Tally {
           this.leaveOut(place, messageOf(error));
         }
       }
+      if (!isLabelled) this.#folder(levels, path);
       // mutt, Dovecot and readpst write no Status into mail that is new.
       for (const index of isMarking ? unmarked : [])
         this.messages[index] = { ...(this.messages[index] as FoundMessage), flags: 0 };
@@ -134,6 +175,10 @@ export class MailSearch extends Tally {
     this.#labelled.set(key, first);
     return first !== path;
   }
+}
+
+function isFolderData(bytes: Buffer): boolean {
+  return FOLDER_DATA.test(bytes.toString('latin1', 0, bytes.indexOf('\r\n\r\n')));
 }
 
 function faultOf({ bytes, marks }: KeptMail): string | undefined {

@@ -9,6 +9,7 @@ export interface OldFolder {
   readonly folderName: string | undefined;
   /** It shows again what lies in other folders, and perhaps more: Gmail's archived mail is in All Mail alone. */
   readonly isView: boolean;
+  readonly isSubscribed: boolean;
 }
 
 /** RFC 6154 and RFC 8457, and the words of Gmail's XLIST. */
@@ -23,7 +24,12 @@ export function oldFolders(listed: readonly ListResponse[]): readonly OldFolder[
     .toSorted((one, other) => rankOf(one) - rankOf(other))
     .map((box) => {
       const isView = rankOf(box) > 0;
-      return { box: box.path, folderName: isView ? 'Archive' : folderNameOf(levelsOf(box)), isView };
+      return {
+        box: box.path,
+        folderName: isView ? 'Archive' : folderNameOf(levelsOf(box)),
+        isView,
+        isSubscribed: box.subscribed === true,
+      };
     });
 }
 

@@ -10,6 +10,7 @@ import { isProblem } from '../../base/problem.ts';
 import { FLAG_FLAGGED } from '../../mail/flags.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { makeMailbox, makeWorld as makeStore, newMessage } from '../../store/testing/store-world.ts';
+import { Downloads } from './downloads.ts';
 import { ImapMail } from './imap-mail.ts';
 import { importMail } from './import-mail.ts';
 import { ReadBefore } from './read-before.ts';
@@ -40,7 +41,10 @@ test('imap mail: everything comes once, with folders, flags and dates; what is n
   const run = async (readBefore = 'known.json', password = 'secret') => {
     const account = { host: '127.0.0.1', port, isTls: false, user: USER, password, acceptsAnyCertificate: false };
     const folder = join(root, 'fetched');
-    const mail = new ImapMail(account, { folder, readBefore: new ReadBefore(join(root, readBefore)) });
+    const mail = new ImapMail(account, {
+      downloads: new Downloads(folder),
+      readBefore: new ReadBefore(join(root, readBefore)),
+    });
     fetched.length = 0;
     try {
       await mail.open((line) => fetched.push(line));
@@ -115,7 +119,10 @@ test('imap mail: the old server breaks off anywhere: said, and never taken for a
   };
   const readBefore = join(root, 'cut.json');
   const read = async (): Promise<number> => {
-    const mail = new ImapMail(account, { folder: join(root, 'cut'), readBefore: new ReadBefore(readBefore) });
+    const mail = new ImapMail(account, {
+      downloads: new Downloads(join(root, 'cut')),
+      readBefore: new ReadBefore(readBefore),
+    });
     try {
       await mail.open(() => undefined);
       return mail.messages.length;
@@ -143,7 +150,10 @@ test('imap mail: the old server breaks off anywhere: said, and never taken for a
 test('imap mail: a token for a server that takes none: said with what to give', async (context) => {
   const port = await listen(context, await makeWorld());
   const account = { host: '127.0.0.1', port, isTls: false, user: USER, accessToken: 'x', acceptsAnyCertificate: false };
-  const mail = new ImapMail(account, { folder: join(root, 'x'), readBefore: new ReadBefore(join(root, 'x.json')) });
+  const mail = new ImapMail(account, {
+    downloads: new Downloads(join(root, 'x')),
+    readBefore: new ReadBefore(join(root, 'x.json')),
+  });
   context.after(() => mail.close());
   await assert.rejects(
     mail.open(() => undefined),
@@ -153,7 +163,10 @@ test('imap mail: a token for a server that takes none: said with what to give', 
 
 test('imap mail: nobody is there: said with what to check', async () => {
   const account = { host: '127.0.0.1', port: 1, isTls: false, user: USER, password: 'x', acceptsAnyCertificate: false };
-  const mail = new ImapMail(account, { folder: join(root, 'x'), readBefore: new ReadBefore(join(root, 'x.json')) });
+  const mail = new ImapMail(account, {
+    downloads: new Downloads(join(root, 'x')),
+    readBefore: new ReadBefore(join(root, 'x.json')),
+  });
   await assert.rejects(
     mail.open(() => undefined),
     (error) => isProblem(error, 'SourceUnreachable'),

@@ -1,12 +1,10 @@
 /**
  * The mail of one user on another IMAP server, as a source to merge from. It is only read there: folders are opened for
- * reading, and no flag changes. What this host has not read before is fetched into a folder of its own first, because
+ * reading, and no flag changes. What this host has not read before is downloaded first (downloads.ts), because
  * only its bytes say whether the mailbox has it.
  *
  * A server's OK proves nothing: what comes is held against what was asked for, and that against the folder's EXISTS.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { FetchMessageObject, ImapFlow } from 'imapflow';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -14,18 +12,21 @@ import { addKeywords, parseFlag } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';
 import { mendedContent } from '../../mail/message/mended-content.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+import type { Downloads } from './downloads.ts';
 import { type OldFolder, oldFolders, showsAll } from './imap-folders.ts';
 import type { OldMail, OldMessage } from './import-mail.ts';
 import { importLimits } from './limits.ts';
-import { type ImapAccount, lost, OldServer } from './old-server.ts';
+import { type ImapAccount, OldServer } from './old-server.ts';
 import { progressLine } from './progress-line.ts';
 import type { KnownContent, ReadBefore } from './read-before.ts';
+import type { SourceFolder } from './source-folders.ts';
 import { Tally, TOO_LARGE } from './tally.ts';
 
 interface RemoteMessage extends OldMessage {
   readonly box: string;
   readonly uid: number;
-  readonly path: string | undefined;
+  /** Its place on the server, under which it is downloaded and remembered. */
+  readonly key: string;
 }
 
 /** One folder as it was listed. */
@@ -45,26 +46,24 @@ const STAND_IN = /^Subject: Retrieval using the IMAP4 protocol failed for the fo
 
 export class ImapMail implements OldMail<RemoteMessage> {
   readonly messages: RemoteMessage[] = [];
+  readonly folders: SourceFolder[] = [];
   readonly tally = new Tally();
   readonly #server: OldServer;
-  readonly #folder: string;
+  readonly #downloads: Downloads;
   readonly #readBefore: ReadBefore;
   /** Gmail's X-GM-MSGID or EMAILID (RFC 8474) of what was listed: a view's message is known without its bytes. */
   readonly #ids = new Set<string>();
-  #fetched = 0;
   /** The server's losses when it last sent a message, or a folder was begun. */
   #lossesBefore = 0;
 
-  /** `folder`: for what is fetched; whoever gave it removes it. */
-  constructor(account: ImapAccount, { folder, readBefore }: { folder: string; readBefore: ReadBefore }) {
-    this.#folder = folder;
+  constructor(account: ImapAccount, { downloads, readBefore }: { downloads: Downloads; readBefore: ReadBefore }) {
+    this.#downloads = downloads;
     this.#readBefore = readBefore;
     this.#server = new OldServer(account);
   }
 
   /** Problem('SourceUnreachable' | 'SourceRefused' | 'SourceLost' | 'SourceChanged') */
   async open(onProgress: (line: string) => void): Promise<void> {
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     const client = await this.#server.connect();
     try {
       // All folders are counted first, so that the time left is that of the whole account.
@@ -73,21 +72,23 @@ export class ImapMail implements OldMail<RemoteMessage> {
       await this.#fetchAll(folders, onProgress);
       this.#gather(folders);
     } catch (error) {
-      throw isProblem(error) ? error : lost(error);
+      throw isProblem(error) ? error : this.#server.lost(error);
     } finally {
       this.#readBefore.save();
     }
   }
 
-  async read({ box, uid, path }: RemoteMessage): Promise<Buffer> {
-    if (path !== undefined) return readFileSync(path);
-    let bytes: Buffer | undefined;
+  async read({ box, uid, key, internalDateMs }: RemoteMessage): Promise<Buffer> {
+    const kept = this.#downloads.read(key);
+    if (kept !== undefined) return kept;
+    let bytes = undefined as Buffer | undefined;
     const why = await this.#server.attempt(box, async (client) => {
       const message = await client.fetchOne(String(uid), { source: true }, { uid: true });
       const source = message ? message.source : undefined;
       if (source?.length) bytes = mendedContent(source);
     });
     if (bytes === undefined) throw new Error(unreadable(why));
+    this.#downloads.keep(key, contentOf(bytes, internalDateMs), bytes);
     return bytes;
   }
 
@@ -107,8 +108,8 @@ export class ImapMail implements OldMail<RemoteMessage> {
   }
 
   /** Nothing when it cannot be read. */
-  async #list({ box, folderName, isView }: OldFolder): Promise<readonly Listed[]> {
-    const { listings, exists, uidValidity, why } = await this.#listingOf(box);
+  async #list({ box, folderName, isView, isSubscribed }: OldFolder): Promise<readonly Listed[]> {
+    const { listings, exists, uidValidity, uidNext, why } = await this.#listingOf(box);
     if (exists === undefined || folderName === undefined) {
       const reason = exists === undefined ? `the old server cannot open it: ${why}` : 'no folder can be called so';
       this.tally.passOver(box, reason, exists ?? 1);
@@ -117,26 +118,38 @@ export class ImapMail implements OldMail<RemoteMessage> {
     const unlisted = exists - listings.length;
     if (unlisted > 0)
       this.tally.passOver(box, `the old server does not list ${unlisted} of its ${exists} messages`, unlisted);
-    const folder: Listed = { box, folderName, isView, uidValidity, uids: [], messages: [] };
+    const folder: Listed = { box, folderName, isView, isSubscribed, uidValidity, uids: [], messages: [] };
+    if (!isView) this.folders.push({ folderName, isSubscribed, uidValidity: Number(uidValidity), uidNext });
     for (const { uid, flags, size = 0, emailId } of listings) {
       if (isView && emailId !== undefined && this.#ids.has(emailId)) continue;
       if (emailId !== undefined) this.#ids.add(emailId);
       this.tally.inSource += 1;
-      const known = flags && this.#readBefore.get(keyOf(folder, uid));
+      const known = flags && this.#known(keyOf(folder, uid));
       if (size > MAX_MESSAGE_BYTES) this.tally.leaveOut(placeOf(box, uid), TOO_LARGE);
       else if (known === undefined) folder.uids.push(uid);
-      else folder.messages.push(remoteMessage(folder, { uid, flags }, known, undefined));
+      else folder.messages.push(remoteMessage(folder, { uid, flags }, known));
     }
     return [folder];
+  }
+
+  /** A run that was killed has left downloads that it has not noted. */
+  #known(key: string): KnownContent | undefined {
+    const downloaded = this.#downloads.get(key);
+    if (downloaded !== undefined) this.#readBefore.note(key, downloaded);
+    return this.#readBefore.get(key);
   }
 
   /** `exists`: undefined when it cannot be opened. */
   async #listingOf(box: string) {
     const found = new Map<number, Listing>();
-    const state: { exists: number | undefined; uidValidity: bigint } = { exists: undefined, uidValidity: 0n };
+    const state: { exists: number | undefined; uidValidity: bigint; uidNext?: number } = {
+      exists: undefined,
+      uidValidity: 0n,
+    };
     const ask = async (client: ImapFlow, query: object): Promise<void> => {
       if (client.mailbox === false) return;
-      Object.assign(state, { exists: client.mailbox.exists, uidValidity: client.mailbox.uidValidity });
+      const { exists, uidValidity, uidNext } = client.mailbox;
+      Object.assign(state, { exists, uidValidity, uidNext });
       if (client.mailbox.exists === 0) return;
       for await (const listing of client.fetch('1:*', { uid: true, ...query }))
         if (listing.uid > 0) found.set(listing.uid, { ...found.get(listing.uid), ...listing });
@@ -179,7 +192,10 @@ export class ImapMail implements OldMail<RemoteMessage> {
       if (left.delete(first)) this.tally.leaveOut(placeOf(folder.box, first), unreadable(why));
     }
     for (const uid of left)
-      this.tally.leaveOut(placeOf(folder.box, uid), 'the old server closes every connection: run the command again');
+      this.tally.leaveOut(
+        placeOf(folder.box, uid),
+        `the old server closes every connection${this.#server.farewell}: run the command again`,
+      );
   }
 
   /** What comes is taken out of `left`. */
@@ -201,27 +217,29 @@ export class ImapMail implements OldMail<RemoteMessage> {
     if (bytes.length > MAX_MESSAGE_BYTES) return this.tally.leaveOut(place, TOO_LARGE);
     if (STAND_IN.test(bytes.toString('latin1', 0, Math.min(bytes.indexOf('\r\n\r\n'), importLimits.beginningBytes))))
       return this.tally.leaveOut(place, 'Exchange cannot convert it for IMAP: copy it with Outlook');
-    const path = join(this.#folder, String(++this.#fetched));
-    writeFileSync(path, bytes, { mode: 0o600 });
-    const internalDateMs = new Date(message.internalDate ?? 0).getTime() || 0;
-    const content = { sizeBytes: bytes.length, crc32: crc32(bytes), internalDateMs };
+    const content = contentOf(bytes, new Date(message.internalDate ?? 0).getTime() || 0);
+    this.#downloads.keep(keyOf(folder, message.uid), content, bytes);
     this.#readBefore.note(keyOf(folder, message.uid), content);
-    folder.messages.push(remoteMessage(folder, message, content, path));
+    folder.messages.push(remoteMessage(folder, message, content));
   }
 
   /** Of a view only what no folder before it has. */
   #gather(folders: readonly Listed[]): void {
     const seen = new Set<string>();
-    const contentOf = (each: KnownContent): string => `${each.sizeBytes} ${each.crc32} ${each.internalDateMs}`;
+    const identityOf = (each: KnownContent): string => `${each.sizeBytes} ${each.crc32} ${each.internalDateMs}`;
     for (const { messages, isView } of folders) {
-      const own = isView ? messages.filter((message) => !seen.has(contentOf(message))) : messages;
+      const own = isView ? messages.filter((message) => !seen.has(identityOf(message))) : messages;
       this.tally.inSource -= messages.length - own.length;
       for (const message of own.toSorted((one, other) => one.uid - other.uid)) {
-        seen.add(contentOf(message));
+        seen.add(identityOf(message));
         this.messages.push(message);
       }
     }
   }
+}
+
+function contentOf(bytes: Buffer, internalDateMs: number): KnownContent {
+  return { sizeBytes: bytes.length, crc32: crc32(bytes), internalDateMs };
 }
 
 function unreadable(why: string | undefined): string {
@@ -238,14 +256,14 @@ function keyOf({ uidValidity, box }: Listed, uid: number): string {
 }
 
 function remoteMessage(
-  { box, folderName }: Listed,
+  folder: Listed,
   { uid, flags: names }: { readonly uid: number; readonly flags?: ReadonlySet<string> | undefined },
   content: KnownContent,
-  path: string | undefined,
 ): RemoteMessage {
+  const { box, folderName } = folder;
   const known = [...(names ?? [])].flatMap((name) => parseFlag(name) ?? []);
   const flags = known.reduce((all, flag) => (flag.kind === 'system' ? all | flag.bit : all), 0);
   const words = known.flatMap((flag) => (flag.kind === 'keyword' ? flag.keyword : []));
   const keywords = addKeywords([], words).slice(0, MAX_KEYWORDS);
-  return { box, uid, path, place: placeOf(box, uid), folderName, flags, keywords, ...content };
+  return { box, uid, key: keyOf(folder, uid), place: placeOf(box, uid), folderName, flags, keywords, ...content };
 }

@@ -6,7 +6,9 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import { normaliseMailboxName } from '../../mail/mailbox-name.ts';
 import { MailboxMerger, type MergePort, type MergeTarget, type SourceMessage } from '../merge/merge-mailbox.ts';
 import { folderOf } from '../merge/merge-plan.ts';
+import { ImportedBefore } from './imported-before.ts';
 import type { SieveFiles } from './sieve-files.ts';
+import { bringFolders, type SourceFolder } from './source-folders.ts';
 import type { LeftOut, Tally } from './tally.ts';
 
 export interface OldMessage extends SourceMessage {
@@ -16,6 +18,8 @@ export interface OldMessage extends SourceMessage {
 
 export interface OldMail<M extends OldMessage> {
   readonly messages: readonly M[];
+  /** Also the empty ones. A folder that has messages may be missing here. */
+  readonly folders?: readonly SourceFolder[];
   readonly tally: Tally;
   readonly scripts?: SieveFiles;
   /** Problem('SourceLost') ends the import; any other error is this message's alone. */
@@ -37,8 +41,11 @@ export async function importMail<M extends OldMessage>(
   target: MergeTarget,
   port: MergePort,
   onProgress: (line: string) => void,
+  before = new ImportedBefore(),
 ): Promise<ImportResult> {
-  const { tally } = source;
+  const { tally, folders = [] } = source;
+  const run = { target, port, tally, before };
+  await bringFolders(folders, run);
   const brought = new Set<string>();
   const failed = new Map<string, string>();
   const fitting = source.messages.filter((message) => {
@@ -60,7 +67,10 @@ export async function importMail<M extends OldMessage>(
   // A batch is of one folder, and labels take turns in a file.
   const messages = [...Map.groupBy(fitting, ({ folderName }) => folderName).values()].flat();
   await new MailboxMerger({ messages, subscriptions: [], read }, target, port).run(onProgress);
-  await source.scripts?.bring(target, port, tally);
+  await source.scripts?.bring(
+    [...folders, ...source.messages].map(({ folderName }) => folderName),
+    run,
+  );
   for (const [place, why] of failed) tally.leaveOut(place, why, brought.has(place) ? 0 : 1);
   const places = new Set(source.messages.map(({ place }) => place));
   const alreadyThere = [...places].filter((place) => !brought.has(place) && !failed.has(place)).length;

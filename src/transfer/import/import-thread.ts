@@ -5,10 +5,13 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { runThread } from '../merge/merge-thread.ts';
+import { Downloads } from './downloads.ts';
 import { type FoundMessage, MailSearch, readFound } from './found-mail.ts';
 import { type ImportResult, importMail, type OldMail, type OldMessage } from './import-mail.ts';
+import { ImportedBefore } from './imported-before.ts';
 import { importLimits } from './limits.ts';
 import { progressLine } from './progress-line.ts';
 import { ReadBefore } from './read-before.ts';
@@ -19,6 +22,8 @@ export type ImportOrder = QuestionOf<typeof transferMethods.importMailbox>;
 export interface ImportPlaces {
   readonly fetched: string;
   readonly readBefore: string;
+  /** Undefined below format level 8, where a mailbox cannot be told from an earlier one with its address. */
+  readonly importedBefore: string | undefined;
   readonly report: string;
 }
 
@@ -28,18 +33,24 @@ await runThread(async (port, onProgress) => {
     const startMs = performance.now();
     const describe = (brought: number, missing: number): string =>
       progressLine(brought, missing, performance.now() - startMs);
-    return withShortReport(await importMail(source, target, { ...port, describe }, onProgress), places.report);
+    const before = new ImportedBefore(places.importedBefore);
+    return withShortReport(await importMail(source, target, { ...port, describe }, onProgress, before), places.report);
   };
   if ('path' in from) return merge(findMail(from.path, onProgress));
   // Whoever reads files does not need the client.
   const { ImapMail } = await import('./imap-mail.ts');
-  const mail = new ImapMail(from.account, { folder: places.fetched, readBefore: new ReadBefore(places.readBefore) });
+  const downloads = new Downloads(places.fetched);
+  const mail = new ImapMail(from.account, { downloads, readBefore: new ReadBefore(places.readBefore) });
   try {
     await mail.open(onProgress);
     return await merge(mail);
+  } catch (error) {
+    if (!isProblem(error) || downloads.count === 0 || error.code === 'MailboxNotFound') throw error;
+    const days = importLimits.downloadsKeptMs / 86_400_000;
+    const kept = `This host keeps the ${downloads.count} downloaded messages for ${days} days, and will not download them again.`;
+    throw new Problem(error.code, `${error.message} ${kept}`, { temporary: error.temporary });
   } finally {
     mail.close();
-    rmSync(places.fetched, { recursive: true, force: true });
   }
 });
 
@@ -50,7 +61,8 @@ function findMail(path: string, onProgress: (line: string) => void): OldMail<Fou
     if (files % importLimits.progressFiles === 0) onProgress(`${files} files read`);
   });
   search.search(path);
-  return { messages: search.messages, tally: search, scripts: search.scripts, read: readFound };
+  const { messages, folders, scripts } = search;
+  return { messages, folders, scripts, tally: search, read: readFound };
 }
 
 function withShortReport(result: ImportResult, path: string): ImportResult {

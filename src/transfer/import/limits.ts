@@ -10,12 +10,22 @@ export const importLimits = {
   separatorBytes: 512,
   /** Of a field with labels. */
   labelsBytes: 64 * 1024,
+  /** Of a list of subscribed folders. */
+  subscriptionsBytes: 4 * 1024 * 1024,
+  /** Sieve scripts that are read from one source. */
+  scriptFiles: 100,
   /** For another program to unpack one message. */
   unpackMs: 60_000,
   /** Messages that one FETCH asks for. */
   fetchedAtOnce: 100,
   /** Connections that are lost one after the other with no message between; then a folder is given up. */
   lossesInARow: 1_000,
+  /** The downloads of an interrupted import are removed when no run has used them for this long. */
+  downloadsKeptMs: 14 * 86_400_000,
+  /** Between two looks at such downloads. */
+  sweepEveryMs: 60_000,
+  /** Downloads leave this much of the disk free. Below half of it, those of interrupted imports are removed. */
+  reservedBytes: 512 * 1024 * 1024,
   /** Lines of the report in the command's answer; a longer one is also written to a file. */
   reportedLines: 10_000,
   /** Between two lines of progress. */

@@ -1,19 +1,33 @@
 /**
  * The files below a directory, each with the folder that it stands for in the layout of its program: Maildirs with
  * dots or with directories for levels, the trees of Thunderbird, Apple Mail and readpst, and any of them below each
- * other. Every directory is entered. Nothing outside the given place is read: symbolic links below it are named.
+ * other. Every directory is entered, except the unrelated ones of a home (mail-home.ts). Nothing outside the given
+ * place is read: symbolic links below it are named.
  */
 import { type Dirent, readdirSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import type { Marks } from '../../mail/mbox/kept-message.ts';
 import { appleLevels, isAppleFolder } from './apple-mail.ts';
-import { COMPANIONS } from './file-kinds.ts';
-import { folderNameOf, levelOfFile, maildirLevels } from './folder-names.ts';
+import { BY_IMAP, COMPANIONS } from './file-kinds.ts';
+import { levelOfFile, maildirLevels, serverLevel } from './folder-names.ts';
 import { importLimits } from './limits.ts';
-import { isMaildirName, MAILDIR_PARTS, maildirKeywords, maildirMarks, mhMarks } from './maildir.ts';
-import { isSieveName, type SieveFiles } from './sieve-files.ts';
+import {
+  entriesIn,
+  holdsOtherUsers,
+  isInbox,
+  isIndexDirectory,
+  isMaildirFolder,
+  isServerStore,
+  maildirParts,
+  maildirSeparator,
+  namesIn,
+  storeInHome,
+  storeKindOf,
+} from './mail-home.ts';
+import { isMaildirName, maildirKeywords, maildirMarks, mhMarks } from './maildir.ts';
+import { isSieveDirectory, isSieveName, type SieveFiles } from './sieve-files.ts';
 import type { Tally } from './tally.ts';
 
 export interface MailFile {
@@ -24,6 +38,8 @@ export interface MailFile {
   readonly own: readonly string[];
   /** Programs keep such files for themselves: unless it is mail after all, nothing is said of it. */
   readonly isCompanion: boolean;
+  /** It lies in a home beside the mail, where most files are something else. */
+  readonly isInHome?: boolean;
   /** What its name, or a list beside it, says. */
   readonly marks?: Marks | undefined;
   /** Where it lies in a Maildir. */
@@ -36,36 +52,114 @@ interface Directory {
   readonly own: readonly string[];
   readonly depth: number;
   readonly isInMaildir: boolean;
+  /** Each file in a server's store of mbox files is a folder, also an empty one. */
+  readonly isInMboxStore?: boolean;
   /** The levels of the folder of Apple Mail that it lies in. */
   readonly apple: readonly string[] | undefined;
 }
 
 const UNREAD: Marks = { flags: 0, keywords: [], isGone: false };
 
+/** Where a Unix system delivers to each user's inbox. */
+const SPOOL_FILE = /\/(var|spool)\/mail\/[^/]+$/;
+
+export interface MailListener {
+  readonly onFile: (file: MailFile) => void;
+  /** Called for each folder that may have no messages. */
+  readonly onFolder: (levels: readonly string[], path: string) => void;
+}
+
 export class MailFiles {
   readonly #tally: Tally;
-  readonly #onFile: (file: MailFile) => void;
+  readonly #onFile: MailListener['onFile'];
+  readonly #onFolder: MailListener['onFolder'];
   readonly #scripts: SieveFiles;
 
-  constructor(tally: Tally, scripts: SieveFiles, onFile: (file: MailFile) => void) {
+  constructor(tally: Tally, scripts: SieveFiles, { onFile, onFolder }: MailListener) {
     this.#scripts = scripts;
     this.#tally = tally;
     this.#onFile = onFile;
+    this.#onFolder = onFolder;
   }
 
-  /** Problem('SourceMissing') */
-  walk(path: string): void {
-    const own = [levelOfFile(basename(path))];
-    if (!isDirectory(path)) return this.#onFile({ path, levels: own, own, isCompanion: false });
+  /** Returns the directory at the top of the folders, and the home that it lies in. Problem('SourceMissing') */
+  walk(given: string): { readonly store: string; readonly home: string } | undefined {
+    const own = [levelOfFile(basename(given))];
+    if (!isDirectory(given)) {
+      const levels = SPOOL_FILE.test(given) && own[0] === basename(given) ? [INBOX] : own;
+      this.#onFile({ path: given, levels, own: levels, isCompanion: false });
+      return undefined;
+    }
+    const path = withoutWrapper(given);
     const apple = isAppleFolder(path) ? own : undefined;
     // Single messages that lie there have only the directory's own name.
     const root = { path, levels: apple ?? [], own, depth: 0, isInMaildir: false, apple };
-    this.#directory(root, this.#entriesOf(path));
+    const name = storeInHome(path);
+    const store = join(path, name ?? '');
+    this.#store({ ...root, path: store }, name !== undefined);
+    if (name !== undefined) this.#home(root, name);
+    return { store, home: path };
+  }
+
+  #store(top: Directory, isInHome: boolean): void {
+    const { path } = top;
+    const kind = storeKindOf(path) ?? (isInHome ? 'mbox' : undefined);
+    const entries = this.#entriesOf(path);
+    const isOfServer = isInHome || isServerStore(path);
+    this.#scripts.layout = { separator: kind === 'maildir' ? maildirSeparator(path) : '/', dropped: [basename(path)] };
+    if (kind === 'dbox' || kind === 'indexed') {
+      const what = kind === 'dbox' ? "Dovecot's mdbox or sdbox" : "a Maildir whose folder names are in Dovecot's index";
+      this.#tally.passOver(path, `${what}: ${BY_IMAP}`);
+      this.#dboxFolders(join(path, 'mailboxes'), []);
+      return this.#directory(
+        top,
+        entries.filter(({ name }) => isSieveName(name) || isSieveDirectory(name)),
+      );
+    }
+    const isInMboxStore = kind === 'mbox' && isOfServer;
+    this.#directory({ ...top, isInMboxStore, isInMaildir: kind === 'maildir' && isOfServer }, entries);
+    const hasInbox =
+      entries.some((entry) => entry.isFile() && isInbox(entry.name)) || namesIn(dirname(path)).includes('Mailbox');
+    if (isInHome && storeKindOf(path) === 'mbox' && !hasInbox)
+      this.#tally.remark(path, 'the inbox is not in this directory: import /var/mail/USER too');
+  }
+
+  /** The mail of these folders cannot be read, but the rules need their names. */
+  #dboxFolders(path: string, levels: readonly string[]): void {
+    for (const entry of levels.length > importLimits.depth ? [] : entriesIn(path)) {
+      if (entry.name === 'dbox-Mails') this.#onFolder(levels, path);
+      else if (entry.isDirectory()) this.#dboxFolders(join(path, entry.name), [...levels, serverLevel(entry.name)]);
+    }
+  }
+
+  /** What lies beside the store: scripts, mbox files and further stores. */
+  #home(home: Directory, store: string): void {
+    const entries = this.#entriesOf(home.path);
+    const names = new Set(entries.map(({ name }) => name));
+    const unrelated: string[] = [];
+    for (const entry of entries.filter(({ name }) => name !== store)) {
+      const { name } = entry;
+      const path = join(home.path, name);
+      const isHidden = name.startsWith('.');
+      // Postfix and qmail can deliver to ~/Mailbox.
+      const levels = [name === 'Mailbox' ? INBOX : levelOfFile(name)];
+      if (entry.isSymbolicLink() && isSieveName(name)) this.#scripts.addLink(path);
+      else if (entry.isFile() && (!isHidden || isSieveName(name)))
+        this.#onFile({ path, levels, own: home.own, isCompanion: true, isInHome: true });
+      else if (entry.isDirectory() && (isSieveDirectory(name) || holdsMail(path))) this.#below(home, name, names);
+      else if (!isHidden && !isIndexDirectory(path, name) && (entry.isSymbolicLink() || namesIn(path).length > 0))
+        unrelated.push(name);
+    }
+    if (unrelated.length > 0)
+      this.#tally.remark(home.path, `not searched for mail, because the mail is in ${store}: ${unrelated.join(', ')}`);
   }
 
   #directory(here: Directory, entries: readonly Dirent[]): void {
     if (here.depth > importLimits.depth) return this.#tally.passOver(here.path, 'too many folders are in each other');
     const parts = maildirParts(here.path, entries);
+    const isFolder =
+      parts.length > 0 || (here.isInMaildir && (here.depth === 0 || isMaildirFolder(here.path, entries)));
+    if (isFolder) this.#onFolder(here.levels, here.path);
     for (const part of parts) this.#part(here, entries, part);
     const inside = { ...here, isInMaildir: here.isInMaildir || parts.length > 0 };
     const names = new Set(entries.map(({ name }) => name));
@@ -76,10 +170,9 @@ export class MailFiles {
       if (entry.isDirectory()) this.#below(inside, entry.name, names);
       else if (entry.isSymbolicLink() && isSieveName(entry.name)) this.#scripts.addLink(path);
       else if (!entry.isFile()) this.#tally.passOver(path, whyNoFile(entry));
+      else if (isEmptyMbox(here, entry.name, names)) this.#onFolder(mboxLevels(here, entry.name), path);
       else {
-        // Thunderbird has an empty file, and an index beside it, for a folder without mail.
-        const isIndexed = names.has(`${entry.name}.msf`) && statSync(path, { throwIfNoEntry: false })?.size === 0;
-        const isCompanion = isIndexed || isListOf(here.path, entry.name, parts.length > 0);
+        const isCompanion = isListOf(here.path, entry.name, isFolder);
         const own = here.apple !== undefined && /\.emlx$/i.test(entry.name) ? appleLevels(here.apple) : here.own;
         this.#onFile({ path, levels: mboxLevels(here, entry.name), own, isCompanion, marks: marksOf?.(entry.name) });
       }
@@ -93,14 +186,23 @@ export class MailFiles {
     // They come with their messages.
     if (name === 'Attachments' && beside.has('Messages') && hasEmlx(join(here.path, 'Messages'))) return;
     const path = join(here.path, name);
+    if (isIndexDirectory(path, name)) return;
+    if (here.isInMaildir && holdsOtherUsers(name, beside, path))
+      return this.#tally.remark(
+        path,
+        'the mail of other addresses was not imported: import each directory in it by itself',
+      );
     const entries = this.#entriesOf(path);
     const isOfMaildir = here.isInMaildir || (name.startsWith('.') && maildirParts(path, entries).length > 0);
-    const added = isOfMaildir ? maildirLevels(name) : [levelOfFile(name)];
+    const added = isOfMaildir ? maildirLevels(name) : [levelIn(here, name)];
     const isSole =
       here.levels.length === 0 &&
       !isOfMaildir &&
+      here.isInMboxStore !== true &&
       [...beside].every((each) => each === name || COMPANIONS.test(each) || isSieveName(each));
-    const levels = isSole && isWholeAccount(name, entries) ? [] : [...here.levels, ...added];
+    const isDropped = isSole && isWholeAccount(name, entries);
+    if (isDropped) this.#scripts.layout = { separator: '/', dropped: [name] };
+    const levels = isDropped ? [] : [...here.levels, ...added];
     const apple = isAppleFolder(name) ? levels : here.apple;
     const own = levels.length > 0 ? levels : added;
     this.#directory({ ...here, path, levels, own, depth: here.depth + 1, apple }, entries);
@@ -147,38 +249,43 @@ export class MailFiles {
   }
 }
 
-/** None when it is no Maildir. Copies lack directories that were empty. */
-function maildirParts(path: string, entries: readonly Dirent[]): readonly string[] {
-  const parts = MAILDIR_PARTS.filter((part) => entries.some((entry) => entry.name === part && entry.isDirectory()));
-  const isMaildir =
-    parts.includes('cur') ||
-    (parts.includes('new') && (parts.includes('tmp') || namesIn(join(path, 'new')).some(isMaildirName)));
-  return isMaildir ? parts : [];
+/** An unpacked archive often has the home, or the store, as its only directory. */
+function withoutWrapper(path: string): string {
+  const [only, ...others] = entriesIn(path);
+  if (only?.isDirectory() !== true || others.length > 0 || storeInHome(path) !== undefined) return path;
+  const inner = join(path, only.name);
+  return storeInHome(inner) !== undefined || isServerStore(inner) ? inner : path;
+}
+
+function holdsMail(path: string): boolean {
+  return maildirParts(path, entriesIn(path)).length > 0 || isServerStore(path) || /^mail$/i.test(basename(path));
+}
+
+/** Thunderbird has an index beside the empty file. */
+function isEmptyMbox({ path, isInMboxStore }: Directory, name: string, beside: ReadonlySet<string>): boolean {
+  const isFolder =
+    beside.has(`${name}.msf`) || (isInMboxStore === true && !COMPANIONS.test(name) && !isSieveName(name));
+  return isFolder && statSync(join(path, name), { throwIfNoEntry: false })?.size === 0;
+}
+
+function levelIn({ isInMboxStore }: Directory, name: string): string {
+  return isInMboxStore === true ? serverLevel(levelOfFile(name)) : levelOfFile(name);
 }
 
 function hasEmlx(path: string): boolean {
   return namesIn(path).some((name) => /\.emlx$/i.test(name));
 }
 
-/** For a look ahead: what cannot be read is named when its turn comes. */
-function namesIn(path: string): readonly string[] {
-  try {
-    return readdirSync(path);
-  } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error;
-    return [];
-  }
-}
-
 /** readpst puts everything into a directory that is called after the data file. It is known by the inbox in it. */
 function isWholeAccount(name: string, entries: readonly Dirent[]): boolean {
-  const isInbox = (each: string): boolean => folderNameOf([levelOfFile(each)]) === INBOX;
   return levelOfFile(name) === name && !isInbox(name) && entries.some((entry) => isInbox(entry.name));
 }
 
 /** Apple Mail and readpst write `Work/mbox`; below Thunderbird's `Work.sbd` it is a folder's name. */
-function mboxLevels({ path, levels }: Directory, name: string): readonly string[] {
-  return name === 'mbox' && levels.length > 0 && !/\.sbd$/i.test(path) ? levels : [...levels, levelOfFile(name)];
+function mboxLevels(here: Directory, name: string): readonly string[] {
+  const { path, levels, isInMboxStore } = here;
+  const isOfDirectory = name === 'mbox' && levels.length > 0 && !/\.sbd$/i.test(path) && isInMboxStore !== true;
+  return isOfDirectory ? levels : [...levels, levelIn(here, name)];
 }
 
 /** Servers keep lists of many names beside `cur`, and some programs have directories for theirs. */

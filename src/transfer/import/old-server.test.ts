@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
+import { Downloads } from './downloads.ts';
 import { ImapMail } from './imap-mail.ts';
 import { ReadBefore } from './read-before.ts';
 import { folderWith } from './testing/old-files.ts';
@@ -63,7 +64,10 @@ async function readFrom(context: TestContext, folders: Folders, fault: Fault, ca
   const { port } = server.address() as AddressInfo;
   const folder = folderWith({});
   const account = { host: '127.0.0.1', port, isTls: false, user: 'a', password: 'b', acceptsAnyCertificate: false };
-  const mail = new ImapMail(account, { folder, readBefore: new ReadBefore(join(folder, 'known')) });
+  const mail = new ImapMail(account, {
+    downloads: new Downloads(folder),
+    readBefore: new ReadBefore(join(folder, 'known')),
+  });
   context.after(() => {
     mail.close();
     server.close();

@@ -14,12 +14,19 @@ export type ImapAccount = Checked<typeof imapAccount>;
 
 const THIS_MACHINE = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 const TOKEN_METHODS = ['AUTH=OAUTHBEARER', 'AUTH=XOAUTH2'];
+/** These refuse a login for another reason than its password (RFC 5530 3). */
+const TEMPORARY_CODES = ['UNAVAILABLE', 'LIMIT', 'OVERQUOTA', 'INUSE'];
+const QUOTED_CHARACTERS = 200;
+/** To hide a shorter secret would garble ordinary words. */
+const MIN_HIDDEN_CHARACTERS = 4;
 
 export class OldServer {
   readonly #account: ImapAccount;
   #client: ImapFlow | undefined;
   /** How often the connection was made again. */
   losses = 0;
+  /** The text of the BYE that ended the last connection, in brackets after a blank. Empty without one. */
+  farewell = '';
 
   constructor(account: ImapAccount) {
     this.#account = account;
@@ -52,6 +59,7 @@ export class OldServer {
         error,
         accessToken !== undefined,
         TOKEN_METHODS.some((name) => client.capabilities.has(name)),
+        this.#quoted(responseIn(error) ?? byeOf(client)),
       );
     }
   }
@@ -73,11 +81,11 @@ export class OldServer {
     } catch (error) {
       // What this host's disk says is no fault of a message.
       if (isProblem(error) || (error instanceof Error && 'path' in error && 'syscall' in error)) throw error;
-      if (client.usable) return wordsOf(error);
+      if (client.usable) return this.#printable(responseIn(error) ?? messageOf(error));
     }
     // Nothing is held against a message while it may be the server that is gone.
     await this.#usable();
-    return 'it closes the connection';
+    return `it closes the connection${this.farewell}`;
   }
 
   close(): void {
@@ -87,35 +95,64 @@ export class OldServer {
   async #usable(): Promise<ImapFlow> {
     if (this.#client?.usable === true) return this.#client;
     this.losses += 1;
+    this.farewell = this.#quoted(byeOf(this.#client));
     try {
       return await this.connect();
     } catch (error) {
-      throw lost(error);
+      const state = `Cannot go on reading the old server: it has closed the connection${this.farewell}`;
+      throw new Problem('SourceLost', `${state}. ${messageOf(error)} Then run the command again.`);
     }
+  }
+
+  /** For a failure outside of `attempt`. */
+  lost(error: unknown): Problem {
+    const why = messageOf(error).replace(/\.$/, '') + this.#quoted(responseIn(error) ?? byeOf(this.#client));
+    return new Problem('SourceLost', `Cannot go on reading the old server: ${why}. Run the command again.`);
+  }
+
+  #quoted(said: string | undefined): string {
+    return said === undefined ? '' : ` (it said "${this.#printable(said)}")`;
+  }
+
+  /** Some servers repeat a command that they refuse, with its password. */
+  #printable(said: string): string {
+    const secret = this.#account.accessToken ?? this.#account.password ?? '';
+    const text = secret.length < MIN_HIDDEN_CHARACTERS ? said : said.replaceAll(secret, '***');
+    return text.replace(/\p{Cc}/gu, ' ').slice(0, QUOTED_CHARACTERS);
   }
 }
 
-export function lost(error: unknown): Problem {
-  const why = messageOf(error).replace(/\.$/, '');
-  return new Problem('SourceLost', `Cannot go on reading the old server: ${why}. Run the command again.`);
-}
-
-/** The server's own, where it has said some. */
-function wordsOf(error: unknown): string {
+/** The text of a NO or BAD. */
+function responseIn(error: unknown): string | undefined {
   const said = error instanceof Error && 'responseText' in error ? error.responseText : undefined;
-  return (typeof said === 'string' ? said : messageOf(error)).replace(/\p{Cc}/gu, ' ').slice(0, 200);
+  return typeof said === 'string' && said !== '' ? said : undefined;
 }
 
-function cannotOpen(error: unknown, hasToken: boolean, takesTokens: boolean): Problem {
+function byeOf(client: ImapFlow | undefined): string | undefined {
+  return client !== undefined && 'byeReason' in client && typeof client.byeReason === 'string'
+    ? client.byeReason
+    : undefined;
+}
+
+function cannotOpen(error: unknown, hasToken: boolean, takesTokens: boolean, said: string): Problem {
   const isRefused =
     (error instanceof Error && 'authenticationFailed' in error && error.authenticationFailed === true) ||
     // The client's words when the server offers no way for a token.
     messageOf(error).startsWith('Unsupported authentication mechanism');
+  const code = error instanceof Error && 'serverResponseCode' in error ? error.serverResponseCode : undefined;
+  if (TEMPORARY_CODES.includes(String(code)))
+    return new Problem(
+      'SourceRefused',
+      `Cannot log in to the old server${said}: it refuses logins for now. Wait a while.`,
+    );
   if (isRefused)
-    return new Problem('SourceRefused', `Cannot log in to the old server: ${whyRefused(hasToken, takesTokens)}.`);
+    return new Problem(
+      'SourceRefused',
+      `Cannot log in to the old server${said}: ${whyRefused(hasToken, takesTokens)}.`,
+    );
   const isUntrusted = /certificate|self.signed/i.test(messageOf(error));
   const next = isUntrusted ? 'If it is the right server, add -AcceptUntrustedCertificates' : 'Check its name and port';
-  return new Problem('SourceUnreachable', `Cannot connect to the old server: ${messageOf(error)}. ${next}.`);
+  return new Problem('SourceUnreachable', `Cannot connect to the old server: ${messageOf(error)}${said}. ${next}.`);
 }
 
 function whyRefused(hasToken: boolean, takesTokens: boolean): string {

@@ -18,7 +18,7 @@ export class ReadBefore {
 
   constructor(path: string) {
     this.#path = path;
-    this.#messages = new Map(Object.entries(load(path)));
+    this.#messages = new Map(Object.entries(readNotes(path, schema)?.messages ?? {}));
   }
 
   /** A UID never means another message while the folder has the same UIDVALIDITY (RFC 3501 2.3.1.1). */
@@ -36,13 +36,14 @@ export class ReadBefore {
   }
 }
 
-function load(path: string): Readonly<Record<string, KnownContent>> {
-  if (!existsSync(path)) return {};
+/** Undefined if the file is missing or damaged. */
+export function readNotes<T>(path: string, form: v.GenericSchema<unknown, T>): T | undefined {
+  if (!existsSync(path)) return undefined;
   try {
-    const result = v.safeParse(schema, JSON.parse(readFileSync(path, 'utf8')));
-    return result.success ? result.output.messages : {};
+    const result = v.safeParse(form, JSON.parse(readFileSync(path, 'utf8')));
+    return result.success ? result.output : undefined;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return {};
+    return undefined;
   }
 }
