@@ -412,6 +412,8 @@ export const transferMethods = {
       storageGroup: text,
       from: v.union([v.object({ path: text }), v.object({ account: imapAccount })]),
       target: v.object(mergeTarget),
+      /** Sent from format level 8 on. */
+      ids: v.optional(v.object({ uidlFormat: text, reusesXUidl: v.boolean(), mirrors: v.boolean() })),
     }),
     answer: v.object({
       /** Not told by a host of an earlier version. */

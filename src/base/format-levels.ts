@@ -125,6 +125,8 @@ export const neededLevel = {
   postmasterGuid: 8,
   /** A move carries sending counts and what scripts remember, and jobs name their mailbox by GUID. */
   mailboxData: 8,
+  /** Imported mail keeps its UIDVALIDITY, UIDs and POP3 ids. */
+  importedIds: 8,
   /** A domain that is added again is another one. */
   domainIds: 8,
   /** A lock records whether a domain administrator set it. */

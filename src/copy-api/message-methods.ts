@@ -4,6 +4,7 @@ import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { savedDataSchema } from '../store/data/mailbox-data.ts';
 import { byCommands, byNodes } from './copy-protocol.ts';
+import { importedMessageSchema } from './import-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const folderName = text(limits.maxFolderNameCharacters);
@@ -35,12 +36,15 @@ export const messageMethods = {
     answer: v.object({ restored: v.number() }),
   }),
 
-  /** A page: messages behind the one that is named, in the order of folders and UIDs. */
+  /** A page: messages behind the one that is named, in the order of folders and UIDs. `withIds` needs level 8. */
   contents: defineMethod('mailbox-contents', {
     ...merging,
-    question: v.strictObject({ address, afterFolderId: count, afterUid: count }),
+    question: v.strictObject({ address, afterFolderId: count, afterUid: count, withIds: v.optional(v.literal(true)) }),
     answer: v.strictObject({
-      messages: list(v.strictObject({ ...message, crc32: count }), limits.maxContentsPerQuestion),
+      messages: list(
+        v.strictObject({ ...message, crc32: count, imported: v.optional(importedMessageSchema) }),
+        limits.maxContentsPerQuestion,
+      ),
       isEnd: v.boolean(),
     }),
   }),

@@ -22,6 +22,8 @@ export type CopyStore = Pick<
   | 'deletedItems'
   | 'departing'
   | 'arriving'
+  | 'imported'
+  | 'formatLevel'
   | 'mailboxById'
   | 'mailboxByAddress'
   | 'createMailbox'

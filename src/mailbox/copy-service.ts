@@ -27,6 +27,7 @@ import { reviewAnswers } from './access-review.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
 import { deletedItemAnswers } from './deleted-item-answers.ts';
 import { groupAnswers } from './group-answers.ts';
+import { importAnswers } from './importing/import-answers.ts';
 import { listingAnswers } from './listed-mailboxes.ts';
 import { listAddresses, mailAnswers } from './mail-answers.ts';
 import { mergeAnswers } from './mailbox-merge.ts';
@@ -78,6 +79,7 @@ export const copyAnswers: readonly CopyAnswer[] = [
     ...deletedItemAnswers,
   ]),
   ...mergeAnswers,
+  ...importAnswers,
   exportAnswer,
   returnAnswer,
   renewalAnswer,

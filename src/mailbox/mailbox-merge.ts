@@ -10,7 +10,9 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
 import { MAX_KEYWORDS, MAX_UID } from '../mail/limits.ts';
 import { parseMessage } from '../mail/message/mime.ts';
-import { date, sourceFields } from '../store/database/fact-fields.ts';
+import { date, sourceFields, uid } from '../store/database/fact-fields.ts';
+import { UIDL, uidKind } from '../store/imported/imported-facts.ts';
+import type { WantedIds } from '../store/imported/imported-mail.ts';
 import type { Folder, MessageSource, NewMessage } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, mailboxAt } from './committed.ts';
 
@@ -18,7 +20,7 @@ import { type CopyAnswer, type CopyStore, committed, mailboxAt } from './committ
 export interface MessageImport {
   readonly address: string;
   readonly folderName: string;
-  readonly messages: readonly Omit<NewMessage, 'structure'>[];
+  readonly messages: readonly (Omit<NewMessage, 'structure'> & { readonly ids?: WantedIds | undefined })[];
 }
 
 const importedMessage = b.struct({
@@ -32,21 +34,26 @@ const importedMessage = b.struct({
   ),
   source: b.struct(sourceFields),
 });
-export const messageImport = b.struct({
+const importFields = {
   address: b.string,
   folderName: b.string,
   messages: b.list(importedMessage, directoryLimits.maxImportedMessages),
-});
+};
+export const messageImport = b.struct(importFields);
+const uidl = b.checked('a POP3 id', b.string, (text) => !UIDL.test(text) && 'it is not visible ASCII');
+const wantedIds = b.struct({ uid, uidKind, uidl: b.optional(uidl, null) });
+/** `ids`: one for each message. A copy below format level 8 cannot read them. */
+const importWithIds = b.struct({ ...importFields, ids: b.added(b.list(b.optional(wantedIds, undefined)), []) });
 
 export type MailboxContents = AnswerOf<typeof messageMethods.contents>;
 
 export const mergeAnswers: readonly CopyAnswer[] = [
   committed(messageMethods.contents, contentsOf),
   committed(messageMethods.importMessages, async (store, body) => {
-    const { address, folderName, messages } = b.decode(messageImport, body);
+    const { address, folderName, messages, ids } = b.decode(importWithIds, body);
     const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
-    const parsed = messages.map((message) => ({ ...message, structure: parseMessage(message.bytes) }));
-    await store.append(folder.id, parsed);
+    const parsed = messages.map((each, index) => ({ ...each, structure: parseMessage(each.bytes), ids: ids[index] }));
+    await (ids.length === 0 ? store.append(folder.id, parsed) : store.imported.append(folder.id, parsed));
   }),
   committed(messageMethods.importFolders, async (store, { address, folders }) => {
     const { id } = mailboxAt(store, address);
@@ -74,7 +81,7 @@ export const mergeAnswers: readonly CopyAnswer[] = [
 
 function contentsOf(
   store: CopyStore,
-  { address, afterFolderId, afterUid }: QuestionOf<typeof messageMethods.contents>,
+  { address, afterFolderId, afterUid, withIds }: QuestionOf<typeof messageMethods.contents>,
 ): MailboxContents {
   const folders = store.folders(mailboxAt(store, address).id).toSorted((one, other) => one.id - other.id);
   const messages: MailboxContents['messages'][number][] = [];
@@ -82,8 +89,11 @@ function contentsOf(
     const room = directoryLimits.maxContentsPerQuestion - messages.length;
     if (room === 0) break;
     const first = id === afterFolderId ? afterUid + 1 : 1;
-    for (const { uid, bodyId, sizeBytes, internalDateMs } of store.messages(id, first, MAX_UID, room))
-      messages.push({ folderId: id, folderName: name, uid, sizeBytes, crc32: store.checksum(bodyId), internalDateMs });
+    for (const { uid, bodyId, sizeBytes, internalDateMs } of store.messages(id, first, MAX_UID, room)) {
+      const content = { sizeBytes, crc32: store.checksum(bodyId), internalDateMs };
+      const imported = withIds && store.imported.rows.message(id, uid);
+      messages.push({ folderId: id, folderName: name, uid, ...content, ...(imported && { imported }) });
+    }
   }
   return { messages, isEnd: messages.length < directoryLimits.maxContentsPerQuestion };
 }
@@ -116,6 +126,9 @@ async function importFolder(
 export function encodeImport({ address, folderName, messages }: MessageImport): Buffer {
   const roomBytes = messages.reduce((sum, { bytes, source }) => sum + bytes.length + roomFor(source) + 256, 4_096);
   const sourced = messages.map((message) => ({ ...message, source: message.source ?? { sender: null, trace: null } }));
+  const ids = messages.map((message) => message.ids);
+  if (ids.some((each) => each !== undefined))
+    return b.encode(importWithIds, { address, folderName, messages: sourced, ids }, roomBytes);
   return b.encode(messageImport, { address, folderName, messages: sourced }, roomBytes);
 }
 

@@ -7,6 +7,7 @@ import { type Checked, decodeBody } from '../base/wire/method.ts';
 import { movingMethods, placeSchema } from '../copy-api/moving-methods.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { contentFields, date, flagFields, sourceFields, uid } from '../store/database/fact-fields.ts';
+import { importedMessage } from '../store/imported/imported-facts.ts';
 import type { MovedMessage, MovedMessages } from '../store/moving/moving-mailbox.ts';
 import { type CopyAnswer, committed } from './committed.ts';
 import { listedAsRemoved } from './listed-mailboxes.ts';
@@ -21,7 +22,10 @@ const pageFields = {
 };
 /** An earlier version reads this one. It may until the level is raised, and until then there are no save dates. */
 const undatedPage = b.struct(pageFields);
-const page = b.struct({ ...pageFields, saveDates: b.added(b.list(b.optional(b.varint, undefined)), []) });
+const datedFields = { ...pageFields, saveDates: b.added(b.list(b.optional(b.varint, undefined)), []) };
+/** The same for imported ids. */
+const datedPage = b.struct(datedFields);
+const page = b.struct({ ...datedFields, imports: b.added(b.list(b.optional(importedMessage, undefined)), []) });
 
 export const movingAnswers: readonly CopyAnswer[] = [
   committed(movingMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
@@ -50,10 +54,10 @@ export const movingAnswers: readonly CopyAnswer[] = [
 
   committed(movingMethods.prepareMailbox, ({ arriving }, { mailbox, from }) => arriving.prepare(mailbox, from)),
   committed(movingMethods.takeMessages, async ({ arriving }, body) => {
-    const { from, messages, throughUid, saveDates } = b.decode(page, body);
+    const { from, messages, throughUid, saveDates, imports } = b.decode(page, body);
     await arriving.takeMessages(
       from,
-      messages.map((message, index) => ({ ...message, savedSeconds: saveDates[index] })),
+      messages.map((message, index) => ({ ...message, savedSeconds: saveDates[index], imported: imports[index] })),
     );
     return { throughUid };
   }),
@@ -73,9 +77,12 @@ export const movingAnswers: readonly CopyAnswer[] = [
 function encodeMessages(from: Place, { messages, throughUid }: MovedMessages): Buffer {
   const roomBytes = messages.reduce((sum, { contents }) => sum + 256 + lengthOf(contents), 4_096);
   const saveDates = messages.map(({ savedSeconds }) => savedSeconds);
+  const imports = messages.map(({ imported }) => imported);
+  if (imports.some((each) => each !== undefined))
+    return b.encode(page, { from, throughUid, messages, saveDates, imports }, roomBytes);
   if (saveDates.every((each) => each === undefined))
     return b.encode(undatedPage, { from, throughUid, messages }, roomBytes);
-  return b.encode(page, { from, throughUid, messages, saveDates }, roomBytes);
+  return b.encode(datedPage, { from, throughUid, messages, saveDates }, roomBytes);
 }
 
 function lengthOf(contents: MovedMessage['contents']): number {

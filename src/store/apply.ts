@@ -15,6 +15,7 @@ import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
+import type { ImportedFact } from './imported/imported-facts.ts';
 import { RetainedWriter } from './keeping/apply-retained.ts';
 import { SettingsWriter } from './keeping/apply-settings.ts';
 import { TimeWriter } from './keeping/apply-time.ts';
@@ -88,6 +89,7 @@ export class Applier {
       IdentityBound: (fact) => queries.identities.bound(fact),
       MessagesIdentified: (fact) => queries.messageIdentities.identified(fact),
       MessagesSaved: (fact) => queries.saveDates.saved(fact),
+      ...importedHandlers(queries.imported),
       SchemaMigrated: ({ version }) => database.migrate(version, MIGRATION_FILLS[version]),
     };
   }
@@ -224,6 +226,14 @@ function movingHandlers(moving: MovingWriter): Pick<Handlers, MovingFact['type']
     FolderContinued: (fact) => moving.continued(fact),
     ItemsArrived: (fact) => moving.itemsArrived(fact),
     DeliveriesKnown: (fact, lsn) => moving.deliveriesKnown(fact, lsn),
+  };
+}
+
+function importedHandlers(imported: Queries['imported']): Pick<Handlers, ImportedFact['type']> {
+  return {
+    FolderRestarted: (fact, lsn) => imported.restarted(fact, lsn),
+    FolderImported: (fact, lsn) => imported.folderImported(fact, lsn),
+    MessagesImported: (fact) => imported.messagesImported(fact),
   };
 }
 

@@ -307,6 +307,31 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
     folderId: id,
     runs: fc.array(fc.record({ first: uid, last: uid, savedSeconds: id }), { maxLength: 8 }),
   }),
+  FolderRestarted: fc.record({ type: type('FolderRestarted'), folderId: id, uidValidity: uid }),
+  FolderImported: fc.record({
+    type: type('FolderImported'),
+    mailboxId: id,
+    name: fc.string(),
+    oldValidity: uid,
+    folderId: id,
+    ownValidity: uid,
+    isShown: fc.boolean(),
+    isEnded: fc.boolean(),
+  }),
+  MessagesImported: fc.record({
+    type: type('MessagesImported'),
+    folderId: id,
+    messages: fc.array(
+      fc.record({
+        uid,
+        flags: fc.nat({ max: 31 }),
+        keywords: fc.subarray(['$Junk', 'work']),
+        uidKind: fc.constantFrom('old', 'interim', 'own'),
+        uidl: fc.option(fc.string()),
+      }),
+      { maxLength: 8 },
+    ),
+  }),
   SchemaMigrated: fc.record({ type: type('SchemaMigrated'), version: id }),
 };
 
@@ -393,6 +418,9 @@ test('facts: numbers of kinds: never change', () => {
     ['CommandNoted', 80],
     ['MessagesIdentified', 94],
     ['MessagesSaved', 105],
+    ['FolderRestarted', 181],
+    ['FolderImported', 182],
+    ['MessagesImported', 183],
     ['SchemaMigrated', 90],
   ]);
 });

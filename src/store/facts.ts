@@ -14,6 +14,7 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { pieceKinds } from './bodies/piece-facts.ts';
 import { type FactsOf, guid, id, type Kind, optionalString, uidOrZero } from './database/fact-fields.ts';
 import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
+import { importedKinds } from './imported/imported-facts.ts';
 import { keepingKinds } from './keeping/keeping-facts.ts';
 import { type AppendCommand, appendedByCommand, appendedWithoutCommand } from './messages/append-facts.ts';
 import { commandKinds } from './messages/command-facts.ts';
@@ -71,6 +72,7 @@ const kinds = {
   ...pieceKinds,
   ...commandKinds,
   ...ruleKinds,
+  ...importedKinds,
 };
 
 const epochWithValidityGap = {

@@ -209,3 +209,11 @@ export const MAX_MOVED_MARKS = 20_000;
 export const COUNTED_MARK_MS = 3 * 24 * HOUR_MS;
 /** Ended marks that one record clears away, beyond as many as it brings. */
 export const MARKS_PURGED_AT_ONCE = 8;
+
+/** Which folders of another server can keep their UIDs. */
+export const IMPORTED_IDS = {
+  /** Leaves room for new mail, and for the largest gap that a takeover adds (cluster/register/uid-gaps.ts). */
+  maxUidNext: 3_000_000_000,
+  /** A MODSEQ of the old server that lies fewer epochs ahead could soon be mistaken for one of ours. */
+  modseqEpochsAhead: 100,
+};

@@ -16,6 +16,7 @@ import type { MailSite } from '../mail/transit/site.ts';
 import type { UidSet } from '../mail/uid-set.ts';
 import type { MailboxData } from './data/mailbox-data.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
+import type { ImportedMail } from './imported/imported-mail.ts';
 import type { FolderAnswer, TextQuestion } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
 import type { CommandAnswer } from './messages/command-facts.ts';
@@ -146,6 +147,8 @@ export interface MailStore {
   readonly scripts: Scripts;
   readonly toldMessages: Pick<ToldMessages, 'begin' | 'untoldFrom' | 'note'>;
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
+  /** The UIDs and POP3 ids that mail has brought from another server. */
+  readonly imported: ImportedMail;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   /** For whoever answers about whole folders. */

@@ -14,6 +14,7 @@ import type { Database, Prepared, Tally } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
+import { ImportedRows } from './imported/imported-rows.ts';
 import { SettingRows } from './keeping/setting-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
@@ -61,6 +62,7 @@ const SQL = {
   uidsBetween: uidList('folder = ? AND uid BETWEEN ? AND ?'),
   deletedUids: uidList('folder = ? AND flags & 8 AND uid > ?', 'LIMIT +?'),
   deletedSum: 'SELECT count(*), cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND flags & 8',
+  hasRemovals: 'SELECT 1 FROM tombstone WHERE folder = ? LIMIT 1',
   firstUids: uidList('folder = ?', 'LIMIT +?'),
   sizeBetween: 'SELECT cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND uid BETWEEN ? AND ?',
   keywords: 'SELECT DISTINCT keywords FROM message WHERE folder = ? AND keywords IS NOT NULL',
@@ -88,6 +90,7 @@ export class Queries {
   readonly addressChanges: AddressChanges = new AddressChanges(this);
   readonly messageIdentities: IdentityTable;
   readonly saveDates: SaveDates;
+  readonly imported: ImportedRows;
   readonly #database: Database;
   readonly #presentRows: () => PresentRows;
   readonly identities: IdentityRows;
@@ -104,6 +107,7 @@ export class Queries {
     this.sentCounts = new SentCounts(database);
     this.messageIdentities = new IdentityTable(database);
     this.saveDates = new SaveDates(database);
+    this.imported = new ImportedRows(database);
     this.#rows = database.rows;
     this.#presentRows = presentRows(database);
     this.identities = new IdentityRows(database);
@@ -188,6 +192,11 @@ export class Queries {
     return rows.map(folderOf);
   }
 
+  /** For moves, which identify a folder by its own UIDVALIDITY (imported/imported-rows.ts). */
+  ownFolders(mailboxId: number): readonly Folder[] {
+    return this.imported.withOwnValidity(this.folders(mailboxId));
+  }
+
   folderById(id: number): Folder | undefined {
     return optional(this.#rows.get('folder', this.#sql.folderById, id), folderOf);
   }
@@ -248,6 +257,11 @@ export class Queries {
   deletedSum(folderId: number): { messages: number; sizeBytes: number } {
     const [messages, sizeBytes] = this.#sql.deletedSum.get(folderId) as unknown as readonly [number, number];
     return { messages, sizeBytes };
+  }
+
+  /** Whether a message has left the folder in this storage group. */
+  hasRemovals(folderId: number): boolean {
+    return this.#sql.hasRemovals.get(folderId) !== undefined;
   }
 
   firstUids(folderId: number, limit: number): number[] {

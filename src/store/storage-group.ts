@@ -33,6 +33,7 @@ import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
 import { capacityFor } from './fact-capacity.ts';
 import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
+import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderAnswer, TextQuestion } from './index/content-index.ts';
 import { StoredDeletedItems } from './keeping/deleted-items.ts';
 import { KeepingQueries } from './keeping/keeping-queries.ts';
@@ -122,6 +123,7 @@ export class StorageGroup implements MailStore {
   readonly scripts: StoredScripts;
   readonly toldMessages: ToldMessages;
   readonly messageIdentities: MessageIdentities;
+  readonly imported: ImportedMail;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
@@ -161,6 +163,7 @@ export class StorageGroup implements MailStore {
     this.scripts = new StoredScripts(port);
     this.toldMessages = new ToldMessages(port);
     this.messageIdentities = new MessageIdentities(port, packs);
+    this.imported = new ImportedMail(port);
     this.departing = new DepartingMailboxes(port, packs, this.toldMessages);
     this.arriving = new ArrivingMailboxes(port, this.people.claims);
     this.outbox = new StoredOutbox(port, (bodyId) => {

@@ -37,6 +37,7 @@ export class Maildrop {
   readonly #view: FolderView;
   /** Numbers and not UIDs: neighbours are one run, whatever was removed between them. */
   #marked: UidSet;
+  #ownValidity: number | undefined;
 
   private constructor(account: Account, view: FolderView, marked: UidSet) {
     this.#account = account;
@@ -94,9 +95,11 @@ export class Maildrop {
     return sum;
   }
 
-  /** UID and UIDVALIDITY are the same on every copy and after a move, and never stand for another message. */
+  /** It is the same on every copy and after a move, and never stands for another message. */
   uniqueId({ uid }: MessageRow): string {
-    return [uid, this.#view.folder.uidValidity].map((each) => each.toString(16).padStart(8, '0')).join('');
+    const { rows } = this.#account.store.imported;
+    this.#ownValidity ??= rows.ownValidity(this.#view.folder);
+    return rows.uidl(this.#view.folder.id, uid, this.#ownValidity);
   }
 
   mark(number: number): void {

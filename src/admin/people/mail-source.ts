@@ -1,6 +1,10 @@
 /** Where old mail comes from, as Import-Mailbox is told: a path of a host, or the address of an IMAP server. */
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
+import type { AdminContext } from '../context.ts';
 import type { transferMethods } from '../host-methods.ts';
 
 const PORTS: Readonly<Record<string, number>> = { 'imaps:': 993, 'imap:': 143 };
@@ -40,6 +44,36 @@ export function mailSource(
       acceptsAnyCertificate: login.acceptsAnyCertificate,
     },
   };
+}
+
+export type IdWishes = QuestionOf<typeof transferMethods.importMailbox>['ids'];
+
+interface GivenIds {
+  readonly Mirror: boolean;
+  readonly Pop3UidlFormat?: string | undefined;
+  readonly Pop3ReuseXUidl: boolean;
+  readonly TargetFolder?: string | undefined;
+}
+
+/** Undefined: the defaults. Problem('ParameterInvalid' | 'FormatLevelTooLow') */
+export async function idWishes(context: AdminContext, given: GivenIds): Promise<IdWishes> {
+  const { Mirror: mirrors, Pop3UidlFormat: format, Pop3ReuseXUidl: reusesXUidl } = given;
+  if (!mirrors && !reusesXUidl && format === undefined) return undefined;
+  const names = '-Mirror, -Pop3UidlFormat and -Pop3ReuseXUidl';
+  if (given.TargetFolder !== undefined)
+    throw invalid(`${names} have no effect below a -TargetFolder, where no ids are kept`);
+  const uidlFormat = format ?? DEFAULT_UIDL_FORMAT;
+  parseUidlFormat(uidlFormat);
+  if (formatLevelOf(await context.register()) >= neededLevel.importedIds) return { uidlFormat, reusesXUidl, mirrors };
+  const state = `${names} need format level ${neededLevel.importedIds}`;
+  throw new Problem('FormatLevelTooLow', `Cannot run Import-Mailbox: ${state}. Run Set-ClusterVersion first.`);
+}
+
+/** For an IMAP server, which shows only numbers. Problem('ParameterInvalid') */
+export function checkDerivable(wishes: IdWishes): void {
+  if (wishes === undefined) return;
+  if (wishes.reusesXUidl || parseUidlFormat(wishes.uidlFormat)({ uid: 1, uidvalidity: 1 }) === undefined)
+    throw invalid('over IMAP, POP3 ids can be derived only from the UID and the UIDVALIDITY. Import the files instead');
 }
 
 /** It is pasted from the answer of an identity provider, or from a request (RFC 6750 2.1). */

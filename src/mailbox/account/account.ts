@@ -66,7 +66,10 @@ export type MailQueries = Pick<
   | 'formatLevel'
   | 'commandsNotedAt'
   | 'answerTo'
-> & { readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'inactiveRights'> };
+> & {
+  readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'inactiveRights'>;
+  readonly imported: Pick<MailStore['imported'], 'rows'>;
+};
 
 /** Hears of each copy and move. It waits for nothing, and never throws. */
 export interface FilingListener {

@@ -31,6 +31,16 @@ export interface KnownView {
   readonly flagged: ReadonlyMap<number, number>;
 }
 
+/**
+ * A folder that has kept the UIDVALIDITY of another server meets clients with that server's MODSEQs. Everything has
+ * changed since one that is lower than ours, and the same must hold for one that is higher.
+ */
+export function ownModseq(store: MailQueries, folderId: number, modseq: number): number {
+  const folder = store.folderById(folderId);
+  const isForeign = folder !== undefined && modseq > folder.highestModseq && store.imported.rows.shownBy(folder);
+  return isForeign ? 0 : modseq;
+}
+
 /** The messages that came or changed, ascending, in pages. Each is read when it is asked for. */
 export function* changedPages(
   store: MailQueries,

@@ -6,12 +6,14 @@ import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { MailQueries } from './account.ts';
 
-export type NamedFolder = Pick<Folder, 'mailboxId' | 'uidValidity'>;
+/** Without `id`: a folder that was just created. */
+export type NamedFolder = Pick<Folder, 'mailboxId' | 'uidValidity'> & Partial<Pick<Folder, 'id'>>;
 export type ObjectKey = keyof MessageIdentity;
 
-/** A folder keeps its UIDVALIDITY when it is renamed and when its mailbox moves, and no other one there has it. */
-export function folderObjectId(store: MailQueries, { mailboxId, uidValidity }: NamedFolder): string {
-  return `F${store.mailboxById(mailboxId)?.guid ?? ''}-${uidValidity.toString(16)}`;
+/** A folder keeps its own UIDVALIDITY when it is renamed and when its mailbox moves, and no other one there has it. */
+export function folderObjectId(store: MailQueries, { id = 0, mailboxId, uidValidity }: NamedFolder): string {
+  const own = store.imported.rows.ownValidity({ id, mailboxId, uidValidity });
+  return `F${store.mailboxById(mailboxId)?.guid ?? ''}-${own.toString(16)}`;
 }
 
 /** Problem('BodyNotFound' | 'BodyDamaged') */

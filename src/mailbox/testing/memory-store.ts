@@ -22,6 +22,7 @@ const PIECE_BYTES = 100_000;
 const NO_LIMITS = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
 export class MemoryStore implements CopyStore {
   readonly #mailboxes: Mailbox[] = [];
+  readonly formatLevel = 1;
   readonly outbox = new MemoryOutbox();
   /** What has arrived, by mailbox address: one entry for each copy of a message. */
   readonly arrived = new Map<string, Delivery[]>();
@@ -137,6 +138,10 @@ export class MemoryStore implements CopyStore {
   };
   /** Its mailboxes stay where they are. */
   get departing(): never {
+    throw noFolders();
+  }
+
+  get imported(): never {
     throw noFolders();
   }
 

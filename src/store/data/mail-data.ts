@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import type { Fact } from '../facts.ts';
+import { isOf } from '../imported/imported-rows.ts';
 import { grantsOn, planRevocations } from '../keeping/folder-rights.ts';
 import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import type { Mailbox } from '../mail-store.ts';
@@ -26,6 +27,7 @@ export const mail: DataKind = {
     folder: { with: 'folder' },
     tombstone: { with: 'folder' },
     save_date: { with: 'folder' },
+    imported_message: { with: 'folder' },
     message: { with: 'message' },
     body: { with: 'message' },
     message_identity: { with: 'message' },
@@ -35,6 +37,44 @@ export const mail: DataKind = {
   export: 'streamed',
   restore: 'streamed',
   revoke: null,
+};
+
+const importedFolder = v.strictObject({
+  name: text,
+  oldValidity: count,
+  ownValidity: count,
+  isShown: v.boolean(),
+  /** A folder still holds the UIDs of this import. */
+  isCurrent: v.boolean(),
+});
+
+/** An arriving folder has only its own UIDVALIDITY until its mailbox is put into use. */
+export const importedFolders: DataKind = {
+  name: 'UIDVALIDITY values of other servers',
+  tables: { imported_folder: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: { importedFolders: v.optional(v.array(importedFolder)) },
+      level: neededLevel.importedIds,
+      read: ({ queries }, { id }: Mailbox) => ({
+        importedFolders: queries.imported.ofMailbox(id).map((row) => {
+          const { folderId, ...rest } = row;
+          const folder = queries.folderById(folderId);
+          return { ...rest, isCurrent: folder !== undefined && isOf(row, folder) };
+        }),
+      }),
+      plan: ({ queries }, { id: mailboxId }, { importedFolders: moved = [] }) => {
+        const ids = new Map(queries.ownFolders(mailboxId).map(({ id, uidValidity }) => [uidValidity, id]));
+        // A folder may have had several imports, and the last record decides what it shows.
+        const ordered = moved.toSorted((one, other) => Number(one.isCurrent) - Number(other.isCurrent));
+        return ordered.map(({ isCurrent, ...row }) => {
+          const folderId = ids.get(row.ownValidity) ?? 0;
+          return { type: 'FolderImported', mailboxId, ...row, folderId, isEnded: !isCurrent };
+        });
+      },
+    }),
+  },
+  ...ONLY_MOVED,
 };
 
 export const deletedItems: DataKind = {

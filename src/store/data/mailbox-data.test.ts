@@ -54,6 +54,12 @@ async function fill(world: World): Promise<Mailbox> {
   await store.deliver(letter(1));
   await store.append(inbox.id, [newMessage('kept'), newMessage('deleted', { flags: FLAG_DELETED })]);
   await store.expunge(inbox.id);
+  if (store.formatLevel >= neededLevel.importedIds) {
+    const [folderId, old] = [store.folderByName(id, 'Sent')?.id ?? 0, { uidValidity: 7, uidNext: 9, highestModseq: 0 }];
+    await store.imported.begin(folderId, old);
+    await store.imported.append(folderId, [{ ...newMessage('old'), ids: { uid: 4, uidKind: 'old', uidl: 'old-4' } }]);
+    await store.imported.finish(folderId, { ...old, lastUid: 4, displaced: [] });
+  }
   await store.setSubscribed(id, 'Junk', false);
   await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });
@@ -67,7 +73,7 @@ async function fill(world: World): Promise<Mailbox> {
 /** Tables that a user's mailbox with forwarding to another domain does not use. Each has tests of its own. */
 const NOT_FILLED: readonly Table[] = ['distribution_group', 'shared_mailbox', 'recipient', 'message_identity'];
 /** Columns and tables whose values hold within one storage group. */
-const LOCAL = ['checksum', 'mailbox.id', 'annotation.folder', 'folder_right'];
+const LOCAL = ['checksum', 'mailbox.id', 'annotation.folder', 'imported_folder.folder', 'folder_right'];
 
 function rowsOf({ database }: World, table: Table, condition = 'true'): Record<string, unknown>[] {
   const select = database.connection.prepare(`SELECT * FROM ${table} WHERE ${condition}`);

@@ -27,6 +27,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   scriptData.scripts,
   scriptData.scriptMarks,
   mailData.mail,
+  mailData.importedFolders,
   mailData.deletedItems,
   mailData.deliveryIds,
   mailData.subscriptions,

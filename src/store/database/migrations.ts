@@ -49,6 +49,8 @@ export const MIGRATED_TABLES = {
   save_date: table('folder last_uid', 'first_uid saved_seconds'),
   passkey: table('mailbox id', 'name site public_key created_ms'),
   granted_right: table('folder guid', 'address rights'),
+  imported_folder: table('mailbox old_validity name', 'folder own_validity is_shown'),
+  imported_message: table('folder uid', 'flags keywords uid_kind uidl'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -217,6 +219,16 @@ CREATE TRIGGER granted_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM gran
     // Only other storage groups know whose these addresses are: admin/people/reference-migration.ts asks them.
     sql: `
 UPDATE recipient_elsewhere SET address = '? ' || address;
+`,
+  },
+  {
+    version: 18,
+    level: neededLevel.importedIds,
+    tables: ['imported_folder', 'imported_message'],
+    sql: `
+${created('imported_folder', 'mailbox INTEGER, old_validity INTEGER, name TEXT, folder INTEGER NOT NULL, own_validity INTEGER NOT NULL, is_shown INTEGER NOT NULL')}
+${created('imported_message', 'folder INTEGER, uid INTEGER, flags INTEGER NOT NULL, keywords TEXT NOT NULL, uid_kind TEXT NOT NULL, uidl TEXT')}
+CREATE TRIGGER imported_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM imported_message WHERE folder = old.id; END;
 `,
   },
 ];

@@ -335,6 +335,9 @@ const SILENT_TYPES = [
   'SentCounted',
   'MarksSet',
   'UidValidityRenewed',
+  'FolderRestarted',
+  'FolderImported',
+  'MessagesImported',
 ] as const;
 
 type SilentFact = FactOf<(typeof SILENT_TYPES)[number]>;
@@ -422,7 +425,7 @@ function describe(fact: OtherFact): string {
     case 'GroupCreated':
       return `group ${fact.address.address} was created`;
     case 'FolderContinued':
-      return `UIDs below ${fact.uidNext} were left out: the folder had them in another storage group`;
+      return `UIDs below ${fact.uidNext} were left out: the folder had them in another storage group or on another server`;
     case 'ItemsArrived':
       return `${fact.items.length} deleted items came with their mailbox from another storage group`;
     case 'DeliveriesKnown':

@@ -42,6 +42,7 @@ export class LastChanges {
         return fact.targets.map(({ mailboxId }) => mailboxId);
       case 'MessagesAppended':
       case 'MessagesSaved':
+      case 'MessagesImported':
       case 'FlagsChanged':
       case 'MessagesExpunged':
       case 'MessagesRetained':

@@ -71,7 +71,7 @@ export function planMailbox(
     displayName,
     credential,
     createdMs: present.wallMs,
-    folders: newFolders(present, DEFAULT_FOLDERS),
+    folders: newFolders(present, present.tally.nextMailboxId, DEFAULT_FOLDERS),
   };
 }
 
@@ -137,7 +137,9 @@ export function planRename(present: Present, mailboxId: number, fromName: string
   for (const { name } of renamed) if (taken.has(normalName(name))) throw folderExists(name);
   const missing = planParents(present, mailboxId, to);
   const rename: Fact = { type: 'FoldersRenamed', mailboxId, folders: renamed };
-  return { facts: missing.folders.length === 0 ? [rename] : [missing, rename] };
+  return {
+    facts: [...(missing.folders.length === 0 ? [] : [missing]), ...planUnshared(present, subtree, missing), rename],
+  };
 }
 
 export function planDelete(present: Present, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
@@ -203,6 +205,7 @@ function planFolders(present: Present, mailboxId: number, missing: readonly stri
   }
   const folders = newFolders(
     present,
+    mailboxId,
     missing.map((name) => ({ name, specialUse: freeUseOf(present, mailboxId, name) })),
   );
   return { type: 'FoldersCreated', mailboxId, folders };
@@ -225,27 +228,60 @@ export function validityAfterGap(last: number, timeMs: number, jump: number): nu
   return Math.max(last, Math.min(known + jump, LAST_DATED_UIDVALIDITY));
 }
 
-/** UIDVALIDITY is the time in seconds, but grows with every folder made, so that no name and value come twice. */
-function nextValidity({ tally, wallMs }: Present, count: number): number {
+/**
+ * UIDVALIDITY is the time in seconds, but grows with every folder made, so that no name and value come twice. It skips
+ * the values that the mailbox had on another server, and those of `avoided`.
+ */
+function nextValidities(present: Present, mailboxId: number, count: number, avoided: readonly number[] = []): number[] {
+  const { queries, tally, wallMs } = present;
   const seconds = Math.floor(wallMs / 1000);
+  const values: number[] = [];
   const first = Math.max(seconds < LAST_DATED_UIDVALIDITY ? seconds : 1, tally.lastUidValidity + 1);
-  if (first + count > MAX_UID) throw tooMany('folders');
-  return first;
+  for (let value = first; values.length < count; value++) {
+    if (value >= MAX_UID) throw tooMany('folders');
+    if (!avoided.includes(value) && queries.imported.withValidity(mailboxId, value).length === 0) values.push(value);
+  }
+  return values;
 }
 
-export function planRenewal(present: Present, { id: folderId }: Folder): FactOf<'UidValidityRenewed'> {
-  return { type: 'UidValidityRenewed', folderId, uidValidity: nextValidity(present, 1) };
+export function planRenewal(present: Present, folder: Folder, avoided?: number[]): FactOf<'UidValidityRenewed'> {
+  const [uidValidity = 0] = nextValidities(present, folder.mailboxId, 1, avoided);
+  return { type: 'UidValidityRenewed', folderId: folder.id, uidValidity };
+}
+
+/**
+ * Imported folders may share a UIDVALIDITY with each other or with one of ours. Such a folder gets a new one with its
+ * new name: clients may know that name and value from the other folder. `parents`: what the same change creates.
+ */
+function planUnshared(present: Present, renamed: readonly Folder[], parents: FactOf<'FoldersCreated'>): Fact[] {
+  const { queries } = present;
+  const { mailboxId } = parents;
+  const imports = Map.groupBy(queries.imported.ofMailbox(mailboxId), ({ oldValidity }) => oldValidity);
+  if (imports.size === 0) return [];
+  const folders = Map.groupBy(queries.folders(mailboxId), ({ uidValidity }) => uidValidity);
+  const sharing = renamed.filter(({ id, uidValidity }) => {
+    const others = imports.get(uidValidity)?.filter(({ folderId }) => folderId !== id) ?? [];
+    return others.length > 0 || (folders.get(uidValidity)?.length ?? 0) > 1;
+  });
+  const taken = parents.folders.map(({ uidValidity }) => uidValidity);
+  const values = nextValidities(present, mailboxId, sharing.length, taken);
+  return sharing.map(({ id }, index) => ({
+    type: 'UidValidityRenewed',
+    folderId: id,
+    uidValidity: values[index] ?? 0,
+  }));
 }
 
 function newFolders(
   present: Present,
+  mailboxId: number,
   folders: readonly { name: string; specialUse: SpecialUse | null }[],
 ): NewFolder[] {
-  const firstValidity = nextValidity(present, folders.length);
+  const validities = nextValidities(present, mailboxId, folders.length);
   return folders.map(({ name, specialUse }, index) => ({
     id: present.tally.nextFolderId + index,
     name,
-    uidValidity: firstValidity + index,
+    uidValidity: validities[index] ?? 0,
     specialUse,
   }));
 }

@@ -64,7 +64,7 @@ export class ArrivingMailboxes {
     checkAhead(this.#port.present(), mailbox);
     while (!(await this.#port.change((state) => this.#isReady(state, mailbox, from)))) await this.#port.giveWay();
     const { queries } = this.#port.present();
-    const folders = new Map(queries.folders(this.#idOf(mailbox.guid)).map((folder) => [folder.uidValidity, folder]));
+    const folders = new Map(queries.ownFolders(this.#idOf(mailbox.guid)).map((folder) => [folder.uidValidity, folder]));
     return mailbox.folders.map(({ id, uidValidity }) => {
       return { id, uidNext: folders.get(uidValidity ?? 0)?.uidNext ?? 1 };
     });
@@ -77,6 +77,9 @@ export class ArrivingMailboxes {
       const known = messages.filter(({ uid }) => uid < folder.uidNext);
       const fresh = messages.filter(({ uid }) => uid >= folder.uidNext);
       const facts = [...flagsThatDiffer(state, folder, known), ...saveDatesOf(folder, fresh)];
+      // Like the save dates, these stand before their messages.
+      const imports = messages.flatMap(({ imported }) => imported ?? []);
+      if (imports.length > 0) facts.push({ type: 'MessagesImported', folderId: folder.id, messages: imports });
       if (fresh.length > 0) facts.push({ type: 'MessagesMerged', folderId: folder.id, messages: added(state, fresh) });
       return { facts, result: undefined };
     });
@@ -191,7 +194,7 @@ export class ArrivingMailboxes {
       return false;
     }
     const wanted = new Set(folders.map(({ uidValidity }) => uidValidity));
-    const gone = state.queries.folders(id).find(({ uidValidity }) => !wanted.has(uidValidity));
+    const gone = state.queries.ownFolders(id).find(({ uidValidity }) => !wanted.has(uidValidity));
     if (gone !== undefined) {
       this.#port.record([removalOf(state, gone)]);
       return false;
@@ -255,7 +258,7 @@ export class ArrivingMailboxes {
   }
 
   #folderAt({ queries }: Present, { guid, uidValidity }: MovedPlace): Folder {
-    const folder = queries.folders(this.#idOf(guid)).find((each) => each.uidValidity === uidValidity);
+    const folder = queries.ownFolders(this.#idOf(guid)).find((each) => each.uidValidity === uidValidity);
     if (folder === undefined) throw notPrepared(guid);
     return folder;
   }

@@ -114,7 +114,8 @@ export class DepartingMailboxes {
       const { uid, flags, keywords, internalDateMs, bodyId } = row;
       const contents = uid >= newFrom ? this.#contents(bodyId) : undefined;
       const savedSeconds = contents && queries.saveDates.secondsOf(folderId, uid);
-      return { uid, flags, keywords, internalDateMs, savedSeconds, removedMs: 0, contents };
+      const imported = queries.imported.message(folderId, uid);
+      return { uid, flags, keywords, internalDateMs, savedSeconds, imported, removedMs: 0, contents };
     });
     const isEnd = fitting.length === rows.length && rows.length < PAGE_MESSAGES;
     return { messages, throughUid: isEnd ? MAX_UID : (messages.at(-1)?.uid ?? MAX_UID) };
@@ -173,7 +174,7 @@ export class DepartingMailboxes {
 
   #folders(state: Present, mailboxId: number, hasLeft: boolean): MovedFolder[] {
     const counts = state.keeping.itemCounts(mailboxId);
-    const folders = state.queries.folders(mailboxId);
+    const folders = state.queries.ownFolders(mailboxId);
     const present = new Set(folders.map(({ id }) => id));
     const deleted = [...counts].filter(([id]) => !present.has(id));
     return [

@@ -1,11 +1,12 @@
 /** A mailbox on its way to another storage group: what one store tells the other of it. */
+import type { ImportedMessage } from '../imported/imported-facts.ts';
 import type { MessageSource, SpecialUse } from '../mail-store.ts';
 
 /** A place that goes on under the same UIDVALIDITY and UIDs; ids are those of the store that it leaves. */
 export interface MovedFolder {
   readonly id: number;
   readonly name: string;
-  /** Null: the folder was deleted, and only its deleted items are left. */
+  /** Its own one (imported/imported-rows.ts). Null: the folder was deleted, and only its deleted items are left. */
   readonly uidValidity: number | null;
   /** Another one when there is something to copy. */
   readonly version: string;
@@ -43,6 +44,7 @@ export interface MovedMessage {
   readonly internalDateMs: number;
   /** Absent where it goes by its internal date (messages/save-dates.ts), and where the other store has it. */
   readonly savedSeconds?: number | undefined;
+  readonly imported?: ImportedMessage | undefined;
   /** Of a deleted item; else 0. */
   readonly removedMs: number;
   /** Absent where the other store has them. */

@@ -7,10 +7,10 @@ import type { Present } from '../messages/plan-folders.ts';
 import { toldNote } from '../messages/told-messages.ts';
 import type { MovedFolder, MovedMailbox } from './moving-mailbox.ts';
 
-/** Folders are the same when they have the same UIDVALIDITY. None is there that is not among `wanted`. */
+/** Folders are the same when they have the same own UIDVALIDITY. None is there that is not among `wanted`. */
 export function planArrivalOfFolders(state: Present, mailboxId: number, wanted: readonly MovedFolder[]): Fact[] {
   const { queries, tally } = state;
-  const here = new Map(queries.folders(mailboxId).map((folder) => [folder.uidValidity, folder]));
+  const here = new Map(queries.ownFolders(mailboxId).map((folder) => [folder.uidValidity, folder]));
   const alive = wanted.filter(({ uidValidity }) => uidValidity !== null);
   const renamed = alive.flatMap(({ name, uidValidity }) => {
     const known = here.get(uidValidity ?? 0);
@@ -32,7 +32,7 @@ export function planArrivalOfFolders(state: Present, mailboxId: number, wanted: 
 
 /** Gives a mailbox that has all its folders and messages the rest of its data, and puts it into use. */
 export function planArrival(state: Present, here: Mailbox, mailbox: MovedMailbox): Fact[] {
-  const folders = new Map(state.queries.folders(here.id).map((folder) => [folder.uidValidity, folder]));
+  const folders = new Map(state.queries.ownFolders(here.id).map((folder) => [folder.uidValidity, folder]));
   const ofFolders = mailbox.folders.flatMap((moved) => {
     const folder = folders.get(moved.uidValidity ?? 0);
     if (folder === undefined) return [];

@@ -9,7 +9,7 @@ import { nameInRequests } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';
 import { writeExportedFiles } from './exported-files.ts';
 import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
-import { MaildirWriter } from './maildir-writer.ts';
+import { type MailboxWriter, MaildirWriter } from './maildir-writer.ts';
 import { MboxWriter } from './mbox-writer.ts';
 
 export type ExportOrder = QuestionOf<typeof transferMethods.exportMailbox>;
@@ -22,10 +22,10 @@ await runThread(async (port, onProgress) => {
     const folders = await foldersOf(port, address);
     const files = await filesOf(port, address);
     const total = folders.reduce((sum, { messages }) => sum + messages, 0);
-    const writer = new (format === 'Mbox' ? MboxWriter : MaildirWriter)(target.temporary);
+    const writer: MailboxWriter = new (format === 'Mbox' ? MboxWriter : MaildirWriter)(target.temporary);
     const startMs = performance.now();
-    for (const { id, name } of folders) {
-      const folder = writer.folder(name);
+    for (const { id, name, ids } of folders) {
+      const folder = writer.folder(name, ids);
       for await (const page of messagesOf(port, id)) {
         for (const message of page) folder.add(message);
         const { messages } = writer.written;

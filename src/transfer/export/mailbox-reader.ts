@@ -3,25 +3,33 @@ import { decode } from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
+import { INBOX } from '../../mail/mailbox-name.ts';
 import { type ExportedMessage, exportedPage } from '../../mailbox/message-export.ts';
 import type { ExportedFile } from '../../store/data/data-kind.ts';
-import { heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';
+import { plainUidl } from '../../store/imported/imported-rows.ts';
+import { folderIdsOf, heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';
+import type { WrittenIds } from './maildir-writer.ts';
 
 export interface ExportedFolder {
   readonly id: number;
   readonly name: string;
   readonly messages: number;
+  /** Undefined below format level 8. */
+  readonly ids: WrittenIds | undefined;
 }
 
 /** Those with messages. */
 export async function foldersOf(port: MergePort, address: string): Promise<readonly ExportedFolder[]> {
-  const held = await patiently(port.rest, () => heldMessages(port, address));
-  const byFolder = Map.groupBy(held, ({ folderId }) => folderId);
-  return [...byFolder].map(([id, messages]) => ({
-    id,
-    name: messages[0]?.folderName ?? '',
-    messages: messages.length,
-  }));
+  const known = await folderIdsOf(port, address);
+  const held = await patiently(port.rest, () => heldMessages(port, address, known && true));
+  const folders = new Map(known?.map((folder) => [folder.id, folder]));
+  return [...Map.groupBy(held, ({ folderId }) => folderId)].map(([id, messages]) => {
+    const [name, folder] = [messages[0]?.folderName ?? '', folders.get(id)];
+    const uidls = new Map(messages.flatMap(({ uid, imported }) => (imported?.uidl ? [[uid, imported.uidl]] : [])));
+    const uidlOf = (uid: number): string => uidls.get(uid) ?? plainUidl(uid, folder?.ownValidity ?? 0);
+    const ids = folder && { ...folder, uidlOf: name === INBOX ? uidlOf : undefined };
+    return { id, name, messages: messages.length, ids };
+  });
 }
 
 /** What it has beside its mail. A copy of the previous release gives none of it. */

@@ -1,16 +1,19 @@
 /**
  * A mailbox as a Maildir++ folder, which every tool that moves mail can read (imapsync, mbsync, `doveadm import`, and
  * Import-Mailbox): all folders, the exact bytes, flags in the file names, keywords in `dovecot-keywords`, the internal
- * date as the file's time.
+ * date as the file's time, and UIDs and POP3 ids in `dovecot-uidlist`.
  */
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
+import { MAX_UID } from '../../mail/limits.ts';
 import { encodeModifiedUtf7, INBOX } from '../../mail/mailbox-name.ts';
 
 /** What file systems take. */
 const MAX_NAME_BYTES = 255;
+/** The mailbox lives on, so a server that continues from the export must not use its next UIDs. */
+const UID_GAP = 1_000_000;
 const KEYWORD_LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 /** In the order that Maildir wants: alphabetical. */
 const FLAG_LETTERS: readonly (readonly [number, string])[] = [
@@ -36,10 +39,17 @@ export interface WrittenMessage {
   readonly bytes: Buffer;
 }
 
+export interface WrittenIds {
+  readonly uidValidity: number;
+  readonly uidNext: number;
+  /** Given for the inbox. */
+  readonly uidlOf?: ((uid: number) => string) | undefined;
+}
+
 /** Makes files of a mailbox. */
 export interface MailboxWriter {
   /** To be given all messages of the folder, and then closed. */
-  folder(name: string): { add(message: WrittenMessage): void; close(): void };
+  folder(name: string, ids?: WrittenIds): { add(message: WrittenMessage): void; close(): void };
   /** Names of folders. */
   subscribe(names: readonly string[]): void;
   readonly written: ExportedMailbox;
@@ -56,16 +66,18 @@ export class MaildirWriter implements MailboxWriter {
     this.#target = target;
   }
 
-  folder(name: string): { add(message: WrittenMessage): void; close(): void } {
+  folder(name: string, ids?: WrittenIds): { add(message: WrittenMessage): void; close(): void } {
     const path = join(this.#target, name === INBOX ? '' : maildirName(fittingName(name)));
     for (const part of ['cur', 'new', 'tmp']) mkdirSync(join(path, part), { recursive: true, mode: 0o700 });
     const letters = new Map<string, string>();
+    const files = new Map<number, string>();
     this.#folders += 1;
     return {
-      add: (message) => this.#write(path, letters, message),
+      add: (message) => void files.set(message.uid, this.#write(path, letters, message)),
       close: () => {
         const lines = [...letters.keys()].map((keyword, index) => `${index} ${keyword}\n`);
         if (lines.length > 0) writeFileSync(join(path, 'dovecot-keywords'), lines.join(''));
+        if (ids !== undefined && files.size > 0) writeFileSync(join(path, 'dovecot-uidlist'), uidList(ids, files));
       },
     };
   }
@@ -79,7 +91,8 @@ export class MaildirWriter implements MailboxWriter {
     return { folders: this.#folders, messages: this.#messages, keywordsLost: this.#keywordsLost };
   }
 
-  #write(path: string, letters: Map<string, string>, message: WrittenMessage): void {
+  /** Returns the file's name without its flags. */
+  #write(path: string, letters: Map<string, string>, message: WrittenMessage): string {
     const { uid, keywords, internalDateMs, bytes } = message;
     const flags = FLAG_LETTERS.filter(([flag]) => (message.flags & flag) !== 0).map(([, letter]) => letter);
     for (const keyword of keywords) {
@@ -95,7 +108,14 @@ export class MaildirWriter implements MailboxWriter {
     writeFileSync(file, bytes, { mode: 0o600 });
     utimesSync(file, seconds, seconds);
     this.#messages += 1;
+    return place;
   }
+}
+
+/** `files`: by ascending UID. */
+function uidList({ uidValidity, uidNext, uidlOf }: WrittenIds, files: ReadonlyMap<number, string>): string {
+  const lines = [...files].map(([uid, name]) => `${uid} ${uidlOf === undefined ? '' : `P${uidlOf(uid)} `}:${name}\n`);
+  return `3 V${uidValidity} N${Math.min(uidNext + UID_GAP, MAX_UID)}\n${lines.join('')}`;
 }
 
 /** In the alphabet's order. */

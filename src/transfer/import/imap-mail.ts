@@ -11,8 +11,10 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import { addKeywords, parseFlag } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';
 import { mendedContent } from '../../mail/message/mended-content.ts';
+import type { UidlFormat } from '../../mail/uidl-format.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import type { Downloads } from './downloads.ts';
+import { type ImapNumbers, imapIds } from './ids/imap-ids.ts';
 import { type OldFolder, oldFolders, showsAll } from './imap-folders.ts';
 import type { OldMail, OldMessage } from './import-mail.ts';
 import { importLimits } from './limits.ts';
@@ -30,9 +32,8 @@ interface RemoteMessage extends OldMessage {
 }
 
 /** One folder as it was listed. */
-interface Listed extends OldFolder {
+interface Listed extends OldFolder, ImapNumbers {
   readonly folderName: string;
-  readonly uidValidity: bigint;
   /** What is to be fetched. */
   readonly uids: number[];
   readonly messages: RemoteMessage[];
@@ -48,6 +49,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
   readonly messages: RemoteMessage[] = [];
   readonly folders: SourceFolder[] = [];
   readonly tally = new Tally();
+  readonly #listed: Listed[] = [];
   readonly #server: OldServer;
   readonly #downloads: Downloads;
   readonly #readBefore: ReadBefore;
@@ -67,7 +69,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
     const client = await this.#server.connect();
     try {
       // All folders are counted first, so that the time left is that of the whole account.
-      const folders: Listed[] = [];
+      const folders = this.#listed;
       for (const folder of await this.#foldersOf(client)) folders.push(...(await this.#list(folder)));
       await this.#fetchAll(folders, onProgress);
       this.#gather(folders);
@@ -92,6 +94,13 @@ export class ImapMail implements OldMail<RemoteMessage> {
     return bytes;
   }
 
+  /** After `open`: the mail with its ids. The UIDs of a view are not those of the folder that its messages go to. */
+  asSource(format: UidlFormat): OldMail<RemoteMessage> {
+    const { messages, folders, tally } = this;
+    const numbered = this.#listed.filter(({ isView }) => !isView);
+    return { messages, folders, tally, ids: imapIds(numbered, format), read: (message) => this.read(message) };
+  }
+
   close(): void {
     this.#server.close();
   }
@@ -109,7 +118,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
 
   /** Nothing when it cannot be read. */
   async #list({ box, folderName, isView, isSubscribed }: OldFolder): Promise<readonly Listed[]> {
-    const { listings, exists, uidValidity, uidNext, why } = await this.#listingOf(box);
+    const { listings, exists, why, ...numbers } = await this.#listingOf(box);
     if (exists === undefined || folderName === undefined) {
       const reason = exists === undefined ? `the old server cannot open it: ${why}` : 'no folder can be called so';
       this.tally.passOver(box, reason, exists ?? 1);
@@ -118,8 +127,9 @@ export class ImapMail implements OldMail<RemoteMessage> {
     const unlisted = exists - listings.length;
     if (unlisted > 0)
       this.tally.passOver(box, `the old server does not list ${unlisted} of its ${exists} messages`, unlisted);
-    const folder: Listed = { box, folderName, isView, isSubscribed, uidValidity, uids: [], messages: [] };
-    if (!isView) this.folders.push({ folderName, isSubscribed, uidValidity: Number(uidValidity), uidNext });
+    const listed = { listedUids: listings.map(({ uid }) => uid), isWhole: unlisted <= 0 };
+    const folder: Listed = { box, folderName, isView, isSubscribed, ...numbers, ...listed, uids: [], messages: [] };
+    if (!isView) this.folders.push({ folderName, isSubscribed });
     for (const { uid, flags, size = 0, emailId } of listings) {
       if (isView && emailId !== undefined && this.#ids.has(emailId)) continue;
       if (emailId !== undefined) this.#ids.add(emailId);
@@ -142,14 +152,14 @@ export class ImapMail implements OldMail<RemoteMessage> {
   /** `exists`: undefined when it cannot be opened. */
   async #listingOf(box: string) {
     const found = new Map<number, Listing>();
-    const state: { exists: number | undefined; uidValidity: bigint; uidNext?: number } = {
+    const state: { exists: number | undefined } & Omit<ImapNumbers, 'listedUids' | 'isWhole'> = {
       exists: undefined,
       uidValidity: 0n,
     };
     const ask = async (client: ImapFlow, query: object): Promise<void> => {
       if (client.mailbox === false) return;
-      const { exists, uidValidity, uidNext } = client.mailbox;
-      Object.assign(state, { exists, uidValidity, uidNext });
+      const { exists, uidValidity, uidNext, highestModseq } = client.mailbox;
+      Object.assign(state, { exists, uidValidity, uidNext, highestModseq });
       if (client.mailbox.exists === 0) return;
       for await (const listing of client.fetch('1:*', { uid: true, ...query }))
         if (listing.uid > 0) found.set(listing.uid, { ...found.get(listing.uid), ...listing });

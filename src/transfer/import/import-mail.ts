@@ -2,10 +2,19 @@
  * The messages of a source, merged into a mailbox and counted. One that cannot be read a second time is named, and the
  * others come. A message with several labels lies in several folders, and counts once.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { normaliseMailboxName } from '../../mail/mailbox-name.ts';
-import { MailboxMerger, type MergePort, type MergeTarget, type SourceMessage } from '../merge/merge-mailbox.ts';
+import {
+  folderIdsOf,
+  MailboxMerger,
+  type MergePort,
+  nameInRequests,
+  type SourceMessage,
+} from '../merge/merge-mailbox.ts';
 import { folderOf } from '../merge/merge-plan.ts';
+import { IdKeeper, type ImportTarget } from './ids/id-keeper.ts';
+import type { OldIds } from './ids/old-ids.ts';
 import { ImportedBefore } from './imported-before.ts';
 import type { SieveFiles } from './sieve-files.ts';
 import { bringFolders, type SourceFolder } from './source-folders.ts';
@@ -20,6 +29,7 @@ export interface OldMail<M extends OldMessage> {
   readonly messages: readonly M[];
   /** Also the empty ones. A folder that has messages may be missing here. */
   readonly folders?: readonly SourceFolder[];
+  readonly ids?: OldIds<M>;
   readonly tally: Tally;
   readonly scripts?: SieveFiles;
   /** Problem('SourceLost') ends the import; any other error is this message's alone. */
@@ -38,7 +48,7 @@ export interface ImportResult {
 /** Problem('SourceLost' | 'MailboxFull' | …) */
 export async function importMail<M extends OldMessage>(
   source: OldMail<M>,
-  target: MergeTarget,
+  target: ImportTarget,
   port: MergePort,
   onProgress: (line: string) => void,
   before = new ImportedBefore(),
@@ -66,7 +76,10 @@ export async function importMail<M extends OldMessage>(
   };
   // A batch is of one folder, and labels take turns in a file.
   const messages = [...Map.groupBy(fitting, ({ folderName }) => folderName).values()].flat();
-  await new MailboxMerger({ messages, subscriptions: [], read }, target, port).run(onProgress);
+  const guide = await keeperOf({ messages, ids: source.ids, tally }, target, port);
+  await new MailboxMerger({ messages, subscriptions: [], read, guide }, target, port).run(onProgress);
+  // The first line of the report is shown as a warning.
+  tally.leftOut.unshift(...(guide?.remarks() ?? []));
   await source.scripts?.bring(
     [...folders, ...source.messages].map(({ folderName }) => folderName),
     run,
@@ -83,4 +96,17 @@ export async function importMail<M extends OldMessage>(
     leftOut: tally.notTaken,
     report: tally.leftOut,
   };
+}
+
+/** Undefined where no ids are kept. Below a target folder, clients know none of the folders. */
+async function keeperOf<M extends OldMessage>(
+  { messages, ids, tally }: { messages: readonly M[]; ids: OldIds<M> | undefined; tally: Tally },
+  target: ImportTarget,
+  port: MergePort,
+): Promise<IdKeeper<M> | undefined> {
+  if (ids === undefined || ids.folders.size + ids.messages.size === 0 || target.targetFolder !== null) return undefined;
+  if ((await folderIdsOf(port, nameInRequests(target))) !== undefined) return new IdKeeper(messages, ids, port, target);
+  const why = `UIDs and POP3 ids are kept from format level ${neededLevel.importedIds} on, so clients will resync and download all mail again`;
+  tally.remark('the source', `${why}: run Set-ClusterVersion before an import`);
+  return undefined;
 }

@@ -7,9 +7,11 @@ import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
+import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
 import { runThread } from '../merge/merge-thread.ts';
 import { Downloads } from './downloads.ts';
-import { type FoundMessage, MailSearch, readFound } from './found-mail.ts';
+import { MailSearch } from './found-mail.ts';
+import { filesAsSource } from './ids/file-ids.ts';
 import { type ImportResult, importMail, type OldMail, type OldMessage } from './import-mail.ts';
 import { ImportedBefore } from './imported-before.ts';
 import { importLimits } from './limits.ts';
@@ -28,22 +30,27 @@ export interface ImportPlaces {
 }
 
 await runThread(async (port, onProgress) => {
-  const { from, target, places } = workerData as ImportOrder & { readonly places: ImportPlaces };
+  const { from, target, places, ids: wishes } = workerData as ImportOrder & { readonly places: ImportPlaces };
+  const pop3 = {
+    format: parseUidlFormat(wishes?.uidlFormat ?? DEFAULT_UIDL_FORMAT),
+    reusesXUidl: wishes?.reusesXUidl === true,
+  };
+  const into = { ...target, mirrors: wishes?.mirrors };
   const merge = async <M extends OldMessage>(source: OldMail<M>): Promise<ImportResult> => {
     const startMs = performance.now();
     const describe = (brought: number, missing: number): string =>
       progressLine(brought, missing, performance.now() - startMs);
     const before = new ImportedBefore(places.importedBefore);
-    return withShortReport(await importMail(source, target, { ...port, describe }, onProgress, before), places.report);
+    return withShortReport(await importMail(source, into, { ...port, describe }, onProgress, before), places.report);
   };
-  if ('path' in from) return merge(findMail(from.path, onProgress));
+  if ('path' in from) return merge(filesAsSource(findMail(from.path, onProgress), pop3));
   // Whoever reads files does not need the client.
   const { ImapMail } = await import('./imap-mail.ts');
   const downloads = new Downloads(places.fetched);
   const mail = new ImapMail(from.account, { downloads, readBefore: new ReadBefore(places.readBefore) });
   try {
     await mail.open(onProgress);
-    return await merge(mail);
+    return await merge(mail.asSource(pop3.format));
   } catch (error) {
     if (!isProblem(error) || downloads.count === 0 || error.code === 'MailboxNotFound') throw error;
     const days = importLimits.downloadsKeptMs / 86_400_000;
@@ -54,15 +61,14 @@ await runThread(async (port, onProgress) => {
   }
 });
 
-function findMail(path: string, onProgress: (line: string) => void): OldMail<FoundMessage> {
+function findMail(path: string, onProgress: (line: string) => void): MailSearch {
   let files = 0;
   const search = new MailSearch(() => {
     files += 1;
     if (files % importLimits.progressFiles === 0) onProgress(`${files} files read`);
   });
   search.search(path);
-  const { messages, folders, scripts } = search;
-  return { messages, folders, scripts, tally: search, read: readFound };
+  return search;
 }
 
 function withShortReport(result: ImportResult, path: string): ImportResult {

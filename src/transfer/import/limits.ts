@@ -14,6 +14,8 @@ export const importLimits = {
   subscriptionsBytes: 4 * 1024 * 1024,
   /** Sieve scripts that are read from one source. */
   scriptFiles: 100,
+  /** Of a list of UIDs: enough for two million messages. */
+  uidListBytes: 256 * 1024 * 1024,
   /** For another program to unpack one message. */
   unpackMs: 60_000,
   /** Messages that one FETCH asks for. */

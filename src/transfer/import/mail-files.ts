@@ -26,7 +26,7 @@ import {
   storeInHome,
   storeKindOf,
 } from './mail-home.ts';
-import { isMaildirName, maildirKeywords, maildirMarks, mhMarks } from './maildir.ts';
+import { isMaildirName, maildirKeywords, maildirMarks, mhMarks, RenamedFiles } from './maildir.ts';
 import { isSieveDirectory, isSieveName, type SieveFiles } from './sieve-files.ts';
 import type { Tally } from './tally.ts';
 
@@ -70,6 +70,7 @@ export interface MailListener {
 }
 
 export class MailFiles {
+  readonly #renamed = new RenamedFiles();
   readonly #tally: Tally;
   readonly #onFile: MailListener['onFile'];
   readonly #onFolder: MailListener['onFolder'];
@@ -217,8 +218,8 @@ export class MailFiles {
     const files = part === 'tmp' ? [] : entries.filter((entry) => !entry.isDirectory());
     const keywords = files.length === 0 ? undefined : this.#list(here.path, () => maildirKeywords(here.path, beside));
     for (const entry of files) {
-      const { name } = entry;
-      const path = join(directory, name);
+      const path = this.#renamed.pathNow(join(directory, entry.name));
+      const name = basename(path);
       const marks = maildirMarks(name, keywords ?? new Map()) ?? (part === 'new' ? UNREAD : undefined);
       const file = { path, levels: [...levels, levelOfFile(name)], own: here.levels, marks, part };
       if (entry.isFile()) this.#onFile({ ...file, isCompanion: name.startsWith('.') || name === 'dovecot-keywords' });

@@ -2,8 +2,8 @@
  * What the names of files say in a Maildir (cr.yp.to/proto/maildir.html), Dovecot's list of keywords beside them, and
  * the list in which an MH folder has its flags.
  */
-import { type Dirent, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, isKeyword } from '../../mail/flags.ts';
 import { FORWARDED, type Marks } from '../../mail/mbox/kept-message.ts';
 
@@ -23,6 +23,34 @@ export const MAILDIR_PARTS: readonly string[] = ['cur', 'new', 'tmp'];
 /** As a server calls a message: it begins with the time, or ends with flags. */
 export function isMaildirName(name: string): boolean {
   return /^\d{9}/.test(name) || INFO.test(name);
+}
+
+/** A file's name without its flags: the part that stays when a server renames it. */
+export function maildirBase(name: string): string {
+  return name.slice(0, /:|[;!_\uf022\uf03a]2,[A-Za-z]*$/.exec(name)?.index);
+}
+
+/** The paths of a folder's messages, by `maildirBase`. */
+export function maildirFiles(folder: string): ReadonlyMap<string, string> {
+  // Files move from `new` to `cur`, so this order misses none.
+  const parts = ['new', 'cur'].map((part) => join(folder, part)).filter((path) => existsSync(path));
+  return new Map(parts.flatMap((path) => readdirSync(path).map((name) => [maildirBase(name), join(path, name)])));
+}
+
+/** Follows the files that a running server renames when their flags change. */
+export class RenamedFiles {
+  #listed: { readonly state: string; readonly paths: ReadonlyMap<string, string> } | undefined;
+
+  /** `path` itself if the file is still there, or is gone for good. */
+  pathNow(path: string): string {
+    const folder = dirname(dirname(path));
+    if (!/^(cur|new)$/.test(basename(dirname(path))) || existsSync(path)) return path;
+    const changed = statSync(join(folder, 'cur'), { throwIfNoEntry: false, bigint: true })?.mtimeNs;
+    if (changed === undefined) return path;
+    const state = `${changed} ${folder}`;
+    if (this.#listed?.state !== state) this.#listed = { state, paths: maildirFiles(folder) };
+    return this.#listed.paths.get(maildirBase(basename(path))) ?? path;
+  }
 }
 
 /** By their letter; none where there is no list. */

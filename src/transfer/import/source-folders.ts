@@ -22,9 +22,6 @@ export interface SourceFolder {
   readonly isSubscribed?: boolean | undefined;
   /** The directory that holds `cur`, or the mbox file. */
   readonly path?: string | undefined;
-  /** These two come from an IMAP server. */
-  readonly uidValidity?: number | undefined;
-  readonly uidNext?: number | undefined;
 }
 
 /** The mailbox that an import writes to, and where it records what happened. */

@@ -5,15 +5,27 @@
  */
 import { isProblem, Problem } from '../../base/problem.ts';
 import { call, type Peer } from '../../base/wire/method.ts';
+import { importMethods } from '../../copy-api/import-methods.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { encodeImport, type MailboxContents } from '../../mailbox/mailbox-merge.ts';
+import type { WantedIds } from '../../store/imported/imported-mail.ts';
 import type { MessageSource } from '../../store/mail-store.ts';
 import { folderOf, type HeldMessage, missingMessages } from './merge-plan.ts';
 
 export interface SourceMessage extends HeldMessage {
   readonly flags: number;
   readonly keywords: readonly string[];
+  /** The UID and POP3 id that it is to get. */
+  readonly ids?: WantedIds | undefined;
+}
+
+/** Takes the place of the comparison by content. Both steps are repeated after a failover. */
+export interface MergeGuide<M> {
+  /** In the order in which they are to be added. */
+  missing(): Promise<readonly M[]>;
+  /** After they were added. */
+  finish(): Promise<void>;
 }
 
 export interface MessageContents {
@@ -25,6 +37,7 @@ export interface MailSource<M extends SourceMessage> {
   readonly messages: readonly M[];
   /** Names of folders. */
   readonly subscriptions: readonly string[];
+  readonly guide?: MergeGuide<M> | undefined;
   /** With what is known of its delivery, if it had one. Undefined: it cannot be read, and the source tells of that. */
   read(message: M): MessageContents | Promise<MessageContents | undefined>;
 }
@@ -71,19 +84,16 @@ export class MailboxMerger<M extends SourceMessage> {
 
   /** Problem('MailboxNotFound' | 'MailboxFull' | …): what was brought until then stays, and is not brought again. */
   async run(onProgress: (line: string) => void): Promise<MergeResult> {
-    const { messages } = this.#source;
+    const { messages, guide } = this.#source;
     const inBackup = messages.length;
     let restored: number | undefined;
     for (let attempt = 1; ; attempt++) {
       try {
-        const missing = missingMessages(
-          messages,
-          await heldMessages(this.#port, nameInRequests(this.#target)),
-          this.#target.targetFolder,
-        );
+        const missing = await (guide?.missing() ?? this.#missing());
         onProgress(`${missing.length} of ${inBackup} messages are missing`);
         restored ??= missing.length;
         await this.#bring(missing, onProgress);
+        await guide?.finish();
         await this.#subscribe();
         return { restored, alreadyThere: inBackup - restored, inBackup };
       } catch (error) {
@@ -92,6 +102,11 @@ export class MailboxMerger<M extends SourceMessage> {
         await this.#port.rest();
       }
     }
+  }
+
+  async #missing(): Promise<readonly M[]> {
+    const held = await heldMessages(this.#port, nameInRequests(this.#target));
+    return missingMessages(this.#source.messages, held, this.#target.targetFolder);
   }
 
   async #bring(missing: readonly M[], onProgress: (line: string) => void): Promise<void> {
@@ -137,16 +152,26 @@ export class MailboxMerger<M extends SourceMessage> {
   }
 }
 
-/** What a mailbox has. */
-export async function heldMessages(copy: Peer, address: string): Promise<MailboxContents['messages']> {
+/** What a mailbox has. `withIds`: also what its messages have kept from another server, from format level 8 on. */
+export async function heldMessages(copy: Peer, address: string, withIds?: true): Promise<MailboxContents['messages']> {
   const held: MailboxContents['messages'][number][] = [];
   let from = { afterFolderId: 0, afterUid: 0 };
   for (;;) {
-    const { messages, isEnd } = await call(copy, messageMethods.contents, { address, ...from });
+    const { messages, isEnd } = await call(copy, messageMethods.contents, { address, ...from, withIds });
     for (const message of messages) held.push(message);
     const last = messages.at(-1);
     if (isEnd || last === undefined) return held;
     from = { afterFolderId: last.folderId, afterUid: last.uid };
+  }
+}
+
+/** Undefined below the format level at which mail keeps the ids of another server. */
+export async function folderIdsOf(port: MergePort, address: string) {
+  try {
+    return await patiently(port.rest, () => call(port, importMethods.folderIds, { address }));
+  } catch (error) {
+    if (isProblem(error, 'UnknownMethod') || isProblem(error, 'FormatLevelTooLow')) return undefined;
+    throw error;
   }
 }
 

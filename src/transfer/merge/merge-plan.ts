@@ -38,7 +38,7 @@ export function folderOf({ folderName }: Pick<HeldMessage, 'folderName'>, target
 }
 
 /** Whole seconds: IMAP and files know no others, and whatever was exported is to be known again. */
-function contentOf({ sizeBytes, crc32, internalDateMs }: HeldMessage): string {
+export function contentOf({ sizeBytes, crc32, internalDateMs }: HeldMessage): string {
   return `${sizeBytes}.${crc32}.${Math.floor(internalDateMs / 1_000)}`;
 }
 

@@ -52,9 +52,12 @@ export function bodyIdsOf(queries: Queries, name: string): number[] {
 }
 
 function messagesOf(queries: Queries, folderId: number, folderName: string): readonly BackedUp[] {
-  return rowsOf(queries, folderId).map(({ bodyId, flags, keywords, sizeBytes, internalDateMs }) => {
+  return rowsOf(queries, folderId).map(({ uid, bodyId, flags, keywords, sizeBytes, internalDateMs }) => {
     const crc32 = queries.contents(bodyId)?.checksum ?? 0;
-    return { folderName, bodyId, flags, keywords, sizeBytes, internalDateMs, crc32 };
+    // It gets the next UID, and keeps the POP3 id that it had on another server.
+    const uidl = queries.imported.message(folderId, uid)?.uidl ?? null;
+    const ids = uidl === null ? undefined : { uid: 1, uidKind: 'own' as const, uidl };
+    return { folderName, bodyId, flags, keywords, sizeBytes, internalDateMs, crc32, ids };
   });
 }
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Problem } from '../../base/problem.ts';
 import { FilePackDevice } from '../../host/disk/pack-device.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { INBOX } from '../../mail/mailbox-name.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { exportedFiles } from '../../store/data/mailbox-data.ts';
 import { Database } from '../../store/database/database.ts';
@@ -52,8 +53,12 @@ export function exportMailbox(copy: string, signature: string, address: string, 
   }
 }
 
-function exportFolder(parts: Parts, { id, name }: Folder, writer: MaildirWriter): void {
-  const folder = writer.folder(name);
+function exportFolder(parts: Parts, stored: Folder, writer: MaildirWriter): void {
+  const { id, name, uidValidity, uidNext } = stored;
+  const { imported } = parts.queries;
+  const ownValidity = imported.ownValidity(stored);
+  const uidlOf = name === INBOX ? (uid: number) => imported.uidl(id, uid, ownValidity) : undefined;
+  const folder = writer.folder(name, { uidValidity, uidNext, uidlOf });
   for (let first = 1; ; ) {
     const rows = parts.queries.messages(id, first, MAX_UID, PAGE_ROWS);
     for (const row of rows) folder.add({ ...row, bytes: bytesOf(parts, row) });

@@ -6,7 +6,7 @@ import { isProblem, messageOf } from '../../../base/problem.ts';
 import { FLAG_SEEN } from '../../../mail/flags.ts';
 import { formatInternalDate } from '../../../mail/internal-date.ts';
 import { resolve, UidSet } from '../../../mail/uid-set.ts';
-import { changedPages } from '../../../mailbox/account/folder-changes.ts';
+import { changedPages, ownModseq } from '../../../mailbox/account/folder-changes.ts';
 import { messageRows } from '../../../mailbox/account/message-rows.ts';
 import type { MessageRow } from '../../../store/mail-store.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
@@ -102,7 +102,7 @@ async function changedOf(
   { sinceModseq }: ChangesWish,
 ): Promise<Uint32Array> {
   const changed = new Set<number>();
-  for (const rows of changedPages(store, folder.id, sinceModseq, (uids[0] ?? 1) - 1)) {
+  for (const rows of changedPages(store, folder.id, ownModseq(store, folder.id, sinceModseq), (uids[0] ?? 1) - 1)) {
     for (const { uid } of rows) changed.add(uid);
     await slice.step();
   }

@@ -1,6 +1,7 @@
 /** What SEARCH, SORT and THREAD have in common: criteria in a charset, and the messages that they find. */
 import { CHARSET_NAMES, charsetNamed } from '../../../mail/search/charset-name.ts';
 import type { SearchKey } from '../../../mail/search/search.ts';
+import { ownModseq } from '../../../mailbox/account/folder-changes.ts';
 import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import type { Numbering } from '../message-set.ts';
@@ -26,8 +27,9 @@ export function readCriteria(args: ArgumentReader, charset: string | undefined):
 
 /** What they mean now, in the folder that is selected. */
 export function keyOf(session: SessionContext, criteria: PendingKey): SearchKey {
-  const { uids, saved } = session.selectedFolder();
-  return criteria({ uids, saved: saved.uids, nowMs: session.clock.wallMs() });
+  const { uids, saved, folder } = session.selectedFolder();
+  const own = (modseq: number): number => ownModseq(session.store, folder.id, modseq);
+  return criteria({ uids, saved: saved.uids, nowMs: session.clock.wallMs(), ownModseq: own });
 }
 
 /** What the client calls the messages. `uids` ascend. */

@@ -19,6 +19,8 @@ interface SearchScope {
   /** `$` */
   readonly saved: UidSet;
   readonly nowMs: number;
+  /** As of folder-changes.ts. */
+  readonly ownModseq: (modseq: number) => number;
 }
 
 export type PendingKey = (scope: SearchScope) => SearchKey;
@@ -161,7 +163,8 @@ function readModseqKey(args: ArgumentReader): PendingKey {
     args.keyword();
   }
   const modseq = readModseq(args);
-  return () => ({ key: 'modseq', modseq });
+  // Clients search from the MODSEQ after the one that they know.
+  return ({ ownModseq }) => ({ key: 'modseq', modseq: ownModseq(modseq - 1) + 1 });
 }
 
 function readHeader(args: ArgumentReader): PendingKey {

@@ -1,24 +1,26 @@
 /** Import-Mailbox: old mail from files or another server comes into a mailbox. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { DEFAULT_UIDL_FORMAT } from '../../../mail/uidl-format.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { adminLimits } from '../../limits.ts';
 import { hostNamed } from '../../objects.ts';
 import { fileText, flag, lineOfText, name, password, SECRET_FORMAT } from '../../schemas.ts';
-import { type GivenLogin, mailSource } from '../mail-source.ts';
+import { checkDerivable, type GivenLogin, type IdWishes, idWishes, mailSource } from '../mail-source.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { importAll, readAccounts } from '../many-imports.ts';
 import { jobTarget } from '../people.ts';
 
 const PATH_CHARACTERS = 1_000;
+const FORMAT_CHARACTERS = 200;
 
 export const importMailbox = declareCommand({
   name: 'Import-Mailbox',
   synopsis: 'Imports (migrates) mail from files or another server into a mailbox.',
   description:
-    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve files) among the files come along. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. Nothing is deleted or overwritten, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
+    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve files) among the files come along. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
@@ -40,6 +42,13 @@ export const importMailbox = declareCommand({
         .optional(),
       AcceptUntrustedCertificates: flag('Accepts an untrusted certificate from the old server.'),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
+      Mirror: flag(
+        'Deletes mail of an earlier import that the old server no longer has, in folders that have kept their UIDs. It stays recoverable.',
+      ),
+      Pop3UidlFormat: lineOfText(FORMAT_CHARACTERS)
+        .describe(`Dovecot's pop3_uidl_format, from which the POP3 ids are derived. Default: ${DEFAULT_UIDL_FORMAT}.`)
+        .optional(),
+      Pop3ReuseXUidl: flag("For Dovecot's pop3_reuse_xuidl: a message's X-UIDL field is its POP3 id."),
       Server: name('The host that has the files. Default: the host that runs the command.').optional(),
     }),
   positional: ['Identity', 'From'],
@@ -80,6 +89,10 @@ export const importMailbox = declareCommand({
       what: 'Imports a Maildir with all its folders, and reports what was skipped.',
     },
     {
+      line: 'Import-Mailbox anna@example.test -From /srv/old/anna/Maildir -Mirror',
+      what: 'Repeats an import after the old server has stopped, and deletes what she has deleted there since.',
+    },
+    {
       line: 'Import-Mailbox -FromCsv people.csv -From imaps://old.example.org',
       what: 'Imports the mail of every user in the list.',
     },
@@ -92,7 +105,8 @@ export const importMailbox = declareCommand({
       token: given.OAuthToken,
       acceptsAnyCertificate: given.AcceptUntrustedCertificates,
     };
-    const target = { folder: given.TargetFolder ?? null, host: await hostNamed(context, given.Server) };
+    const ids = await idWishes(context, given);
+    const target = { folder: given.TargetFolder ?? null, host: await hostNamed(context, given.Server), ids };
     if (list === undefined) {
       if (identity === undefined || place === undefined) throw incomplete('-Identity and -From');
       return [await importOne(context, { identity, place, ...login }, target)];
@@ -126,15 +140,17 @@ interface OldMail extends GivenLogin {
 async function importOne(
   context: AdminContext,
   { identity, place, ...login }: OldMail,
-  target: { readonly folder: string | null; readonly host: string },
+  target: { readonly folder: string | null; readonly host: string; readonly ids: IdWishes },
 ): Promise<Row> {
   const { group, mailbox } = await findMailbox(context, identity);
   const { address } = mailbox;
   const from = mailSource(place, address, login);
+  if ('account' in from) checkDerivable(target.ids);
   const order = {
     storageGroup: group.name,
     from,
     target: { ...(await jobTarget(context, mailbox)), targetFolder: target.folder },
+    ids: target.ids,
   };
   const say = (line: string): void => context.reportProgress(`${address}: ${line}`);
   const { inSource, imported, alreadyThere, leftOut, report } = await context.askHost(

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { present } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { IMPORTED_IDS } from '../../store/limits.ts';
+import { newMessage } from '../../store/testing/store-world.ts';
+import { pop3Sessions } from '../pop3/pop3-sessions.ts';
+import { DialogueClient } from '../testing/dialogue-client.ts';
+import { Client, makeWorld } from './testing/imap-world.ts';
+
+const OLD = { uidValidity: 77, uidNext: 10, highestModseq: 0 };
+
+async function story() {
+  const world = await makeWorld({ formatLevel: neededLevel.importedIds });
+  const { store, mailboxId } = world;
+  await store.migrate();
+  const importInto = async (name: string): Promise<void> => {
+    const { id } = present(store.folderByName(mailboxId, name), 'The folder is there');
+    const messages = [4, 9].map((uid) => ({
+      ...newMessage('old'),
+      ids: { uid, uidKind: 'old' as const, uidl: `old-${uid}` },
+    }));
+    await store.imported.begin(id, OLD);
+    await store.imported.append(id, messages);
+    await store.imported.finish(id, { ...OLD, lastUid: 9, displaced: [] });
+  };
+  return { world, importInto };
+}
+
+test('imported folder: a client comes with a lower or a higher MODSEQ of the old server: it is told everything', async () => {
+  const { world, importInto } = await story();
+  await importInto('INBOX');
+  const client = new Client(world);
+  await client.say('a ENABLE QRESYNC');
+  for (const modseq of [12, 2 ** 50]) {
+    const everything = /VANISHED \(EARLIER\) 1:3,5:8\n.*UID 4 .*\n.*UID 9 /;
+    assert.match(await client.say(`b SELECT INBOX (QRESYNC (77 ${modseq}))`), everything);
+    assert.match(await client.say(`c UID FETCH 1:9 FLAGS (CHANGEDSINCE ${modseq} VANISHED)`), everything);
+    assert.match(await client.say(`d UID SEARCH MODSEQ ${modseq + 1}`), /SEARCH 4 9 /);
+  }
+  const highest = Number(/HIGHESTMODSEQ (\d+)/.exec(await client.say('e SELECT INBOX'))?.[1]);
+  assert.doesNotMatch(await client.say(`f UID FETCH 1:9 FLAGS (CHANGEDSINCE ${highest})`), /UID 4/);
+  assert.match(await client.say(`g UID SEARCH MODSEQ ${highest + 1}`), /SEARCH\n/);
+});
+
+test('imported folder: UIDs above 2^31: are fetched, searched, sorted and removed like any others', async () => {
+  const { world } = await story();
+  const { store } = world;
+  const { id } = present(store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');
+  const high = IMPORTED_IDS.maxUidNext - 1;
+  const messages = [4, high].map((uid) => ({
+    ...newMessage(`m${uid}`),
+    ids: { uid, uidKind: 'old' as const, uidl: null },
+  }));
+  await store.imported.append(id, messages);
+  const client = new Client(world);
+  await client.say('a SELECT INBOX');
+  assert.match(await client.say('b UID FETCH 5:* FLAGS'), new RegExp(`^\\* 2 FETCH \\(UID ${high} `));
+  assert.match(await client.say(`c UID SEARCH SUBJECT m${high}`), new RegExp(`SEARCH ${high}\n`));
+  assert.match(await client.say('d UID SORT (REVERSE SIZE) UTF-8 ALL'), new RegExp(`SORT ${high} 4\n`));
+  assert.match(await client.say('e UID MOVE 1:* Trash'), new RegExp(`COPYUID \\d+ 4,${high} 1:2`));
+});
+
+test('imported folder: a session has it selected when its UIDVALIDITY changes: the session ends', async () => {
+  const { world, importInto } = await story();
+  const client = new Client(world);
+  await client.say('a SELECT INBOX');
+  await importInto('INBOX');
+  assert.match((await client.settle()) + (await client.say('b NOOP')), /\* BYE/);
+});
+
+test('imported folder: two share a UIDVALIDITY: their MAILBOXIDs differ, and POP3 has the old ids beside new ones', async () => {
+  const { world, importInto } = await story();
+  const inbox = present(world.store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');
+  for (const name of ['INBOX', 'Sent']) await importInto(name);
+  const said = await new Client(world).say('a STATUS INBOX (MAILBOXID)', 'b STATUS Sent (MAILBOXID)');
+  assert.equal(new Set(said.match(/MAILBOXID \(\S+\)/g)).size, 2);
+  await world.store.append(inbox.id, [newMessage('new')]);
+  const pop3 = await DialogueClient.login(world, pop3Sessions);
+  const own = `0000000a${inbox.uidValidity.toString(16).padStart(8, '0')}`;
+  assert.equal(await pop3.say('UIDL'), `+OK The list follows\n1 old-4\n2 old-9\n3 ${own}\n.\n`);
+});

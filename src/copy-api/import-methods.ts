@@ -1,0 +1,50 @@
+/** What an import asks of the active copy in order to keep UIDs and POP3 ids (store/imported/imported-mail.ts). */
+import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
+import { defineMethod } from '../base/wire/method.ts';
+import { mailAddress as address, count, list, matching, text } from '../base/wire/schemas.ts';
+import { MAX_KEYWORDS, MAX_UID } from '../mail/limits.ts';
+import { ID_REFUSALS, UID_KINDS, UIDL } from '../store/imported/imported-facts.ts';
+import { byCommands, byNodes } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+
+const importing = { ...byCommands, timeoutMs: byNodes.timeoutMs, level: neededLevel.importedIds };
+const uid = v.pipe(count, v.minValue(1), v.maxValue(MAX_UID));
+const uids = list(uid, limits.maxItemsPerQuestion);
+const folder = { address, folderName: text(limits.maxFolderNameCharacters) };
+
+export const importedMessageSchema = v.strictObject({
+  uid,
+  flags: count,
+  keywords: list(matching(/^[^ ]+$/), MAX_KEYWORDS),
+  uidKind: v.picklist(UID_KINDS),
+  uidl: v.nullable(matching(UIDL)),
+});
+
+export const importMethods = {
+  /** Problem('FormatLevelTooLow') tells the caller that no ids can be kept. */
+  folderIds: defineMethod('folder-ids', {
+    ...importing,
+    question: v.strictObject({ address }),
+    answer: v.array(v.object({ id: count, name: v.string(), uidValidity: count, ownValidity: count, uidNext: count })),
+  }),
+  /** Creates the folder if it is missing. */
+  begin: defineMethod('begin-folder-import', {
+    ...importing,
+    question: v.strictObject({ ...folder, uidValidity: uid, uidNext: count, highestModseq: count }),
+    answer: v.object({ refusal: v.nullable(v.picklist(ID_REFUSALS)) }),
+  }),
+  amend: defineMethod('amend-folder-import', {
+    ...importing,
+    question: v.strictObject({
+      ...folder,
+      messages: list(importedMessageSchema, limits.maxImportedMessages),
+      removed: uids,
+    }),
+  }),
+  finish: defineMethod('finish-folder-import', {
+    ...importing,
+    question: v.strictObject({ ...folder, uidValidity: uid, uidNext: uid, lastUid: count, displaced: uids }),
+  }),
+  end: defineMethod('end-folder-import', { ...importing, question: v.strictObject({ ...folder, uidValidity: uid }) }),
+};

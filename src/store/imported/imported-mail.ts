@@ -1,0 +1,231 @@
+/**
+ * The steps by which an import keeps UIDs (imported-rows.ts); transfer/import/ids decides which are needed. Each may be
+ * repeated after a failover.
+ *
+ *     begin ──► append, amend … ──► finish: the folder shows the old UIDVALIDITY
+ *
+ * The old value is shown only when every UID of the old server is taken or skipped. Until then local mail could take
+ * one that clients know as another message, and a client would take the missing messages for deleted.
+ */
+import { epochOf } from '../../base/lsn.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
+import { ALL_FLAGS } from '../../mail/flags.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { runsOf } from '../database/uid-ranges.ts';
+import type { Fact } from '../facts.ts';
+import { IMPORTED_IDS } from '../limits.ts';
+import type { Folder, MessageRow, NewMessage } from '../mail-store.ts';
+import { sortedKeywords } from '../messages/changed-flags.ts';
+import { folderOrProblem, type Present, planRenewal } from '../messages/plan-folders.ts';
+import { movePairs, planAppend, planRemoval } from '../messages/plan-messages.ts';
+import { checkUidsLeft } from '../messages/room.ts';
+import { toldNote } from '../messages/told-messages.ts';
+import type { IdRefusal, ImportedMessage } from './imported-facts.ts';
+import { type FolderImport, type ImportedRows, isOf, type ValidFolder } from './imported-rows.ts';
+
+export interface OldFolderIds {
+  readonly uidValidity: number;
+  readonly uidNext: number;
+  /** 0: unknown. */
+  readonly highestModseq: number;
+}
+
+/** A message of the kind 'old' gets exactly `uid`, and any other the next free UID from `uid` on. */
+export type WantedIds = Pick<ImportedMessage, 'uid' | 'uidKind' | 'uidl'>;
+
+export interface ImportEnd extends Pick<OldFolderIds, 'uidValidity' | 'uidNext'> {
+  /** The highest UID that the import has seen in the folder. */
+  readonly lastUid: number;
+  /** Ascending. The old server has used these UIDs for other messages, so they get new ones. */
+  readonly displaced: readonly number[];
+}
+
+export class ImportedMail {
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  get rows(): Pick<ImportedRows, 'shownBy' | 'ownValidity' | 'message' | 'uidl'> {
+    return this.#port.present().queries.imported;
+  }
+
+  /** Null: the folder keeps the UIDs of `old`, from now on or still. Problem('FormatLevelTooLow' | 'FolderNotFound') */
+  begin(folderId: number, old: OldFolderIds): Promise<IdRefusal | null> {
+    return this.#port.change((present) => {
+      const folder = folderOrProblem(present, folderId);
+      const row = currentImport(present, folder, old.uidValidity);
+      if (row !== undefined && old.uidNext <= IMPORTED_IDS.maxUidNext) return null;
+      const refusal = refusalOf(present, folder, old);
+      const facts = refusal === null ? planBeginning(present, folder, old) : planEnd(present, folder, old.uidValidity);
+      if (facts.length > 0) this.#port.record(facts);
+      return refusal;
+    });
+  }
+
+  /** Local mail has a UID that the old server has used too: the folder shows its own UIDVALIDITY again. */
+  end(folderId: number, oldValidity: number): Promise<void> {
+    return this.#port.change((present) => {
+      const facts = planEnd(present, folderOrProblem(present, folderId), oldValidity);
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+
+  /** Problem('UidTaken'), which is temporary, and those of an APPEND. */
+  append(folderId: number, messages: readonly (NewMessage & { readonly ids: WantedIds | undefined })[]): Promise<void> {
+    return this.#port.bringIn(messages, (present) => {
+      const folder = folderOrProblem(present, folderId);
+      const uids = assignUids(folder, messages);
+      const planned = planAppend(present, folder, messages);
+      const added = planned.messages.map((message, index) => ({ ...message, uid: uids[index] ?? 0 }));
+      const rows = added.flatMap(({ uid, flags, keywords }, index): ImportedMessage[] => {
+        const ids = messages[index]?.ids;
+        return ids === undefined ? [] : [{ ...ids, uid, flags, keywords }];
+      });
+      const runs = [{ first: uids[0] ?? 1, last: uids.at(-1) ?? 1, savedSeconds: Math.floor(present.wallMs / 1_000) }];
+      const facts: Fact[] = [
+        { ...planned, messages: added } as Fact,
+        { type: 'MessagesImported', folderId, messages: rows },
+        { type: 'MessagesSaved', folderId, runs },
+      ];
+      return { facts, result: undefined };
+    });
+  }
+
+  /**
+   * `messages`: as the source has them now. A flag that has changed there since the last import changes here too, and
+   * all others stay. `removed`: ascending; they become deleted items.
+   */
+  amend(folderId: number, messages: readonly ImportedMessage[], removed: readonly number[]): Promise<void> {
+    return this.#port.change((present) => {
+      const { queries } = present;
+      const folder = folderOrProblem(present, folderId);
+      const amended = messages.flatMap((message) => {
+        const { uid } = message;
+        const held = queries.message(folderId, uid);
+        if (held === undefined) return [];
+        const now = { ...message, flags: message.flags & ALL_FLAGS, keywords: sortedKeywords([], message.keywords) };
+        const before = queries.imported.message(folderId, uid) ?? now;
+        return { now, group: { ranges: [{ first: uid, last: uid }], ...mergedFlags(held, before, now) } };
+      });
+      const gone = runsOf(removed.filter((uid) => queries.message(folderId, uid) !== undefined));
+      // The flags are recorded even if they stay: a move that is under way copies only what has a new MODSEQ.
+      const changes: Fact[] = [
+        { type: 'FlagsChanged', folderId, groups: amended.map(({ group }) => group) },
+        { type: 'MessagesImported', folderId, messages: amended.map(({ now }) => now) },
+      ];
+      const facts = [
+        ...(amended.length > 0 ? changes : []),
+        ...(gone.length > 0 ? [planRemoval(present, folder, gone)] : []),
+      ];
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+
+  /** Problem('UidTaken'), which is temporary: the folder has changed since the import looked at it. */
+  finish(folderId: number, { uidValidity, uidNext, lastUid, displaced }: ImportEnd): Promise<void> {
+    return this.#port.change((present) => {
+      const folder = folderOrProblem(present, folderId);
+      const row = currentImport(present, folder, uidValidity);
+      if (row === undefined || present.queries.messages(folderId, lastUid + 1, uidNext - 1, 1).length > 0)
+        throw uidTaken(folder);
+      const facts: Fact[] = uidNext > folder.uidNext ? [{ type: 'FolderContinued', folderId, uidNext }] : [];
+      facts.push(...planNewUids(present, { ...folder, uidNext: Math.max(uidNext, folder.uidNext) }, row, displaced));
+      if (!row.isShown) facts.push(importFact(folder, { ...row, isShown: true }));
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+}
+
+function currentImport({ queries }: Present, folder: Folder, oldValidity: number): FolderImport | undefined {
+  return queries.imported.withValidity(folder.mailboxId, oldValidity).find((row) => isOf(row, folder));
+}
+
+function importFact({ mailboxId }: ValidFolder, row: FolderImport, isEnded = false): Fact {
+  return { type: 'FolderImported', mailboxId, ...row, isEnded };
+}
+
+function refusalOf(present: Present, folder: Folder, old: OldFolderIds): IdRefusal | null {
+  const { queries, keeping, tally } = present;
+  if (old.uidNext > IMPORTED_IDS.maxUidNext) return 'UidsTooHigh';
+  if (folder.messageCount > 0 || queries.hasRemovals(folder.id) || keeping.itemsOf(folder.id).length > 0)
+    return 'HeldMail';
+  const earlier = queries.imported.withValidity(folder.mailboxId, old.uidValidity);
+  if (earlier.some(({ name, isShown }) => isShown && name === folder.name)) return 'UsedBefore';
+  // A client's MODSEQ from there must be recognizable: below all of the folder's, or above those of the near future.
+  const epoch = epochOf(old.highestModseq);
+  const isNear = epoch <= epochOf(tally.appliedLsn) + IMPORTED_IDS.modseqEpochsAhead;
+  return epoch >= Math.max(1, epochOf(folder.highestModseq)) && isNear ? 'ModseqsOverlap' : null;
+}
+
+/** A takeover may have moved UIDNEXT on, and a folder made in the same second as the old one has its UIDVALIDITY. */
+function planBeginning(present: Present, folder: Folder, { uidValidity: oldValidity }: OldFolderIds): Fact[] {
+  const { id: folderId, mailboxId, name } = folder;
+  const isFresh = folder.uidNext === 1 && present.queries.imported.shownBy(folder) === undefined;
+  const row = { name, oldValidity, folderId, isShown: false };
+  if (isFresh && folder.uidValidity !== oldValidity)
+    return [importFact(folder, { ...row, ownValidity: folder.uidValidity })];
+  const { uidValidity } = planRenewal(present, folder, [oldValidity]);
+  return [
+    { type: 'FolderRestarted', folderId, uidValidity },
+    toldNote(mailboxId, folderId, 1),
+    importFact(folder, { ...row, ownValidity: uidValidity }),
+  ];
+}
+
+/** Afterwards the folder does not show `oldValidity`, and no later folder of the mailbox gets it from the counter. */
+function planEnd(present: Present, folder: Folder, oldValidity: number): Fact[] {
+  const row = currentImport(present, folder, oldValidity);
+  if (row !== undefined) return [importFact(folder, row, true)];
+  const isKnown = present.queries.imported.withValidity(folder.mailboxId, oldValidity).length > 0;
+  const avoided = { name: folder.name, oldValidity, folderId: 0, ownValidity: 0, isShown: false };
+  return [
+    ...(isKnown ? [] : [importFact(folder, avoided)]),
+    ...(folder.uidValidity === oldValidity ? [planRenewal(present, folder, [oldValidity])] : []),
+  ];
+}
+
+/** Problem('UidTaken' | 'FolderFull') */
+function assignUids(folder: Folder, messages: readonly { readonly ids: WantedIds | undefined }[]): readonly number[] {
+  let uidNext = folder.uidNext;
+  const uids = messages.map(({ ids }) => {
+    if (ids?.uidKind === 'old' && ids.uid < uidNext) throw uidTaken(folder);
+    uidNext = Math.max(uidNext, ids?.uid ?? 0) + 1;
+    return uidNext - 1;
+  });
+  checkUidsLeft({ name: folder.name, uidNext }, 0);
+  return uids;
+}
+
+/** Moves messages to the end of their folder. They keep their POP3 ids. */
+function planNewUids(present: Present, folder: Folder, row: FolderImport, wanted: readonly number[]): Fact[] {
+  const { imported } = present.queries;
+  const { id: folderId } = folder;
+  const moved = wanted.flatMap((uid) => imported.message(folderId, uid) ?? []);
+  if (moved.length === 0) return [];
+  checkUidsLeft(folder, moved.length);
+  const pairs = movePairs(runsOf(moved.map(({ uid }) => uid)), folder.uidNext);
+  const messages = moved.map((each, index) => {
+    return { ...each, uid: folder.uidNext + index, uidl: imported.uidl(folderId, each.uid, row.ownValidity) };
+  });
+  return [
+    { type: 'MessagesMoved', sourceFolderId: folderId, targetFolderId: folderId, pairs },
+    { type: 'MessagesImported', folderId, messages },
+  ];
+}
+
+type Marks = Pick<MessageRow, 'flags' | 'keywords'>;
+
+/** Applies to `held` what has changed from `before` to `now`. */
+function mergedFlags(held: Marks, before: Marks, now: Marks): Marks {
+  const changed = before.flags ^ now.flags;
+  const dropped = new Set(before.keywords).difference(new Set(now.keywords));
+  const staying = held.keywords.filter((keyword) => !dropped.has(keyword));
+  const added = now.keywords.filter((keyword) => !before.keywords.includes(keyword));
+  return { flags: (held.flags & ~changed) | (now.flags & changed), keywords: sortedKeywords(staying, added) };
+}
+
+function uidTaken({ name }: Folder): Problem {
+  return temporaryProblem('UidTaken', `Cannot keep the UIDs of ${name}: other mail arrived during the import`);
+}

@@ -1,0 +1,192 @@
+/**
+ * Guides a merge so that the mail keeps the ids of its old server. It takes the steps of imported-mail.ts in the store
+ * that id-plan.ts finds necessary, and reports what clients will have to download again. Each attempt starts from the
+ * mailbox's present state, so it continues correctly after a failover or an interruption.
+ */
+import { type AnswerOf, call } from '../../../base/wire/method.ts';
+import { importMethods } from '../../../copy-api/import-methods.ts';
+import { directoryLimits } from '../../../copy-api/limits.ts';
+import { INBOX } from '../../../mail/mailbox-name.ts';
+import type { IdRefusal } from '../../../store/imported/imported-facts.ts';
+import { IMPORTED_IDS } from '../../../store/limits.ts';
+import {
+  heldMessages,
+  type MergeGuide,
+  type MergePort,
+  type MergeTarget,
+  nameInRequests,
+  type SourceMessage,
+} from '../../merge/merge-mailbox.ts';
+import type { LeftOut } from '../tally.ts';
+import { type Held, type IdPlan, type Keeping, nameOf, planIds } from './id-plan.ts';
+import type { OldFolder, OldIds } from './old-ids.ts';
+
+export interface ImportTarget extends MergeTarget {
+  /** Mail that was deleted on the old server since an earlier import is deleted here too. */
+  readonly mirrors?: boolean | undefined;
+}
+
+type FolderIds = AnswerOf<typeof importMethods.folderIds>[number];
+
+const REASONS: Readonly<Record<IdRefusal | 'Clash', string>> = {
+  HeldMail: 'the folder has already held mail here',
+  UsedBefore: 'an earlier import gave its UIDVALIDITY to a folder that was since renamed or deleted',
+  UidsTooHigh: `they exceed ${IMPORTED_IDS.maxUidNext}, which leaves too few for new mail`,
+  ModseqsOverlap: "the old server's MODSEQ values could be mistaken for those here",
+  Clash: 'mail that arrived here has taken a UID of the old server',
+};
+
+export class IdKeeper<M extends SourceMessage & { readonly place: string }> implements MergeGuide<M> {
+  readonly #source: readonly M[];
+  readonly #ids: OldIds<M>;
+  readonly #old: ReadonlyMap<string, OldFolder>;
+  readonly #port: MergePort;
+  readonly #address: string;
+  readonly #mirrors: boolean;
+  /** By folder: why it does not keep its UIDs, or null. */
+  readonly #refusals = new Map<string, keyof typeof REASONS | null>();
+  /** By folder: the UIDs that clients may know, and whose messages have got others. */
+  readonly #renumbered = new Map<string, Set<number>>();
+  #deletedThere: readonly Held[] = [];
+
+  constructor(source: readonly M[], ids: OldIds<M>, port: MergePort, target: ImportTarget) {
+    this.#source = source;
+    this.#ids = ids;
+    this.#old = new Map([...ids.folders].map(([folderName, old]) => [nameOf({ folderName }), old]));
+    this.#port = port;
+    this.#address = nameInRequests(target);
+    this.#mirrors = target.mirrors === true;
+  }
+
+  async missing(): Promise<readonly M[]> {
+    // After a failover the new active copy may lack the latest steps.
+    for (const [name, refusal] of this.#refusals) if (refusal === null) this.#refusals.delete(name);
+    let { plan } = await this.#compare();
+    const absent = [...new Set(plan.missing.map(nameOf))].filter((name) => this.#isUndecided(name));
+    for (const name of absent) await this.#begin(name);
+    if (absent.length > 0) ({ plan } = await this.#compare());
+    const oldUids = new Map(this.#ids.messages.entries().map(([{ place }, { uid }]) => [place, uid]));
+    for (const message of plan.missing)
+      if (message.ids?.uidKind === 'interim') this.#noteRenumbered(nameOf(message), oldUids.get(message.place));
+    return plan.missing;
+  }
+
+  async finish(): Promise<void> {
+    const { plan, held, keeping } = await this.#compare();
+    const address = this.#address;
+    for (const [folderName, all] of Map.groupBy(plan.amended, (each) => each.held.folderName))
+      for (const some of slices(all))
+        await call(this.#port, importMethods.amend, {
+          address,
+          folderName,
+          messages: some.map(({ now }) => now),
+          removed: [],
+        });
+    for (const [folderName, all] of Map.groupBy(plan.removed, (each) => each.folderName))
+      for (const some of slices(all))
+        await call(this.#port, importMethods.amend, {
+          address,
+          folderName,
+          messages: [],
+          removed: some.map(({ uid }) => uid),
+        });
+    const lastUids = new Map(held.map((each) => [nameOf(each), each.uid]));
+    const displaced = Map.groupBy(plan.displaced, nameOf);
+    for (const [folderName, { uidValidity, uidNext }] of this.#old) {
+      if (!keeping.has(folderName)) continue;
+      const end = { address, folderName, uidValidity, uidNext, lastUid: lastUids.get(folderName) ?? 0 };
+      const uids = displaced.get(folderName)?.map(({ uid }) => uid) ?? [];
+      for (const some of uids.length === 0 ? [[]] : slices(uids))
+        await call(this.#port, importMethods.finish, { ...end, displaced: some });
+      for (const uid of uids) this.#noteRenumbered(folderName, uid);
+    }
+    this.#deletedThere = plan.deletedThere;
+  }
+
+  /** Remarks for the report. */
+  remarks(): readonly LeftOut[] {
+    const withMail = new Set(this.#source.map(nameOf));
+    const refused = [...this.#refusals].flatMap(([place, refusal]) =>
+      refusal === null || (refusal !== 'Clash' && !withMail.has(place))
+        ? []
+        : { place, why: `its UIDs were not kept, so IMAP clients will resync it: ${REASONS[refusal]}` },
+    );
+    const renumbered = [...this.#renumbered].flatMap(([place, { size }]) =>
+      this.#refusals.get(place) === null
+        ? { place, why: `${counted(size)} got a new UID, so IMAP clients will resync ${size === 1 ? 'it' : 'them'}` }
+        : [],
+    );
+    const deleted = [...Map.groupBy(this.#deletedThere, nameOf)].map(([place, { length }]) => {
+      return { place, why: `it keeps ${counted(length)} that the old server no longer has: -Mirror deletes such mail` };
+    });
+    return [...refused, ...renumbered, ...deleted].map((remark) => ({ ...remark, count: 0 }));
+  }
+
+  /** Begins with every folder that exists, and ends with those in which UIDs clash. */
+  async #compare(): Promise<{ plan: IdPlan<M>; held: readonly Held[]; keeping: ReadonlyMap<string, Keeping> }> {
+    for (const name of (await this.#folders()).keys()) if (this.#isUndecided(name)) await this.#begin(name);
+    const folders = await this.#folders();
+    const held = await heldMessages(this.#port, this.#address, true);
+    const keeping = new Map<string, Keeping>();
+    for (const [name, { uidNext: oldUidNext, mayHave }] of this.#old) {
+      const folder = folders.get(name);
+      if (folder !== undefined && this.#refusals.get(name) === null)
+        keeping.set(name, { oldUidNext, mayHave, uidNext: folder.uidNext });
+    }
+    const comparison = {
+      source: this.#source,
+      ids: this.#ids.messages,
+      held,
+      keeping,
+      renamed: this.#renamed(folders),
+      mirrors: this.#mirrors,
+      inbox: folders.get(INBOX),
+    };
+    const plan = planIds(comparison);
+    for (const folderName of plan.clashes) {
+      const uidValidity = this.#old.get(folderName)?.uidValidity ?? 0;
+      await call(this.#port, importMethods.end, { address: this.#address, folderName, uidValidity });
+      this.#refusals.set(folderName, 'Clash');
+      keeping.delete(folderName);
+    }
+    return { plan: plan.clashes.size === 0 ? plan : planIds(comparison), held, keeping };
+  }
+
+  /** A rename on the old server keeps the UIDVALIDITY. After a rename here, the source's folder has a refusal. */
+  #renamed(folders: ReadonlyMap<string, FolderIds>): ReadonlySet<string> {
+    const sources = Map.groupBy(this.#old, ([, { uidValidity }]) => uidValidity);
+    const renamed = [...folders].filter(([name, { uidValidity, ownValidity }]) => {
+      const isGone = uidValidity !== ownValidity && !this.#old.has(name);
+      return isGone && sources.get(uidValidity)?.every(([other]) => this.#refusals.get(other) === null);
+    });
+    return new Set(renamed.map(([name]) => name));
+  }
+
+  async #folders(): Promise<ReadonlyMap<string, FolderIds>> {
+    const folders = await call(this.#port, importMethods.folderIds, { address: this.#address });
+    return new Map(folders.map((folder) => [nameOf({ folderName: folder.name }), folder]));
+  }
+
+  #isUndecided(name: string): boolean {
+    return this.#old.has(name) && !this.#refusals.has(name);
+  }
+
+  async #begin(folderName: string): Promise<void> {
+    const { mayHave: _unread, ...old } = this.#old.get(folderName) as OldFolder;
+    const { refusal } = await call(this.#port, importMethods.begin, { address: this.#address, folderName, ...old });
+    this.#refusals.set(folderName, refusal);
+  }
+
+  #noteRenumbered(name: string, uid: number | undefined): void {
+    if (uid !== undefined) this.#renumbered.set(name, (this.#renumbered.get(name) ?? new Set<number>()).add(uid));
+  }
+}
+
+function* slices<T>(all: readonly T[]): Generator<readonly T[]> {
+  const size = directoryLimits.maxImportedMessages;
+  for (let first = 0; first < all.length; first += size) yield all.slice(first, first + size);
+}
+
+function counted(count: number): string {
+  return count === 1 ? '1 message' : `${count} messages`;
+}
