@@ -37,7 +37,7 @@ function contentOf(certificate: X509Certificate): Omit<CertificateReport, 'shown
   };
 }
 
-/** Node writes one attribute a line. */
-function inOneLine(distinguishedName: string): string {
+/** Node writes one attribute a line, and gives undefined for an empty name (RFC 5280 4.1.2.6), despite its types. */
+function inOneLine(distinguishedName = ''): string {
   return distinguishedName.split('\n').join(', ');
 }
