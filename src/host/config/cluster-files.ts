@@ -73,6 +73,8 @@ export const hostFiles = {
   manageSieve: (dataFolder: string) => join(dataFolder, 'managesieve.json'),
   selfService: (dataFolder: string) => join(dataFolder, 'self-service.json'),
   internet: (dataFolder: string) => join(dataFolder, 'internet.json'),
+  /** ACME orders with their keys until the certificates are stored, and when failed ones are retried. */
+  acmeOrders: (dataFolder: string) => join(dataFolder, 'acme-orders.json'),
   /** Where the copies send their logs. */
   archive: (dataFolder: string) => join(dataFolder, 'archive.json'),
   /** Of a cluster that was restored for a drill: its hub sends nothing to other servers. */

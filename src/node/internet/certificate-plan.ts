@@ -49,9 +49,37 @@ export function isDue(
 }
 
 const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
 
-/** Let's Encrypt allows five failed validations of a name in an hour. Retry-After counts up to a week. */
-export function retryDelayMs(failures: number, retryAfterMs: number): number {
-  const ownMs = Math.min(15 * MINUTE_MS * 2 ** (failures - 1), 6 * 60 * MINUTE_MS);
-  return Math.max(ownMs, Math.min(retryAfterMs, 7 * 24 * 60 * MINUTE_MS));
+/**
+ * Let's Encrypt allows five failed validations of a name in an hour, and in the long run one a day before it pauses the
+ * name. An outage counts against no limit. `dns` and `storage` are our own side, and cost the authority nothing.
+ */
+const backoffs = {
+  refused: { firstMs: 15 * MINUTE_MS, longestMs: 6 * 60 * MINUTE_MS },
+  limited: { firstMs: 15 * MINUTE_MS, longestMs: 6 * 60 * MINUTE_MS },
+  transient: { firstMs: MINUTE_MS / 2, longestMs: 60 * MINUTE_MS },
+  dns: { firstMs: 15 * MINUTE_MS, longestMs: 15 * MINUTE_MS },
+  storage: { firstMs: 5_000, longestMs: 15_000 },
+};
+/** About a week of them. */
+const REFUSALS_UNTIL_DAILY = 30;
+
+export type SetbackKind = keyof typeof backoffs;
+export const setbackKinds = Object.keys(backoffs) as SetbackKind[];
+
+/** Retry-After counts up to a week. */
+export function retryDelayMs(kind: SetbackKind, failures: number, retryAfterMs: number): number {
+  const { firstMs, longestMs } = backoffs[kind];
+  const isDaily = kind === 'refused' && failures > REFUSALS_UNTIL_DAILY;
+  const ownMs = isDaily ? DAY_MS : Math.min(firstMs * 2 ** (failures - 1), longestMs);
+  return Math.max(ownMs, Math.min(retryAfterMs, 7 * DAY_MS));
+}
+
+/**
+ * Until when a certificate is kept rather than replaced by one without a name that has failed since `sinceMs`: for a
+ * day, but no longer than half of the time between its renewal and its expiry.
+ */
+export function keptUntilMs({ renewMs, validToMs }: CertificateTimes, sinceMs: number): number {
+  return Math.min(sinceMs + DAY_MS, Math.floor((renewMs + validToMs) / 2));
 }

@@ -1,25 +1,40 @@
 /**
  * A client of ACME (RFC 8555) for the challenge http-01. It provisions nothing: the answer to a challenge is its token
  * and the thumbprint of the account's key, so every front end can give it (web/server/public).
+ *
+ * Authorities limit orders and certificates, so an order is never given up over an outage: requests are repeated, and
+ * `complete` continues from whatever state the order has reached, also in another process.
  */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { z } from 'zod';
 import { type Clock, sleep } from '../../../base/clock.ts';
-import { Problem } from '../../../base/problem.ts';
 import { requestKey } from '../../certificates/certificates.ts';
-import { type AcmeAnswer, acmeRequest } from './acme-request.ts';
+import {
+  AcmeFailure,
+  type AcmeResponse,
+  acmeRequest,
+  blamedNames,
+  failureOf,
+  jsonOf,
+  problemOf,
+  problemSchema,
+  quoted,
+  reasonOf,
+  retryAfterMsOf,
+} from './acme-request.ts';
 
 const limits = {
   /** A server may reject any nonce, and sends the next one with that (RFC 8555 6.5). */
   nonceTries: 10,
-  firstPollMs: 250,
-  longestPollMs: 10_000,
+  firstPauseMs: 250,
+  longestPauseMs: 10_000,
   /** For the validation of all names, and again for the issuance. */
   waitMs: 3 * 60_000,
-  shownCharacters: 400,
+  /** How long one request is repeated. Before there is an order nothing is lost, and the URL may be mistyped. */
+  beforeOrder: { tries: 4, withinMs: 30_000 },
+  duringOrder: { tries: 20, withinMs: 2 * 60_000 },
 };
 
-const problemSchema = z.object({ type: z.string().default(''), detail: z.string().default('') });
 const directorySchema = z.object({
   newNonce: z.string(),
   newAccount: z.string(),
@@ -41,15 +56,21 @@ const authorizationSchema = z.object({
   ),
 });
 
-/** Its message is a state, without an action. */
-export class AcmeRefusal extends Problem {
-  /** How long the authority wants to be left alone; 0: it does not say. */
-  readonly retryAfterMs: number;
+type OrderState = z.infer<typeof orderSchema>;
 
-  constructor(state: string, retryAfterMs = 0) {
-    super('AcmeRefused', state.replace(/\p{Cc}+/gu, ' ').slice(0, limits.shownCharacters));
-    this.retryAfterMs = retryAfterMs;
-  }
+/** All that is needed to continue it. */
+export interface AcmeOrder {
+  readonly url: string;
+  readonly names: readonly string[];
+  /** PEM: the certificate's new key. */
+  readonly key: string;
+  /** The request for it, as RFC 8555 7.4 encodes it. */
+  readonly csr: string;
+}
+
+interface Purpose {
+  readonly names: readonly string[];
+  readonly url?: string;
 }
 
 /** PEM. */
@@ -58,19 +79,21 @@ export function newAccountKey(): string {
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
 }
 
-/** All methods throw AcmeRefusal or Problem('AcmeUnreachable'). One call at a time. */
+/** All methods throw AcmeFailure. One call at a time. */
 export class AcmeClient {
   readonly #directoryUrl: string;
   readonly #key: KeyObject;
   readonly #clock: Clock;
+  readonly #request: typeof acmeRequest;
   #directory: z.infer<typeof directorySchema> | undefined;
   #account: string | undefined;
   #nonce: string | undefined;
 
-  constructor(directoryUrl: string, accountKey: string, clock: Clock) {
+  constructor(directoryUrl: string, accountKey: string, clock: Clock, request = acmeRequest) {
     this.#directoryUrl = directoryUrl;
     this.#key = createPrivateKey(accountKey);
     this.#clock = clock;
+    this.#request = request;
   }
 
   /** RFC 7638: the members in this order. */
@@ -93,79 +116,139 @@ export class AcmeClient {
     const contacts = contact === '' ? [] : [`mailto:${contact}`];
     const payload = { termsOfServiceAgreed: true, contact: contacts };
     this.#account = undefined;
-    const { status, location } = await this.#post((await this.#urls()).newAccount, payload);
-    if (location === undefined) throw new AcmeRefusal('the authority has named no account');
+    const { status, location } = await this.#post((await this.#urls()).newAccount, { names: [] }, payload);
+    if (location === undefined) throw refusal('the authority has named no account');
     this.#account = location;
     // An account that exists keeps its contact (RFC 8555 7.3.1).
-    if (status === 200 && contact !== '') await this.#post(location, { contact: contacts });
+    if (status === 200 && contact !== '') await this.#post(location, { names: [] }, { contact: contacts });
   }
 
-  /** After `register`. Both PEM: the chain, and a new key. */
-  async obtain(names: readonly string[]): Promise<{ readonly certificate: string; readonly key: string }> {
+  /** After `register`. The request has no subject, whose common name could hold only 64 characters. */
+  async order(names: readonly string[]): Promise<AcmeOrder> {
     const identifiers = names.map((value) => ({ type: 'dns', value }));
-    const made = await this.#post((await this.#urls()).newOrder, { identifiers });
-    const { authorizations, finalize } = read(orderSchema, made);
-    const url = made.location ?? '';
-    for (const authorization of authorizations) await this.#accept(authorization);
-    const validated = await this.#poll(url, 'pending');
-    if (validated.status === 'invalid') throw await this.#whyInvalid(validated);
+    const { location: url } = await this.#post((await this.#urls()).newOrder, { names }, { identifiers });
+    if (url === undefined) throw refusal('the authority has named no order');
     const { key, proof } = await requestKey(names);
-    const csr = Buffer.from(proof.replace(/-----.*?-----/g, ''), 'base64').toString('base64url');
-    await this.#post(finalize, { csr });
-    const issued = await this.#poll(url, 'processing');
-    if (issued.certificate === undefined) throw await this.#whyInvalid(issued);
-    return { certificate: (await this.#post(issued.certificate)).text, key };
+    return { url, names, key, csr: Buffer.from(proof.replace(/-----.*?-----/g, ''), 'base64').toString('base64url') };
   }
 
-  /** One from an earlier order may still be valid. */
-  async #accept(url: string): Promise<void> {
-    const { status, identifier, challenges } = read(authorizationSchema, await this.#post(url));
-    if (status !== 'pending') return;
-    const challenge = challenges.find(({ type }) => type === 'http-01');
-    if (challenge === undefined)
-      throw new AcmeRefusal(`the authority offers no HTTP challenge for ${identifier.value}`);
-    if (challenge.status === 'pending') await this.#post(challenge.url, {});
+  /** After `register`. Returns the chain as PEM. It may be called again unless it has failed with `refused`. */
+  async complete(order: AcmeOrder): Promise<string> {
+    let state = await this.#stateOf(order);
+    if (state.status === 'pending') {
+      for (const authorization of state.authorizations) await this.#accept(order, authorization);
+      state = await this.#poll(order, ['pending']);
+    }
+    if (state.status === 'ready') await this.#finalize(order, state);
+    if (state.status === 'ready' || state.status === 'processing')
+      state = await this.#poll(order, ['ready', 'processing']);
+    if (state.certificate === undefined) throw await this.#whyInvalid(order, state);
+    return (await this.#post(state.certificate, order)).text;
   }
 
-  async #poll(url: string, whileStatus: string): Promise<z.infer<typeof orderSchema>> {
+  async #stateOf(order: AcmeOrder): Promise<OrderState> {
+    return read(orderSchema, await this.#post(order.url, order));
+  }
+
+  /** An authorization from an earlier order may still be valid. */
+  async #accept(order: AcmeOrder, url: string): Promise<void> {
+    const openChallenge = async (): Promise<string | undefined> => {
+      const { status, identifier, challenges } = read(authorizationSchema, await this.#post(url, order));
+      if (status !== 'pending') return undefined;
+      const challenge = challenges.find(({ type }) => type === 'http-01');
+      if (challenge === undefined)
+        throw refusal(`the authority offers no HTTP challenge for ${quoted(identifier.value)}`);
+      return challenge.status === 'pending' ? challenge.url : undefined;
+    };
+    const challenge = await openChallenge();
+    if (challenge === undefined) return;
+    await unlessDone(this.#post(challenge, order, {}), async () => (await openChallenge()) === undefined);
+  }
+
+  async #finalize(order: AcmeOrder, { finalize }: OrderState): Promise<void> {
+    const isDone = async () => (await this.#stateOf(order)).status !== 'ready';
+    await unlessDone(this.#post(finalize, order, { csr: order.csr }), isDone);
+  }
+
+  async #poll(order: AcmeOrder, whileStatus: readonly string[]): Promise<OrderState> {
     const endMs = this.#clock.monotonicMs() + limits.waitMs;
-    for (let pauseMs = limits.firstPollMs; this.#clock.monotonicMs() < endMs; pauseMs *= 2) {
-      const answer = await this.#post(url);
-      const order = read(orderSchema, answer);
-      if (order.status !== whileStatus) return order;
-      await sleep(this.#clock, Math.min(Math.max(pauseMs, this.#retryAfterMs(answer)), limits.longestPollMs));
+    for (let polls = 1; ; polls++) {
+      const response = await this.#post(order.url, order);
+      const state = read(orderSchema, response);
+      if (!whileStatus.includes(state.status)) return state;
+      const retryAfterMs = retryAfterMsOf(response, this.#clock.wallMs());
+      if (!(await this.#pause(polls, retryAfterMs, endMs)))
+        throw new AcmeFailure(`the order is still ${state.status}`, { kind: 'transient', retryAfterMs });
     }
-    throw new AcmeRefusal(`the order is still ${whileStatus} after ${limits.waitMs / 1_000} s`);
   }
 
-  async #whyInvalid({ authorizations, status, error }: z.infer<typeof orderSchema>): Promise<AcmeRefusal> {
+  async #whyInvalid(order: AcmeOrder, { authorizations, status, error }: OrderState): Promise<AcmeFailure> {
+    const names = new Map<string, string>();
     for (const url of authorizations) {
-      const { identifier, challenges } = read(authorizationSchema, await this.#post(url));
-      const detail = challenges.find((each) => each.error !== undefined)?.error?.detail;
-      if (detail !== undefined)
-        return new AcmeRefusal(`the authority could not validate ${identifier.value} on port 80 (${detail})`);
+      const { identifier, challenges } = read(authorizationSchema, await this.#post(url, order));
+      const problem = challenges.find((each) => each.error !== undefined)?.error;
+      const name = identifier.value;
+      if (problem !== undefined && order.names.includes(name))
+        names.set(name, `the authority could not validate ${name} on port 80 (${reasonOf(problem)})`);
     }
-    return new AcmeRefusal(`the order is ${status} (${error?.detail ?? 'no reason is given'})`);
+    const state = `the order is ${quoted(status)} (${error === undefined ? 'no reason is given' : reasonOf(error)})`;
+    if (names.size === 0) for (const name of blamedNames(error, order.names)) names.set(name, state);
+    return new AcmeFailure([...names.values()][0] ?? state, { kind: 'refused', names });
   }
 
   async #urls(): Promise<z.infer<typeof directorySchema>> {
-    this.#directory ??= read(directorySchema, await acmeRequest(this.#directoryUrl));
+    this.#directory ??= read(
+      directorySchema,
+      await this.#repeated({ names: [] }, () => this.#request(this.#directoryUrl)),
+    );
     return this.#directory;
   }
 
   /** Without a payload it only reads (RFC 8555 6.3). */
-  async #post(url: string, payload?: object): Promise<AcmeAnswer> {
+  async #post(url: string, purpose: Purpose, payload?: object): Promise<AcmeResponse> {
+    const { newNonce } = await this.#urls();
+    return await this.#repeated(purpose, async () => {
+      for (let tries = 1; ; tries++) {
+        let nonce = this.#nonce;
+        this.#nonce = undefined;
+        if (nonce === undefined) {
+          const fresh = await this.#request(newNonce);
+          if (fresh.status >= 300) return fresh;
+          nonce = fresh.nonce;
+        }
+        const response = await this.#request(url, this.#signed(url, nonce, payload));
+        this.#nonce = response.nonce;
+        if (!problemOf(response)?.type.endsWith(':badNonce')) return response;
+        if (tries === limits.nonceTries)
+          throw new AcmeFailure('the authority rejects its own nonces', { kind: 'transient' });
+      }
+    });
+  }
+
+  /** Returns a successful response. A rate limit is waited out only if the authority says that it ends soon. */
+  async #repeated({ names, url }: Purpose, send: () => Promise<AcmeResponse>): Promise<AcmeResponse> {
+    const patience = url === undefined ? limits.beforeOrder : limits.duringOrder;
+    const endMs = this.#clock.monotonicMs() + patience.withinMs;
     for (let tries = 1; ; tries++) {
-      const nonce = this.#nonce ?? (await acmeRequest((await this.#urls()).newNonce)).nonce;
-      this.#nonce = undefined;
-      const answer = await acmeRequest(url, this.#signed(url, nonce, payload));
-      this.#nonce = answer.nonce;
-      if (answer.status < 300) return answer;
-      const { type = '', detail = `HTTP ${answer.status}` } = problemSchema.safeParse(jsonOf(answer)).data ?? {};
-      if (type.endsWith(':badNonce') && tries < limits.nonceTries) continue;
-      const what = type.endsWith(':rateLimited') ? "the authority's rate limit is reached" : 'the authority refuses';
-      throw new AcmeRefusal(`${what} (${detail})`, this.#retryAfterMs(answer));
+      try {
+        const response = await send();
+        if (response.status < 300) return response;
+        throw failureOf(response, names, this.#clock.wallMs());
+      } catch (error) {
+        if (!(error instanceof AcmeFailure) || tries === patience.tries) throw error;
+        const { kind, retryAfterMs = 0 } = error.traits;
+        const mayPass = kind === 'transient' || (kind === 'limited' && retryAfterMs > 0);
+        if (!mayPass || !(await this.#pause(tries, retryAfterMs, endMs))) throw error;
+      }
     }
+  }
+
+  /** False, at once, if it would last beyond `endMs`. */
+  async #pause(count: number, retryAfterMs: number, endMs: number): Promise<boolean> {
+    const pauseMs = Math.max(retryAfterMs, Math.min(limits.firstPauseMs * 2 ** (count - 1), limits.longestPauseMs));
+    if (this.#clock.monotonicMs() + pauseMs > endMs) return false;
+    await sleep(this.#clock, pauseMs);
+    return true;
   }
 
   #signed(url: string, nonce: string | undefined, content: object | undefined): string {
@@ -178,23 +261,25 @@ export class AcmeClient {
     });
     return JSON.stringify({ protected: header, payload, signature: signature.toString('base64url') });
   }
-
-  #retryAfterMs({ retryAfter = '0' }: AcmeAnswer): number {
-    const ms = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - this.#clock.wallMs();
-    return Math.max(0, ms || 0);
-  }
 }
 
-function jsonOf({ text }: AcmeAnswer): unknown {
+/** If only the response to a change was lost, the authority refuses the repeated request. */
+async function unlessDone(change: Promise<unknown>, isDone: () => Promise<boolean>): Promise<void> {
   try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
+    await change;
+  } catch (error) {
+    if (!(error instanceof AcmeFailure) || error.traits.kind !== 'refused') throw error;
+    if (error.traits.names?.size || !(await isDone())) throw error;
   }
 }
 
-function read<T>(schema: z.ZodType<T>, answer: AcmeAnswer): T {
-  const { data } = schema.safeParse(jsonOf(answer));
+function refusal(state: string): AcmeFailure {
+  return new AcmeFailure(state, { kind: 'refused' });
+}
+
+function read<T>(schema: z.ZodType<T>, response: AcmeResponse): T {
+  const { data } = schema.safeParse(jsonOf(response));
   if (data !== undefined) return data;
-  throw new AcmeRefusal(`the server's answer (HTTP ${answer.status}) is not ACME. Check the URL of the directory`);
+  const state = `the server's response (HTTP ${response.status}) is not ACME. Check the URL of the directory`;
+  throw new AcmeFailure(state, { kind: 'transient', isGeneral: true });
 }
