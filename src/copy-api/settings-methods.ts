@@ -49,7 +49,7 @@ export const peopleSettingsSchema = v.strictObject({
   /** What people and groups must match besides; null: nothing. */
   filter: v.nullable(word),
   requiresTls: v.boolean(),
-  /** PEM; null: those that browsers know. */
+  /** PEM; null: those that the machine trusts. */
   authority: v.nullable(text(limits.maxAuthorityCharacters)),
 });
 export type PeopleSettings = Checked<typeof peopleSettingsSchema>;

@@ -43,7 +43,9 @@ export const directoryParameters = {
   RequireTLS: z
     .boolean()
     .describe('false sends passwords to ldap:// servers unencrypted: only for a server on the same machine.'),
-  CertificateAuthority: fileText('The CA certificates for the servers, as PEM (Base-64). Default: the public CAs.'),
+  CertificateAuthority: fileText(
+    'The CA certificates for the servers, as PEM (Base-64). Default: those that the machines trust.',
+  ),
 };
 
 export interface DirectoryWords {
@@ -126,7 +128,9 @@ function readPem(text: string): string {
 
 /** Of the first certificate in it. Throws where that cannot be read. */
 function authorityName(pem: string): string {
-  return new X509Certificate(pem).subject.replaceAll('\n', ', ');
+  // Node gives undefined for an empty subject, despite its types.
+  const { subject, subjectAltName, fingerprint } = new X509Certificate(pem);
+  return (subject || subjectAltName || fingerprint).replaceAll('\n', ', ');
 }
 
 function notPem(why: string): Problem {
