@@ -212,6 +212,9 @@ const stories: Record<string, (site: Site) => Promise<void>> = {
   'the authority no longer knows a kept order: a new one follows at once': async (site) => {
     site.fault = async (path, send) => (path.startsWith('/finalize') ? response(503, '', '3600') : await send());
     assert.equal(await site.round(), HOUR_MS);
+    site.restart();
+    site.fault = () => assert.fail('Retry-After outlasts a restart');
+    await site.round();
     site.changeAccount();
     site.fault = (_path, send) => send();
     await site.round('retry');

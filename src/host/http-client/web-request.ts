@@ -39,7 +39,8 @@ export async function webRequest(request: WebRequest, environment: Environment =
       : https.request(url, { ...options, agent: new HttpsAgent({}, environment) });
   const { promise, resolve, reject } = Promise.withResolvers<WebResponse>();
   const timer = setTimeout(() => reject(new Error(`no response within ${timeoutMs / 1_000} s`)), timeoutMs);
-  outgoing.on('error', reject).once('response', (incoming) => read(incoming, maxResponseBytes).then(resolve, reject));
+  outgoing.on('error', reject);
+  outgoing.once('response', (incoming) => void read(incoming, maxResponseBytes).then(resolve, reject));
   outgoing.end(body);
   try {
     return await promise;

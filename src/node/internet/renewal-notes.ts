@@ -12,7 +12,7 @@ import { isMissing, messageOf } from '../../base/problem.ts';
 import type { StoredCertificate } from '../../copy-api/settings-methods.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { replaceFileOnPool } from '../../host/disk/synced-files.ts';
-import { setbackKinds, type WantedCertificate } from './certificate-plan.ts';
+import { retryDelayMs, setbackKinds, type WantedCertificate } from './certificate-plan.ts';
 
 const setbackSchema = z.object({
   kind: z.enum(setbackKinds),
@@ -81,6 +81,11 @@ export function setbacksOf({ setback, names }: RenewalNote): readonly Setback[] 
   return [...(setback === undefined ? [] : [setback]), ...Object.values(names)];
 }
 
+function outlastsRestart({ kind, count, delayMs }: Setback): boolean {
+  const hasRetryAfter = delayMs > retryDelayMs(kind, count, 0);
+  return hasRetryAfter || kind === 'refused' || kind === 'limited';
+}
+
 export class RenewalNotes {
   readonly #path: string;
   readonly #logger: Logger;
@@ -98,7 +103,7 @@ export class RenewalNotes {
     try {
       const notes = z.record(z.string(), noteSchema).parse(JSON.parse(await readFile(this.#path, 'utf8')));
       for (const setback of Object.values(notes).flatMap(setbacksOf))
-        if (setback.kind !== 'refused' && setback.kind !== 'limited') setback.delayMs = 0;
+        if (!outlastsRestart(setback)) setback.delayMs = 0;
       return new Map(Object.entries(notes));
     } catch (error) {
       // A parser's message may quote the file, which holds keys.

@@ -95,15 +95,16 @@ export function failureOf(response: AcmeResponse, names: readonly string[], nowM
       isGeneral: status !== 500,
     });
   const isLimit = status === 429 || problem?.type.endsWith(':rateLimited') === true;
+  if (!isLimit && problem === undefined && names.length === 0)
+    return new AcmeFailure(`the server's response is not ACME (${reason}). Check the URL of the directory`, {
+      kind: 'transient',
+      isGeneral: true,
+    });
   const state = `${isLimit ? "the authority's rate limit is reached" : 'the authority refuses'} (${reason})`;
   // Most limits are for a name or a domain. Only the text tells the account's limit from them.
   const isGeneral = names.length === 0 || (isLimit && (problem === undefined || /new orders/i.test(reason)));
   const blamed = new Map(blamedNames(problem, names).map((name) => [name, state]));
-  const kind = isLimit
-    ? 'limited'
-    : problem === undefined && status !== 404 && names.length > 0
-      ? 'transient'
-      : 'refused';
+  const kind = isLimit ? 'limited' : problem === undefined && status !== 404 ? 'transient' : 'refused';
   return new AcmeFailure(state, { kind, retryAfterMs, isGeneral, names: blamed });
 }
 
