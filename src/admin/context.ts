@@ -13,6 +13,7 @@ import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-ne
 import type { OverloadReport } from '../cluster/ownership/overload-watch.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts';
+import type { ListedHash } from '../mail/passwords/password-field.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../replication/archive/archive-facts.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
@@ -365,7 +366,7 @@ export interface AdminContext {
   noteRecipient?(guid: string): void;
   readonly internet: InternetProbes;
   /** Of a mailbox: what it keeps of the password that somebody gets. */
-  loginCredential(password: string): Promise<string>;
+  loginCredential(password: string | ListedHash): Promise<string>;
   /** For the register: only hosts of the cluster can read it. Problem('KeyMissing') */
   sealSetting(text: string): string;
   /** PHC form. */

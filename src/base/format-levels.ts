@@ -131,6 +131,8 @@ export const neededLevel = {
   domainIds: 8,
   /** A lock records whether a domain administrator set it. */
   lockOwners: 8,
+  /** Password hashes of other servers, which front ends of an earlier version cannot check. */
+  importedHashes: 8,
 };
 
 /** This version of the software writes at any level up to it. */

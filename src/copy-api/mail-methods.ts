@@ -100,6 +100,12 @@ export const mailMethods = {
     level: 6,
     question: v.strictObject({ address: credential, phc: credential, keys: v.nullable(credential) }),
   }),
+  /** Replaces the imported hash that `phc` was made for. It does nothing if the password has changed since. */
+  rehash: defineMethod('rehash-password', {
+    ...byFrontEnds,
+    level: 8,
+    question: v.strictObject({ address, phc: credential }),
+  }),
   /** How those stand that have sessions. */
   accounts: defineMethod('accounts', {
     ...byFrontEnds,

@@ -38,6 +38,8 @@ const mailbox = v.object({
   lockedMs: v.optional(v.number()),
   /** A domain administrator cannot lift its lock. From format level 8 on. */
   isLockedByOperator: v.optional(v.boolean()),
+  /** The scheme of a password hash from another server, until a login replaces it. */
+  importedScheme: v.optional(v.string()),
   /** Absent: it is a user's. */
   isShared: v.optional(v.boolean()),
   /** Not told of a mailbox that was just made. */
@@ -47,6 +49,7 @@ const group = v.object({ ...named, otherAddresses: v.array(v.string()), members:
 export const removedMailboxSchema = v.object({
   ...named,
   removedMs: v.number(),
+  importedScheme: v.optional(v.string()),
   isShared: v.optional(v.boolean()),
   /** Of the domains of its addresses when it was removed, except original ones. */
   domainIds,
@@ -94,6 +97,12 @@ export const peopleMethods = {
     answer: mailbox,
   }),
   setCredential: defineMethod('set-credential', { ...byCommands, question: v.strictObject({ address, credential }) }),
+  /** Sets it only for a user who has an imported hash, or neither a password nor a directory account. */
+  importCredential: defineMethod('import-credential', {
+    ...since8,
+    question: v.strictObject({ guid: text(64), address, credential: text(limits.maxCredentialCharacters) }),
+    answer: v.object({ isSet: v.boolean() }),
+  }),
   renameMailbox: defineMethod('rename-mailbox', {
     ...since6,
     question: v.strictObject({

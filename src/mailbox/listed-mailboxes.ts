@@ -7,6 +7,7 @@ import type { AnswerOf, QuestionOf } from '../base/wire/method.ts';
 import { directoryLimits as limits } from '../copy-api/limits.ts';
 import { foldedName, isUniqueName, namesOf } from '../copy-api/mailbox-names.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
+import { importedSchemeOf } from '../directory/login/imported-credential.ts';
 import { addressKeys } from '../mail/address.ts';
 import { isInDomains } from '../mail/domains.ts';
 import { addressIn, guidIn } from '../mail/transit/recipient-reference.ts';
@@ -82,8 +83,10 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   const { lockedMs } = store.people.account(mailbox.id);
   const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.people.recipients(mailbox.id) ?? {};
   const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
+  const importedScheme = importedSchemeOf(mailbox.credential);
   return {
     ...briefly(store, mailbox),
+    ...(importedScheme !== undefined && { importedScheme }),
     ...(lockedMs !== null && { lockedMs }),
     ...(store.people.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),
     ...typeOf(store, mailbox),
@@ -102,6 +105,7 @@ export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
     ...aliases,
     ...(domainIds && { domainIds }),
     removedMs: mailbox.removedMs,
+    importedScheme: importedSchemeOf(mailbox.credential),
     ...typeOf(store, mailbox),
   };
 }

@@ -6,6 +6,7 @@ import { temporaryProblem } from '../base/problem.ts';
 import { type AnswerOf, answering } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
+import { isRehashOf } from '../directory/login/imported-credential.ts';
 import { BEFORE_KEYS, joinCredential, splitCredential } from '../directory/login-keys.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
@@ -30,6 +31,11 @@ export const mailAnswers: readonly CopyAnswer[] = [
     // Another password since: these keys are of the one before.
     if (mailbox?.credential && splitCredential(mailbox.credential).phc === phc)
       await store.setCredential(mailbox.id, joinCredential({ phc, keys: keys ?? undefined }));
+  }),
+  committed(mailMethods.rehash, async (store, { address, phc }) => {
+    const mailbox = store.mailboxByAddress(address);
+    // Without a source, the change sends the owner no notice.
+    if (mailbox !== undefined && isRehashOf(mailbox.credential, phc)) await store.setCredential(mailbox.id, phc);
   }),
   committed(mailMethods.accounts, (store, { mailboxIds, userGuids = [] }) => ({
     version: store.people.accountsVersion(),

@@ -2,6 +2,7 @@
 import { Problem } from '../base/problem.ts';
 import { answering, encodeBody } from '../base/wire/method.ts';
 import { asOwner, type Owner, ownerMethods } from '../copy-api/owner-methods.ts';
+import { isSamePassword } from '../directory/login/imported-credential.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, mailboxAt, type Served } from './committed.ts';
 import { openAccount } from './mail-answers.ts';
@@ -30,7 +31,8 @@ export function ownerAnswer(answers: readonly CopyAnswer[]): CopyAnswer {
 
 function mailboxOf(store: CopyStore, { guid, phc, passkey }: Owner): Mailbox | undefined {
   const mailbox = store.people.withGuid(guid);
-  if (mailbox === undefined || openAccount(store, mailbox.id)?.phc !== phc) return undefined;
+  const account = mailbox && openAccount(store, mailbox.id);
+  if (mailbox === undefined || !account || !isSamePassword(account.phc, phc)) return undefined;
   const hasKey = passkey === undefined || store.people.access.passkeys(mailbox.id).some(({ id }) => id === passkey);
   return hasKey ? mailbox : undefined;
 }

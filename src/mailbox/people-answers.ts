@@ -10,6 +10,7 @@ import {
   pinnedRequest,
 } from '../copy-api/mailbox-change.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
+import { importedSchemeOf, splitImported } from '../directory/login/imported-credential.ts';
 import { parseAddress } from '../mail/address.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { UNLIMITED } from '../settings/setting.ts';
@@ -39,7 +40,8 @@ export const peopleAnswers: readonly CopyAnswer[] = [
   }),
   committed(peopleMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
     checkAddress(mailbox.address);
-    return shownNames(await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox)));
+    const made = await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox));
+    return { ...shownNames(made), importedScheme: importedSchemeOf(made.credential) };
   }),
   committed(peopleMethods.createSharedMailbox, async (store, { room, ...names }) => {
     checkAddress(names.address);
@@ -48,6 +50,15 @@ export const peopleAnswers: readonly CopyAnswer[] = [
   }),
   committed(peopleMethods.setCredential, async (store, { address, credential }, { source }) => {
     await store.setCredential(mailboxAt(store, address).id, credential, source);
+  }),
+  committed(peopleMethods.importCredential, async (store, { guid, address, credential }, { source }) => {
+    const mailbox = resolvedMailbox(store, guid, address);
+    const holder = store.people.identities.holderOf(mailbox.address);
+    const before = splitImported(mailbox.credential);
+    const isFree = holder?.identity === null && !holder.isLocal;
+    const isSet = before === undefined ? isFree : before.hash !== splitImported(credential)?.hash;
+    if (isSet) await store.setCredential(mailbox.id, credential, source);
+    return { isSet };
   }),
   committed(peopleMethods.renameMailbox, async (store, { address, change, room }) => {
     await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });

@@ -19,6 +19,7 @@ import { LocalSockets } from '../host/network/local-sockets.ts';
 import { ProxiedConnections } from '../host/network/proxied-connections.ts';
 import { TlsNetwork } from '../host/network/tls-network.ts';
 import { OrganisationPeople } from '../host/peers/ldap/organisation-people.ts';
+import { checkInThread } from '../host/peers/passwords/check-in-thread.ts';
 import { tuneGarbageCollection } from '../host/process/garbage.ts';
 import { machineClock, machineRandom } from '../host/process/machine.ts';
 import { pinoLogger } from '../host/process/pino-logger.ts';
@@ -96,6 +97,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     get mainDomain() {
       return config.acceptedDomains[0];
     },
+    checkImported: checkInThread,
     loginKey: readDerivedKey(dataFolder, 'logins', logger),
     wantsScram: () => wantsScram(imap(), people),
     clock: machineClock,

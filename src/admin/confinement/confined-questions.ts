@@ -212,6 +212,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ofOwn(people.createMailbox),
   ofOwn(people.createSharedMailbox),
   ofOwn(people.setCredential),
+  ofOwn(people.importCredential),
   rule(people.lockAccount, async (question, ask, view) => {
     mustBeOwn(view, question.address);
     const hasOwners = formatLevelOf(await view.whole.register()) >= neededLevel.lockOwners;

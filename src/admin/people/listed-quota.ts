@@ -10,6 +10,7 @@ import { columnName, type TitledCell } from './csv-table.ts';
 export interface ListedLimits {
   readonly storageBytes?: number;
   readonly warningBytes?: number;
+  readonly messages?: number;
 }
 
 /** Without a unit anywhere: hosting panels write MB, databases bytes. What lies between may be KB, and is refused. */
@@ -18,7 +19,7 @@ const LEAST_BYTES = 50_000_000;
 
 /** Neither when the cells are empty. */
 export function limitsIn(
-  cells: Readonly<Record<keyof ListedLimits, TitledCell | undefined>>,
+  cells: Readonly<Record<'storageBytes' | 'warningBytes', TitledCell | undefined>>,
   note: (what: string) => void,
 ): { readonly limits?: ListedLimits; readonly fault?: string } {
   const limits: Record<string, number> = {};

@@ -207,6 +207,11 @@ export const mailboxColumns: readonly Column[] = [
     description: 'Whether it is locked: logins are refused, mail is still received.',
   },
   { name: 'WhenAccountDisabled', type: 'time', description: 'When it was locked; null if it is not.' },
+  {
+    name: 'ImportedPasswordScheme',
+    type: 'text',
+    description: "The scheme of a password hash from another server; null once the user's first login has replaced it.",
+  },
   { name: 'ForwardingAddress', type: 'text', description: 'Where an administrator has forwarded its mail.' },
   {
     name: 'DeliverToMailboxAndForward',
@@ -227,6 +232,7 @@ export function mailboxRow(group: StorageGroup, mailbox: ListedMailbox): Row {
     WhenSoftDeleted: mailbox.removedMs === undefined ? null : isoTime(mailbox.removedMs),
     AccountDisabled: mailbox.lockedMs !== undefined,
     WhenAccountDisabled: mailbox.lockedMs === undefined ? null : isoTime(mailbox.lockedMs),
+    ImportedPasswordScheme: mailbox.importedScheme ?? null,
     ForwardingAddress: mailbox.forwarding?.to ?? null,
     DeliverToMailboxAndForward: mailbox.forwarding?.keepsCopy ?? null,
     ...quotaCells(mailbox.quota),

@@ -3,7 +3,9 @@
  * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
  */
 
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem, someOf } from '../../base/problem.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
@@ -14,8 +16,10 @@ import { askEach } from '../each-storage-group.ts';
 import { mustAllFit, type Within } from '../hosting/domain-use.ts';
 import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { claimIfPossible, type Place, planPlaces } from '../placement/place-mailboxes.ts';
+import { applyChange } from './change-mailbox.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { groupsIn } from './groups.ts';
+import { mailboxesAmong } from './mailbox-lists.ts';
 import {
   addressesOf,
   createMailbox,
@@ -25,7 +29,8 @@ import {
   mayLogIn,
   setLimits,
 } from './mailboxes.ts';
-import { type ListedPerson, readPeopleList, refusePeople } from './people-list.ts';
+import { updatePasswords, warnOfOpenAccounts, withoutHashes } from './passwords/import-passwords.ts';
+import { type ListedPerson, type PeopleList, refusePeople } from './people-list.ts';
 import { addressTaken, cachedIn } from './silent-addresses.ts';
 
 /** Hashes of passwords take a processor each. */
@@ -42,10 +47,11 @@ interface Plan extends Place {
 /** Those that were made or changed. Problem('ListInvalid'), or what stopped it, with how far it came. */
 export async function makeMailboxes(
   context: AdminContext,
-  text: string,
-  storageGroup: string | undefined,
+  list: PeopleList,
+  { storageGroup, updatesPasswords }: { storageGroup: string | undefined; updatesPasswords: boolean },
 ): Promise<readonly FoundMailbox[]> {
-  const { people, unused, notes } = readPeopleList(text, context.acceptedDomains);
+  const takesHashes = formatLevelOf(await context.register()) >= neededLevel.importedHashes;
+  const { people, unused, notes } = takesHashes ? list : withoutHashes(list);
   if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
     refusePeople(['your role does not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
@@ -56,6 +62,7 @@ export async function makeMailboxes(
   );
   if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
   for (const note of notes) context.reportProgress(`Warning: ${note}`);
+  warnOfOpenAccounts(context, plans);
   const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
   if (kept.length > 0)
     context.reportProgress(`Not used: the quota of ${someOf(kept, 1)}, who was there already. Set-Mailbox changes it`);
@@ -76,6 +83,7 @@ export async function makeMailboxes(
     const state = `${made.length} of ${needed.length} mailboxes exist. Run the command again to continue`;
     throw new Problem(error.code, `${error.message} ${state}.`, { temporary: error.temporary, cause: error });
   }
+  if (updatesPasswords) await updatePasswords(context, plans);
   const there = people.length - needed.length;
   if (there > 0) context.reportProgress(`${there} of ${people.length} were there already`);
   const places = new Map(plans.map(({ known, address }, place) => [known?.address ?? address, place]));
@@ -152,8 +160,7 @@ async function refuseHiddenOwners(context: AdminContext, addresses: readonly str
 function hasOtherLimits({ person: { limits }, known }: Plan): boolean {
   const quota = known?.quota;
   if (quota === undefined || limits === undefined) return false;
-  const { storageBytes = quota.storageBytes, warningBytes = quota.warningBytes } = limits;
-  return storageBytes !== quota.storageBytes || warningBytes !== quota.warningBytes;
+  return Object.entries(limits).some(([name, value]) => value !== quota[name as keyof typeof limits]);
 }
 
 type Owners = ReadonlyMap<string, FoundMailbox>;
@@ -193,12 +200,17 @@ async function carryOut(
 async function makeOne(
   context: AdminContext,
   group: StorageGroup,
-  { address, displayName, password, limits }: ListedPerson,
+  { address, displayName, password, isLocked, limits }: ListedPerson,
   within: Within,
 ): Promise<ListedMailbox> {
   const credential = password === undefined ? null : await context.loginCredential(password);
   const listed = { ...within, quotaBytes: limits?.storageBytes };
-  const mailbox = await createMailbox(context, group, { address, displayName, credential }, listed);
+  // A locked user gets the password together with the lock, so that an interruption leaves no open account.
+  const first = { address, displayName, credential: isLocked ? null : credential };
+  const mailbox = await createMailbox(context, group, first, listed);
   if (limits !== undefined) await setLimits(context, group, { address, limits }, within);
-  return mailbox;
+  if (!isLocked) return mailbox;
+  await applyChange(context, { group, mailbox }, { lock: { address, isLocked }, credential: { address, credential } });
+  const found = await mailboxesAmong(context, group, [mailbox.guid]);
+  return found.find(({ guid }) => guid === mailbox.guid) ?? mailbox;
 }

@@ -9,13 +9,12 @@ import { lineOfText, mailAddress, plainAddress } from '../schemas.ts';
 import { columnName, readTable, refuseList, type TableRow, type TitledCell, together } from './csv-table.ts';
 import { addressesIn } from './listed-addresses.ts';
 import { type ListedLimits, limitsIn } from './listed-quota.ts';
+import { type ListedPassword, listedPassword } from './passwords/listed-password.ts';
 
-export interface ListedPerson {
+export interface ListedPerson extends ListedPassword {
   readonly line: number;
   readonly address: string;
   readonly displayName: string;
-  /** Undefined: nobody can log in yet. */
-  readonly password: string | undefined;
   readonly others: readonly string[];
   readonly storageGroup: string | undefined;
   /** Absent: as the storage group says. */
@@ -62,7 +61,8 @@ const COLUMNS = {
   firstName: ['firstname', 'givenname', 'namegivenname', 'vorname', 'prénom'],
   lastName: ['lastname', 'surname', 'familyname', 'namefamilyname', 'sn', 'nachname', 'nom'],
   password: ['password', 'passwort', 'kennwort', 'motdepasse'],
-  hashFunction: ['passwordhashfunction'],
+  hash: ['passwordhash', 'hashedpassword', 'encryptedpassword', 'userpassword', 'crypt', 'hash'],
+  scheme: ['passwordscheme', 'passwordhashfunction'],
   others: [
     'emailaddresses',
     'otheraddresses',
@@ -103,15 +103,16 @@ type Row = TableRow<keyof typeof COLUMNS>;
 const DIRECTORY_COLUMNS = new Set(['samaccountname', 'distinguishedname', 'objectguid', 'proxyaddresses']);
 /** Every customer of Microsoft or Google has addresses there, and Active Directory in a domain of its own. */
 const PROVIDER_DOMAIN = /\.(onmicrosoft\.com|test-google-a\.com|local)$/i;
-/** Google's stars, `{SHA512-CRYPT}…` and `$6$…$…`: whoever has seen the list could log in with them. */
-const NO_PASSWORD =
-  /^(\*{3,}$|\{(S?SHA|S?MD5|CRYPT|BLF|ARGON2|PBKDF2)[\w.-]*\}|\$(1|2[abxy]|5|6|y|argon2i?d?)\$.*\$.{20})/i;
 
 const names = lineOfText(adminLimits.nameCharacters);
 const passwords = lineOfText(adminLimits.passwordCharacters);
 
-/** Problem('ListInvalid') */
-export function readPeopleList(text: string, acceptedDomains: readonly string[] = []): PeopleList {
+/** `defaultScheme` applies to passwords that name no scheme. Problem('ListInvalid') */
+export function readPeopleList(
+  text: string,
+  acceptedDomains: readonly string[] = [],
+  defaultScheme?: string,
+): PeopleList {
   const { rows, unused, titles } = readTable(text, COLUMNS, 'EmailAddress;DisplayName;Password', ['others']);
   const isOfDirectory = /^"?#TYPE /.test(text) || titles.some((title) => DIRECTORY_COLUMNS.has(columnName(title)));
   const endsWithAddresses = (COLUMNS.others as readonly string[]).includes(columnName(titles.at(-1) ?? ''));
@@ -128,7 +129,8 @@ export function readPeopleList(text: string, acceptedDomains: readonly string[] 
       return [];
     }
     const { limits, fault: quotaFault } = limitsOf(row, note);
-    const person = { line: row.line, address, others, ...detailsOf(row, note), ...(limits && { limits }) };
+    const password = passwordOf(row, address, defaultScheme, note);
+    const person = { line: row.line, address, others, ...detailsOf(row), ...password, ...(limits && { limits }) };
     const fault = faultOf(person) ?? (goesOn ? undefined : row.fault) ?? quotaFault;
     if (fault !== undefined) faults.push(`line ${row.line}: ${fault}`);
     return person;
@@ -174,12 +176,21 @@ function addressesOf(
   return { address, others: [...others.values()].filter((each) => !isOfProvider(each)) };
 }
 
-function detailsOf({ cell, exact }: Row, note: Note): Pick<ListedPerson, 'displayName' | 'password' | 'storageGroup'> {
-  const isHidden = NO_PASSWORD.test(exact('password')) || (cell('hashFunction') !== '' && cell('password') !== '');
-  if (isHidden) note('the password is hidden or a hash, and is not used: set one with Set-Mailbox');
+function passwordOf(row: Row, address: string, defaultScheme: string | undefined, note: Note): ListedPassword {
+  // A column called `Password (hash)` is found under both names.
+  const column = row.exact('password') === '' || row.exact('password') === row.exact('hash') ? 'hash' : 'password';
+  const source = column === 'hash' ? 'hashes' : 'passwords';
+  return listedPassword(
+    address,
+    row.exact(column),
+    { holds: source, defaultScheme: row.cell('scheme') || defaultScheme },
+    note,
+  );
+}
+
+function detailsOf({ cell }: Row): Pick<ListedPerson, 'displayName' | 'storageGroup'> {
   return {
     displayName: cell('displayName') || `${cell('firstName')} ${cell('lastName')}`.trim(),
-    password: isHidden ? undefined : exact('password') || undefined,
     storageGroup: cell('storageGroup') || undefined,
   };
 }
@@ -190,11 +201,18 @@ function limitsOf({ cell, every }: Row, note: Note): ReturnType<typeof limitsIn>
   return limitsIn({ storageBytes: every('storage')[0], warningBytes: every('warning')[0] }, note);
 }
 
-function faultOf({ address, displayName, password = '', others }: ListedPerson): string | undefined {
+export function faultOf({
+  address,
+  displayName,
+  password = '',
+  others,
+}: Omit<ListedPerson, 'line'>): string | undefined {
   const wrong = [address, ...others].map(addressFault).find((fault) => fault !== undefined);
   if (wrong !== undefined) return wrong;
   if (displayName.includes('\ufffd')) return 'letters of the name were lost: save the list as CSV UTF-8';
   if (!names.safeParse(displayName).success) return 'the name is too long, or has invisible characters';
+  if (typeof password === 'object') return undefined;
+  if (password.includes('\ufffd')) return 'letters of the password were lost: save the list as UTF-8';
   return passwords.safeParse(password).success ? undefined : 'the password is too long, or has invisible characters';
 }
 

@@ -455,7 +455,8 @@ export class FakeCluster implements AdminContext {
     this.onProgress(line);
   }
 
-  loginCredential(password: string): Promise<string> {
+  loginCredential(password: string | { readonly text: string }): Promise<string> {
+    if (typeof password === 'object') return Promise.resolve(`$imported$${'A'.repeat(22)}$${password.text}`);
     return this.hashPassword(password);
   }
 

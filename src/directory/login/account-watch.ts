@@ -8,6 +8,7 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { AccountsAnswer, AccountsQuestion } from '../account-questions.ts';
+import { isSamePassword } from './imported-credential.ts';
 
 export const accountWatchLimits = {
   /** Between two questions to a storage group. */
@@ -140,7 +141,7 @@ function questionAbout(sessions: readonly Session[]): AccountsQuestion {
 }
 
 function stillHolds(session: Session, account: AccountsAnswer['accounts'][number] | undefined): boolean {
-  if (account?.phc !== session.phc || account.generation !== session.generation) return false;
+  if (!account || !isSamePassword(account.phc, session.phc) || account.generation !== session.generation) return false;
   if (session.guid !== undefined && account.guid !== undefined && account.guid !== session.guid) return false;
   return session.appPassword === undefined || account.appPasswords?.includes(session.appPassword) === true;
 }

@@ -32,6 +32,8 @@ import type { LimitedDomains } from '../room-in-domain.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
 import { FailureDelays } from './failure-delays.ts';
 import { HashTurns } from './hash-turns.ts';
+import { splitImported } from './imported-credential.ts';
+import { ImportedLogins, type ImportedLoginsOptions } from './imported-logins.ts';
 import { KnownLogins } from './known-logins.ts';
 import { splitNames, type TypedNames } from './login-names.ts';
 import { type CurrentAddresses, OwnAddresses } from './own-addresses.ts';
@@ -97,7 +99,7 @@ export const authenticationLimits = {
 /** An address is shorter. */
 const MAX_USER_CHARACTERS = 512;
 
-export interface AuthenticatorOptions extends KnownGroups {
+export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOptions, 'checkImported'> {
   /** Of users who type their name without one. */
   readonly mainDomain?: string | undefined;
   /** Absent: everybody has his password here. */
@@ -130,14 +132,18 @@ interface LoginMailbox extends NamedMailbox {
 
 type Credential = LoginMailbox & { readonly phc: string };
 
+/** The hash that the mailbox now has for the right password, false for a wrong one, undefined when too many wait. */
+type Checked = string | false | undefined;
+
 export class Authenticator {
   readonly scram: ScramLogins;
   readonly #options: AuthenticatorOptions;
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
   /** Of one person's programs that come at the same time, one has the password checked. */
-  readonly #underWay = new Map<string, Promise<boolean | undefined>>();
+  readonly #underWay = new Map<string, Promise<Checked>>();
   readonly #passwords: PasswordCheck;
+  readonly #imported: ImportedLogins;
   readonly #watch: AccountWatch;
   /** Beside the results, which travel through code that has no business with hashes. */
   readonly #held = new WeakMap<LoginResult, readonly HeldAccount[]>();
@@ -153,6 +159,7 @@ export class Authenticator {
     this.#options = options;
     this.#delays = new FailureDelays(options.clock);
     this.#passwords = new PasswordCheck(authenticationLimits, options.random);
+    this.#imported = new ImportedLogins(options, authenticationLimits);
     const { loginKey = options.random.bytes(32), wantsScram = () => false, clock, finders } = options;
     this.scram = new ScramLogins({
       ...options,
@@ -283,10 +290,10 @@ export class Authenticator {
     const found = hasPassword(mailbox) && isOpen(mailbox) ? mailbox : undefined;
     const person = hasPassword(mailbox) ? byAppPassword(found, request) : await this.#findPerson(request, address);
     if (person === 'unavailable' || isOpen(person)) return person;
-    const isRight = await this.#check(request, found);
-    if (isRight === undefined) return 'unavailable';
-    if (!isRight || found === undefined) return undefined;
-    this.scram.noteLogin(found, request.password);
+    const phc = await this.#check(request, found);
+    if (phc === undefined) return 'unavailable';
+    if (phc === false || found === undefined) return undefined;
+    this.scram.noteLogin({ ...found, phc }, request.password);
     return found;
   }
 
@@ -389,24 +396,27 @@ export class Authenticator {
     }
   }
 
-  /** Undefined when too many wait. */
-  async #check(
-    { password, remoteAddress }: LoginRequest,
-    credential: Credential | undefined,
-  ): Promise<boolean | undefined> {
-    if (credential === undefined) return await this.#passwords.isRight(password, undefined, remoteAddress);
+  async #check({ password, remoteAddress }: LoginRequest, credential: Credential | undefined): Promise<Checked> {
+    if (credential === undefined) return (await this.#passwords.isRight(password, undefined, remoteAddress)) && false;
     const proof = this.#known.proofOf(password, credential);
-    if (this.#known.recognises(proof, credential)) return true;
+    if (this.#known.recognises(proof, credential)) return credential.phc;
     const name = proof.toString('hex');
     let check = this.#underWay.get(name);
     if (check === undefined) {
-      check = this.#passwords.isRight(password, credential.phc, remoteAddress).finally(() => {
+      check = this.#hash(password, credential, remoteAddress).finally(() => {
         this.#underWay.delete(name);
       });
       this.#underWay.set(name, check);
-      if (await check) this.#known.seen(proof, credential);
+      const phc = await check;
+      // An imported hash is never remembered, so each login rehashes it until the new one is stored.
+      if (phc) this.#known.seen(this.#known.proofOf(password, { ...credential, phc }), credential);
     }
     return await check;
+  }
+
+  async #hash(password: string, credential: Credential, remoteAddress: string): Promise<Checked> {
+    if (splitImported(credential.phc)) return await this.#imported.check(password, credential, remoteAddress);
+    return (await this.#passwords.isRight(password, credential.phc, remoteAddress)) && credential.phc;
   }
 }
 

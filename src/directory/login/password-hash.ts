@@ -26,8 +26,11 @@ interface PasswordHash {
 }
 
 /** PHC string for `password`. */
-export async function hashPassword(password: string, random: Random): Promise<string> {
-  const salt = random.bytes(SALT_BYTES);
+export function hashPassword(password: string, random: Random): Promise<string> {
+  return hashWithSalt(password, random.bytes(SALT_BYTES));
+}
+
+export async function hashWithSalt(password: string, salt: Buffer): Promise<string> {
   const tag = await derive(password, { ...PARAMETERS, salt }, TAG_BYTES);
   const { memory, passes, parallelism } = PARAMETERS;
   return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${unpadded(salt)}$${unpadded(tag)}`;

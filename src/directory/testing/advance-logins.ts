@@ -5,9 +5,11 @@
 import { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ManualClock } from '../../base/testing/manual-clock.ts';
+import { ImportedLogins } from '../login/imported-logins.ts';
 import { PasswordCheck } from '../login/password-check.ts';
 
 const checks = mock.method(PasswordCheck.prototype, 'isRight').mock;
+const importedChecks = mock.method(ImportedLogins.prototype, 'check').mock;
 
 /** Advances `clock` in steps until `work` has settled. */
 export async function advanceLogins<T>(clock: ManualClock, stepMs: number, work: Promise<T>): Promise<T> {
@@ -16,7 +18,7 @@ export async function advanceLogins<T>(clock: ManualClock, stepMs: number, work:
     state.isDone = true;
   });
   for (await nextTurn(); !state.isDone; await nextTurn()) {
-    await Promise.allSettled(checks.calls.map(async ({ result }) => await result));
+    await Promise.allSettled([...checks.calls, ...importedChecks.calls].map(async ({ result }) => await result));
     await clock.advance(stepMs);
   }
   return await work;

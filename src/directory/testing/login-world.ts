@@ -5,7 +5,7 @@ import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
 import { accountWatchLimits } from '../login/account-watch.ts';
-import { Authenticator, type LoginResult } from '../login/authentication.ts';
+import { Authenticator, type AuthenticatorOptions, type LoginResult } from '../login/authentication.ts';
 import { loginCredential } from '../login/login-credential.ts';
 import type { PeopleDirectory, Person } from '../people-directory.ts';
 import { RememberedPeople } from '../remembered-people.ts';
@@ -50,7 +50,7 @@ class TestDirectory implements PeopleDirectory {
   }
 }
 
-export async function loginWorld(formatLevel = 7) {
+export async function loginWorld(formatLevel = 7, checkImported?: AuthenticatorOptions['checkImported']) {
   const directory = new TestDirectory();
   const { first, second, clock } = await peopleWorld(directory, formatLevel);
   const authenticator = new Authenticator({
@@ -58,6 +58,7 @@ export async function loginWorld(formatLevel = 7) {
     mainDomain: 'example.test',
     people: { directory: new RememberedPeople(directory, clock), acceptedDomains: ['example.test'] },
     wantsScram: () => true,
+    checkImported,
     clock,
     random: new SeededRandom(2),
     logger: silentLogger,

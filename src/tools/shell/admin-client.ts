@@ -30,11 +30,11 @@ const TIMERS_ARE_EARLY_MS = 100;
 const LONG_COMMANDS =
   /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$|\w+-nodemaintenance$)/i;
 /** As long as a list is. */
-const LISTS = 'FromCsv';
+const LISTS = ['FromCsv', 'FromPasswdFile'];
 const SEED_TIMEOUT_MS = 24 * 60 * 60 * 1000;
 
 export function answerTimeoutMs({ command, parameters }: AdminRequest): number {
-  return LONG_COMMANDS.test(command) || LISTS in parameters ? SEED_TIMEOUT_MS : ANSWER_TIMEOUT_MS;
+  return LONG_COMMANDS.test(command) || LISTS.some((name) => name in parameters) ? SEED_TIMEOUT_MS : ANSWER_TIMEOUT_MS;
 }
 
 export interface ClusterAccess {

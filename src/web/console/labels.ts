@@ -34,6 +34,7 @@ const labels: Readonly<Record<string, string>> = {
   Fqdn: 'Host name',
   FromAddress: 'Sender',
   FromCsv: 'CSV file',
+  FromPasswdFile: 'Dovecot passwd-file',
   InternalSMTPServers: 'Internal mail servers',
   IssueWarningQuota: 'Warning quota',
   ItemCount: 'Messages',

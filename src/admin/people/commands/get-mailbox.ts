@@ -14,6 +14,7 @@ import {
   type FoundMailbox,
   mailboxColumns,
   mailboxesCalled,
+  mailboxesIn,
   mailboxRow,
   noMailbox,
   selectNamed,
@@ -38,6 +39,7 @@ export const getMailbox = declareCommand({
       Server: name('Only mailboxes of this clustered mailbox server.').optional(),
       StorageGroup: storageGroupIdentity.optional(),
       SoftDeletedMailbox: flag('Shows removed mailboxes instead.'),
+      ImportedPassword: flag('Only users who still have a password hash from another server.'),
       ResultSize: z
         .int()
         .min(1)
@@ -56,16 +58,19 @@ export const getMailbox = declareCommand({
     { line: 'Get-Mailbox', what: 'Lists the mailboxes.' },
     { line: 'Get-Mailbox user1@example.test -Format List', what: 'Shows everything about one mailbox.' },
     { line: 'Get-Mailbox -SoftDeletedMailbox', what: 'Lists what Connect-Mailbox can restore.' },
+    { line: 'Get-Mailbox -ImportedPassword', what: 'Lists imported users who have not logged in yet.' },
   ],
   handler: async (context, parameters) => {
     const { Identity: identity, Server: server, StorageGroup: storageGroup, ResultSize: limit } = parameters;
     const document = await context.register();
     const groups = selectStorageGroups(document, { identity: storageGroup, server });
-    const { SoftDeletedMailbox: isRemoved } = parameters;
+    const { SoftDeletedMailbox: isRemoved, ImportedPassword: isImported } = parameters;
+    const isWanted = ({ mailbox }: FoundMailbox): boolean => !isImported || mailbox.importedScheme !== undefined;
+    const selected = async () => (await named(context, groups, identity, isRemoved)).filter(isWanted);
     const found =
-      identity === undefined && !isRemoved
+      identity === undefined && !isRemoved && !isImported
         ? await firstInUse(context, groups, limit)
-        : firstOf(context, await named(context, groups, identity, isRemoved), { what: 'mailboxes', limit });
+        : firstOf(context, await selected(), { what: 'mailboxes', limit });
     const targets = await redirectTargets(context, isRemoved ? [] : found);
     return (await withCurrentForwarding(context, found)).map(({ group, mailbox }) => ({
       ...mailboxRow(group, mailbox),
@@ -85,14 +90,16 @@ async function firstInUse(context: AdminContext, groups: readonly StorageGroup[]
   return firstOf(context, found, { what: 'mailboxes', limit }, total);
 }
 
-/** Without `identity`: all that were removed. */
+/** Without `identity`: all that are in use, or all that were removed. */
 async function named(
   context: AdminContext,
   groups: readonly StorageGroup[],
   identity: string | undefined,
   isRemoved: boolean,
 ): Promise<readonly FoundMailbox[]> {
-  if (identity === undefined) return await listEach(context, groups, (group) => removedMailboxesIn(context, [group]));
+  const listAll = isRemoved ? removedMailboxesIn : mailboxesIn;
+  if (identity === undefined)
+    return await listEach<FoundMailbox>(context, groups, (group) => listAll(context, [group]));
   const list = isRemoved ? removedMailboxesIn : mailboxesCalled([identity]);
   const isEnough = (listed: readonly FoundMailbox[]): boolean => selectNamed(listed, identity).length > 0;
   const listed = await listEach<FoundMailbox>(context, groups, (group) => list(context, [group]), isEnough);

@@ -1,6 +1,9 @@
 /** New-Mailbox: makes a mailbox, or those of a list, through the active copy and its log like any other change. */
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { isDefaultScheme } from '../../../mail/passwords/password-field.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';
@@ -8,13 +11,15 @@ import { fileText, flag, lineOfText, mailAddress, name, password } from '../../s
 import { withAddresses } from '../claimed-addresses.ts';
 import { createMailbox, createSharedMailbox, mailboxColumns, mailboxRow } from '../mailboxes.ts';
 import { makeMailboxes } from '../many-mailboxes.ts';
-import { readPeopleList } from '../people-list.ts';
+import { refuseHash } from '../passwords/listed-password.ts';
+import { readPasswdFile } from '../passwords/passwd-file.ts';
+import { type PeopleList, readPeopleList } from '../people-list.ts';
 
 export const newMailbox = declareCommand({
   name: 'New-Mailbox',
-  synopsis: "Creates a user's mailbox or a shared one, or many from a CSV file.",
+  synopsis: "Creates a user's mailbox or a shared one, or many from a CSV file or a Dovecot passwd-file.",
   description:
-    'Creates a mailbox with the folders INBOX, Drafts, Sent, Trash, Junk and Archive. On success, the mailbox is on every copy that the replication mode requires. Without a password the user cannot log in. With -FromCsv, validates the whole file and then creates one mailbox per row. Existing users are left unchanged, so the same file can be run again.',
+    'Creates a mailbox with the folders INBOX, Drafts, Sent, Trash, Junk and Archive. On success, the mailbox is on every copy that the replication mode requires. Without a password the user cannot log in. With -FromCsv or -FromPasswdFile, validates the whole file and then creates one mailbox per row. Password hashes in the file keep working, and are replaced at the first login. Existing users are left unchanged, so the same file can be run again.',
   parameters: () =>
     z.strictObject({
       Identity: mailAddress.describe('The mail address, in an accepted domain.').optional(),
@@ -22,8 +27,20 @@ export const newMailbox = declareCommand({
       Password: password.optional(),
       Shared: flag('Creates a shared mailbox: it has no password, and users open it by Add-MailboxPermission.'),
       FromCsv: fileText(
-        'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password, OtherAddresses, Quota, StorageGroup.',
+        'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password or PasswordHash, OtherAddresses, Quota, StorageGroup.',
       ).optional(),
+      FromPasswdFile: fileText(
+        'A Dovecot passwd-file, with lines of the form user:password:uid:gid:gecos:home:shell:extra fields.',
+      ).optional(),
+      Domain: name(
+        'The domain of names in the passwd-file that have none. Default: the first accepted domain.',
+      ).optional(),
+      DefaultScheme: name('The scheme of passwords in the file that name none, such as SSHA256 or PLAIN.')
+        .refine(isDefaultScheme, 'it is not a supported scheme, such as SSHA256, PLAIN-MD5 or PLAIN')
+        .optional(),
+      UpdatePasswords: flag(
+        "Also sets the file's password for existing users who have none, or who still have an imported hash.",
+      ),
       StorageGroup: name(
         'The storage group, as server\\name or by name. Default: chosen by space and load, keeping a domain together.',
       ).optional(),
@@ -34,10 +51,13 @@ export const newMailbox = declareCommand({
   unboundOnly: ['StorageGroup'],
   change: {
     asks: false,
-    describe: ({ Identity: address, FromCsv: list }) =>
-      list === undefined
-        ? `Make mailbox ${address}`
-        : `Create the mailboxes of the list (${readPeopleList(list).people.length})`,
+    describe: (parameters) => {
+      // The domain does not affect the count, except for a user who is listed both with and without it.
+      const list = listOf(parameters, ['domain.invalid']);
+      return list === undefined
+        ? `Make mailbox ${parameters.Identity}`
+        : `Create the mailboxes of the list (${list.people.length})`;
+    },
   },
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
@@ -48,15 +68,22 @@ export const newMailbox = declareCommand({
     },
     { line: 'New-Mailbox info@example.test -Shared', what: 'Creates a mailbox that several users will read.' },
     { line: 'New-Mailbox -FromCsv people.csv', what: 'Creates the mailboxes of a whole organisation.' },
+    { line: 'New-Mailbox -FromPasswdFile users', what: "Creates Dovecot's users, who keep their passwords." },
   ],
   handler: async (context, parameters) => {
-    const { Identity: address, DisplayName: displayName, Password: secret, FromCsv: list } = parameters;
+    const { Identity: address, DisplayName: displayName, Password: secret } = parameters;
+    const list = listOf(parameters, context.acceptedDomains);
     if (list !== undefined) {
       if (address !== undefined || displayName !== '' || secret !== undefined || parameters.Shared) throw oneOrMany();
-      const made = await makeMailboxes(context, list, parameters.StorageGroup);
+      const { StorageGroup: storageGroup, UpdatePasswords: updatesPasswords } = parameters;
+      if (updatesPasswords || parameters.FromPasswdFile !== undefined)
+        mustWriteLevel(await context.register(), neededLevel.importedHashes, 'Cannot import the passwords');
+      const made = await makeMailboxes(context, list, { storageGroup, updatesPasswords });
       return made.map(({ group, mailbox }) => mailboxRow(group, mailbox));
     }
-    if (address === undefined) throw oneOrMany();
+    if (address === undefined || parameters.DefaultScheme !== undefined || parameters.UpdatePasswords)
+      throw oneOrMany();
+    refuseHash(address, secret);
     if (parameters.Shared && secret !== undefined)
       throw new Problem('ParameterInvalid', `Cannot create ${address}: a shared mailbox has no password. Omit it.`);
     const group = await placeRecipient(
@@ -74,9 +101,23 @@ export const newMailbox = declareCommand({
   },
 });
 
+type ListParameters = {
+  readonly [K in 'FromCsv' | 'FromPasswdFile' | 'Domain' | 'DefaultScheme']?: string | undefined;
+};
+
+/** Undefined if no file is given. Problem('ListInvalid' | 'ParameterInvalid') */
+function listOf(parameters: ListParameters, acceptedDomains: readonly string[]): PeopleList | undefined {
+  const { FromCsv: csv, FromPasswdFile: passwd, Domain: domain, DefaultScheme: defaultScheme } = parameters;
+  if (passwd === undefined && domain !== undefined)
+    throw new Problem('ParameterInvalid', 'Cannot run New-Mailbox: -Domain applies only to -FromPasswdFile. Omit it.');
+  if (passwd === undefined) return csv === undefined ? undefined : readPeopleList(csv, acceptedDomains, defaultScheme);
+  if (csv !== undefined) throw oneOrMany();
+  return readPasswdFile(passwd, { domain: domain ?? acceptedDomains[0] ?? '', defaultScheme });
+}
+
 function oneOrMany(): Problem {
   return new Problem(
     'ParameterInvalid',
-    'Cannot run New-Mailbox: -Identity creates one mailbox, -FromCsv alone many. Get-Help New-Mailbox says more.',
+    'Cannot run New-Mailbox: -Identity creates one mailbox, and either -FromCsv or -FromPasswdFile alone many. Get-Help New-Mailbox says more.',
   );
 }

@@ -17,6 +17,7 @@ import { applyChange } from '../change-mailbox.ts';
 import { confirmForwarding, recipientsNamed } from '../further-recipients.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
+import { refuseHash } from '../passwords/listed-password.ts';
 import { type Forwarding, type MailboxChange, namesPart } from '../people.ts';
 import { bindPostmaster } from '../postmaster.ts';
 import { endSendAs } from '../send-as-rights.ts';
@@ -148,6 +149,7 @@ async function accountParts(
       'Until then, give it a new password.',
     );
   if (type !== undefined) mustWriteLevel(document, neededLevel.mailboxAccess, `Cannot change the type of ${address}`);
+  refuseHash(address, secret);
   const credential = secret === undefined ? null : await context.loginCredential(secret);
   return {
     ...(isLocked !== undefined && { [isLocked ? 'lock' : 'unlock']: { address, isLocked } }),

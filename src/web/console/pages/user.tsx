@@ -81,6 +81,7 @@ function Account({ user }: { user: Row }) {
   const statistics = answer?.rows[0];
   const from = textOf(statistics?.['LastLogonAddress']);
   const storageGroup = textOf(user['StorageGroup']);
+  const scheme = textOf(user['ImportedPasswordScheme']);
   const hasStorage = mayRun(useSession(), 'Get-StorageGroup');
   return (
     <Panel title="Account" actions={<TaskButton task={renameUser(user)} kind="small" />}>
@@ -90,6 +91,7 @@ function Account({ user }: { user: Row }) {
           'Display name': textOf(user['DisplayName']),
           Type: isShared(user) ? 'Shared mailbox' : 'User mailbox',
           Status: <UserStatus user={user} />,
+          ...(scheme !== '' && { Password: `Imported ${scheme} hash, until the first login` }),
           Size: statistics && <Usage user={statistics} />,
           Messages: textOf(user['ItemCount']),
           'Last login': statistics && `${lastLogin(statistics)}${from && ` from ${from}`}`,

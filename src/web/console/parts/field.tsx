@@ -101,10 +101,17 @@ function choicesIn({ type, enum: values }: Property): Typed | undefined {
   return values && Object.fromEntries(values.map((value) => [value, spaced(value)]));
 }
 
+/** Excel's "Unicode text" and Windows PowerShell write UTF-16 with a byte order mark. */
+async function textIn(file: File): Promise<string> {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()];
+  return new TextDecoder(encoding).decode(bytes);
+}
+
 /** A generated key is saved, and then stands in the field as if that file had been chosen. */
 function FileInput({ common, property, onType }: InputProps) {
   const input = useRef<HTMLInputElement>(null);
-  const read = async (file: File | undefined): Promise<void> => onType((await file?.text()) ?? '', file?.name);
+  const read = async (file: File | undefined): Promise<void> => onType(file ? await textIn(file) : '', file?.name);
   const generate = (): void => {
     const file = new File([keyFileText(crypto.getRandomValues(new Uint8Array(KEY_BYTES)))], KEY_FILE);
     download(file);

@@ -50,10 +50,18 @@ export const newUser = (storageGroups: readonly string[]): Task => ({
 export const importUsers = (storageGroups: readonly string[]): Task => ({
   label: 'Import',
   title: 'Import users',
-  intro: 'The whole file is checked first. Existing users are not changed.',
+  intro: 'The whole file is checked first. Existing users are kept, and password hashes keep working.',
   command: 'New-Mailbox',
   fields: [
-    { name: 'FromCsv', isRequired: true, help: 'Columns: EmailAddress, DisplayName, Password, OtherAddresses, Quota.' },
+    { name: 'FromCsv', help: 'Columns: EmailAddress, DisplayName, Password or PasswordHash, OtherAddresses, Quota.' },
+    {
+      name: 'FromPasswdFile',
+      label: 'Or a Dovecot passwd-file',
+      help: 'One line per user, such as anna:{SHA512-CRYPT}…',
+    },
+    { name: 'Domain', help: 'For names in the passwd-file that have none. By default the first domain.' },
+    { name: 'DefaultScheme', help: 'For passwords that name no scheme, such as SSHA256 or PLAIN.' },
+    { name: 'UpdatePasswords', help: 'Of existing users who have none, or who still have an imported hash.' },
     ...storageGroupFields(storageGroups),
   ],
   submit: 'Import',

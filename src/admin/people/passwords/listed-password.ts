@@ -1,0 +1,39 @@
+/** The password of one user in a CSV file or a passwd-file, and the warnings about it. */
+import { Problem } from '../../../base/problem.ts';
+import {
+  type FieldSource,
+  isEvidentHash,
+  type ListedHash,
+  readPasswordField,
+} from '../../../mail/passwords/password-field.ts';
+
+export interface ListedPassword {
+  /** Undefined: nobody can log in yet. */
+  readonly password: string | ListedHash | undefined;
+  readonly isLocked?: boolean;
+}
+
+/** Each warning names the user, so that warnings with the same cause are not merged. */
+export function listedPassword(
+  address: string,
+  text: string,
+  source: FieldSource,
+  note: (what: string) => void,
+): ListedPassword {
+  const field = readPasswordField(text, source);
+  const lock = field.isLocked === true && { isLocked: true };
+  if (field.kind === 'unusable') note(`${address} gets no password: ${field.reason}. Set one with Set-Mailbox`);
+  if (field.kind !== 'hash') return { password: field.kind === 'plain' ? field.password : undefined, ...lock };
+  if (field.guessedScheme !== undefined && (source.holds === 'passwords' || field.guessedScheme !== 'DES-CRYPT'))
+    note(`the password of ${address} is read as a ${field.guessedScheme} hash. If it is none, write {PLAIN} before it`);
+  return { password: { kind: 'hash', text: field.text }, ...lock };
+}
+
+/** For -Password, which a script might fill from another server's user table. Problem('ParameterInvalid') */
+export function refuseHash(address: string, password: string | undefined): void {
+  if (password === undefined || !isEvidentHash(password)) return;
+  throw new Problem(
+    'ParameterInvalid',
+    `Cannot set the password of ${address}: it is a password hash. Import hashes with New-Mailbox -FromCsv or -FromPasswdFile.`,
+  );
+}

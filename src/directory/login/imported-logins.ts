@@ -1,0 +1,59 @@
+/** Checks a password against a hash from another server, and replaces that hash with our own if it is right. */
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import { type HashTurnLimits, HashTurns } from './hash-turns.ts';
+import { splitImported } from './imported-credential.ts';
+import { hashWithSalt } from './password-hash.ts';
+
+export interface ImportedLoginsOptions {
+  /** It must not block the event loop, and may throw a Problem. Without it, no imported hash matches. */
+  readonly checkImported?: ((password: string, hash: string) => Promise<boolean>) | undefined;
+  readonly finders: readonly CopyFinder[];
+  readonly logger: Logger;
+}
+
+interface ImportedLogin {
+  readonly address: string;
+  readonly storageGroup: string;
+  readonly phc: string;
+}
+
+export class ImportedLogins {
+  readonly #options: ImportedLoginsOptions;
+  /** Separate from those of other logins, which a costly hash must not delay. */
+  readonly #turns: HashTurns;
+
+  constructor(options: ImportedLoginsOptions, limits: HashTurnLimits) {
+    this.#options = options;
+    this.#turns = new HashTurns(limits);
+  }
+
+  /** Resolves to the new hash, to false for a wrong password, or to undefined if it cannot be checked now. */
+  async check(password: string, login: ImportedLogin, remoteAddress: string): Promise<string | false | undefined> {
+    const { finders, logger } = this.#options;
+    try {
+      const phc = await this.#turns.run(remoteAddress, () => this.#rehash(password, login.phc));
+      const finder = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
+      // If this request fails, the login succeeds all the same and the next one repeats it.
+      if (phc && finder) await tryActive(finder, mailMethods.rehash, { address: login.address, phc });
+      return phc;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      logger.error({ user: login.address, reason: error.message }, 'login: an imported hash could not be checked');
+      return undefined;
+    }
+  }
+
+  /** The new hash is also computed for a wrong password, so a cheap scheme fails no sooner than an unknown user. */
+  async #rehash(password: string, credential: string): Promise<string | false> {
+    const { salt = '', hash = '' } = splitImported(credential) ?? {};
+    const [isRight, phc] = await Promise.all([
+      this.#options.checkImported?.(password, hash),
+      hashWithSalt(password, Buffer.from(salt, 'base64')),
+    ]);
+    return isRight === true && phc;
+  }
+}
