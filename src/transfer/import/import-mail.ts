@@ -104,7 +104,12 @@ async function keeperOf<M extends OldMessage>(
   target: ImportTarget,
   port: MergePort,
 ): Promise<IdKeeper<M> | undefined> {
-  if (ids === undefined || ids.folders.size + ids.messages.size === 0 || target.targetFolder !== null) return undefined;
+  if (
+    ids === undefined ||
+    ids.folders.size + ids.unreadable.size + ids.messages.size === 0 ||
+    target.targetFolder !== null
+  )
+    return undefined;
   if ((await folderIdsOf(port, nameInRequests(target))) !== undefined) return new IdKeeper(messages, ids, port, target);
   const why = `UIDs and POP3 ids are kept from format level ${neededLevel.importedIds} on, so clients will resync and download all mail again`;
   tally.remark('the source', `${why}: run Set-ClusterVersion before an import`);

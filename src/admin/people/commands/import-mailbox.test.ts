@@ -103,3 +103,18 @@ test('Import-Mailbox: a token in place of a password: goes to the old server; wh
   );
   await assert.rejects(run(cluster, { Identity: 'anna', From, OAuthToken: 't', Password: 'p' }), /not both/);
 });
+
+test('Import-Mailbox: -Mirror and the POP3 settings: reach the host, or are refused where they cannot work', async () => {
+  const cluster = clusterWithPeople();
+  const given = { Identity: 'anna', From: '/srv/anna', Mirror: true, Pop3UidlFormat: '%f' };
+  await assert.rejects(run(cluster, given), /need format level 8/);
+  cluster.formatLevel = 8;
+  await assert.rejects(run(cluster, { ...given, Pop3UidlFormat: '%m' }), /%m is not supported/);
+  await assert.rejects(run(cluster, { ...given, TargetFolder: 'Old' }), /no effect below a -TargetFolder/);
+  await assert.rejects(run(cluster, { ...given, From: 'imaps://old.test', Password: 'p' }), /Import the files instead/);
+  await run(cluster, { ...given, Pop3ReuseXUidl: true });
+  assert.deepEqual(
+    cluster.asked.filter(({ method }) => method === 'import-mailbox').map(({ body }) => (body as { ids: object }).ids),
+    [{ uidlFormat: '%f', reusesXUidl: true, mirrors: true }],
+  );
+});

@@ -2,7 +2,7 @@
  * Finds the ids of messages in files: in the lists beside a Maildir folder (uid-lists.ts), and in the header fields
  * that Dovecot and UW-IMAP write into mbox files. Mail whose ids cannot be read is imported without them.
  */
-import { fstatSync, lstatSync, readFileSync, readSync } from 'node:fs';
+import { fstatSync, lstatSync, readFileSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { messageOf } from '../../../base/problem.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
@@ -46,21 +46,23 @@ function findIds(found: MailSearch, { format, reusesXUidl }: Pop3Settings): OldI
   );
   const listed = new Map(found.folders.flatMap((folder) => (folder.path ? [[join(folder.path, '.'), folder]] : [])));
   const reported = new Set(found.leftOut.map(({ place }) => place));
+  const damaged: string[] = [];
   const numbered = [...new Set([...listed.keys(), ...maildirs.keys(), ...mboxes.keys()])].flatMap((path) => {
     const messages = mboxes.get(path) ?? maildirs.get(path) ?? [];
     const folderName = messages[0]?.folderName ?? listed.get(path)?.folderName;
     // Labels spread a file over several folders.
     if (folderName === undefined || messages.some((message) => message.folderName !== folderName)) return [];
     try {
-      const isFile = lstatSync(path).isFile();
+      const isFile = statSync(path).isFile();
       const ids = isFile ? mboxIds(path, messages, derive, reported) : maildirIds(path, messages, derive, reported);
       return ids === undefined ? [] : { folderName, keepsName: keepsName(path, folderName), ...ids };
     } catch (error) {
-      found.remark(path, `its UIDs cannot be read, so clients will resync it: ${messageOf(error)}`);
+      damaged.push(folderName);
+      found.remark(path, `its UIDs cannot be read, so clients may resync it: ${messageOf(error)}`);
       return [];
     }
   });
-  return gatherIds(numbered);
+  return gatherIds(numbered, damaged);
 }
 
 function keepsName(path: string, folderName: string): boolean {

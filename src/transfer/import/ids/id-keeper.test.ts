@@ -103,6 +103,28 @@ test('imported ids: local mail has taken a UID: clients are to resync, and all P
   assert.equal(new Set(Object.values(uidls())).size, 3);
 });
 
+test('imported ids: the source has lost or replaced its list: new mail never comes under the old UIDVALIDITY', async () => {
+  for (const list of ['damaged\n', '3 V9\n1 :1600000000.M1P1.old\n2 :1600000001.M1P1.old\n']) {
+    const { pass, folder, home, listed } = await dovecotWorld();
+    await pass({ INBOX: { mail: ['5 a'] } });
+    writeFolder(home, 'INBOX', { mail: ['5 a', '8 b'] });
+    writeFileSync(join(home, 'dovecot-uidlist'), list);
+    assert.match(String(await pass({})), /^INBOX: .* clients will resync it: the source no longer has/);
+    assert.notEqual(folder().uidValidity, VALIDITY);
+    assert.deepEqual(listed(), ['5 a', '6 b']);
+  }
+});
+
+test('imported ids: mail of another source is added later: the folder keeps its UIDs, and -Mirror leaves that mail', async () => {
+  const { pass, folder, listed, importFrom } = await dovecotWorld();
+  await pass({ INBOX: { mail: ['5 a'] } });
+  const other = folderWith({});
+  writeFolder(other, 'INBOX', { validity: 9, mail: ['1 other'] });
+  await importFrom(other, { mirrors: true });
+  await pass({}, { mirrors: true });
+  assert.deepEqual([folder().uidValidity, listed()], [VALIDITY, ['5 a', '6 other']]);
+});
+
 test('imported ids: a folder that has held mail: keeps its own UIDs, but never under the old UIDVALIDITY', async () => {
   const { pass, folder, uidls, addLocal, store } = await dovecotWorld();
   await addLocal('local');

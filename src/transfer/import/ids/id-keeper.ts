@@ -3,6 +3,7 @@
  * that id-plan.ts finds necessary, and reports what clients will have to download again. Each attempt starts from the
  * mailbox's present state, so it continues correctly after a failover or an interruption.
  */
+import { present } from '../../../base/assert.ts';
 import { type AnswerOf, call } from '../../../base/wire/method.ts';
 import { importMethods } from '../../../copy-api/import-methods.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
@@ -18,7 +19,7 @@ import {
   type SourceMessage,
 } from '../../merge/merge-mailbox.ts';
 import type { LeftOut } from '../tally.ts';
-import { type Held, type IdPlan, type Keeping, nameOf, planIds } from './id-plan.ts';
+import { type Held, type IdPlan, type Keeping, nameOf, planIds, unconfirmed } from './id-plan.ts';
 import type { OldFolder, OldIds } from './old-ids.ts';
 
 export interface ImportTarget extends MergeTarget {
@@ -28,11 +29,14 @@ export interface ImportTarget extends MergeTarget {
 
 type FolderIds = AnswerOf<typeof importMethods.folderIds>[number];
 
-const REASONS: Readonly<Record<IdRefusal | 'Clash', string>> = {
+type Reason = IdRefusal | 'Clash' | 'Unconfirmed';
+
+const REASONS: Readonly<Record<Reason, string>> = {
   HeldMail: 'the folder has already held mail here',
   UsedBefore: 'an earlier import gave its UIDVALIDITY to a folder that was since renamed or deleted',
   UidsTooHigh: `they exceed ${IMPORTED_IDS.maxUidNext}, which leaves too few for new mail`,
   ModseqsOverlap: "the old server's MODSEQ values could be mistaken for those here",
+  Unconfirmed: 'the source no longer has the UIDs of the earlier import',
   Clash: 'mail that arrived here has taken a UID of the old server',
 };
 
@@ -44,7 +48,7 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
   readonly #address: string;
   readonly #mirrors: boolean;
   /** By folder: why it does not keep its UIDs, or null. */
-  readonly #refusals = new Map<string, keyof typeof REASONS | null>();
+  readonly #refusals = new Map<string, Reason | null>();
   /** By folder: the UIDs that clients may know, and whose messages have got others. */
   readonly #renumbered = new Map<string, Set<number>>();
   #deletedThere: readonly Held[] = [];
@@ -143,13 +147,27 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
       inbox: folders.get(INBOX),
     };
     const plan = planIds(comparison);
-    for (const folderName of plan.clashes) {
-      const uidValidity = this.#old.get(folderName)?.uidValidity ?? 0;
-      await call(this.#port, importMethods.end, { address: this.#address, folderName, uidValidity });
-      this.#refusals.set(folderName, 'Clash');
-      keeping.delete(folderName);
+    for (const name of plan.clashes) {
+      await this.#end(name, this.#old.get(name), 'Clash');
+      keeping.delete(name);
     }
+    for (const name of unconfirmed(comparison, plan.missing, this.#unsure(folders)))
+      await this.#end(name, folders.get(name), 'Unconfirmed');
     return { plan: plan.clashes.size === 0 ? plan : planIds(comparison), held, keeping };
+  }
+
+  async #end(folderName: string, old: { uidValidity: number } | undefined, reason: Reason): Promise<void> {
+    const { uidValidity } = present(old, 'The folder has an old UIDVALIDITY');
+    await call(this.#port, importMethods.end, { address: this.#address, folderName, uidValidity });
+    this.#refusals.set(folderName, reason);
+  }
+
+  /** The folders that show an old UIDVALIDITY, while the source has another one for them or an unreadable one. */
+  #unsure(folders: ReadonlyMap<string, FolderIds>): ReadonlySet<string> {
+    const unreadable = [...this.#ids.unreadable].map((folderName) => nameOf({ folderName }));
+    const refused = [...this.#refusals].flatMap(([name, refusal]) => (refusal === 'HeldMail' ? name : []));
+    const isShown = (name: string): boolean => folders.get(name)?.uidValidity !== folders.get(name)?.ownValidity;
+    return new Set([...unreadable.filter((name) => !this.#old.has(name)), ...refused].filter(isShown));
   }
 
   /** A rename on the old server keeps the UIDVALIDITY. After a rename here, the source's folder has a refusal. */

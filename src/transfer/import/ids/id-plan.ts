@@ -105,6 +105,22 @@ export function planIds<M extends SourceMessage>(comparison: Comparison<M>): IdP
   };
 }
 
+/**
+ * Of the folders `unsure`, which show an old UIDVALIDITY that the source does not confirm, those that must give it up.
+ * The source has their earlier mail, so it is the same server, and clients may know its new mail under unknown UIDs.
+ */
+export function unconfirmed<M extends SourceMessage>(
+  { source, held }: Comparison<M>,
+  missing: readonly M[],
+  unsure: ReadonlySet<string>,
+): readonly string[] {
+  const growing = unsure.intersection(new Set(missing.map(nameOf)));
+  if (growing.size === 0) return [];
+  const places = new Set(source.map(placeOf));
+  const known = held.filter((each) => each.imported?.uidKind === 'old' && places.has(placeOf(each)));
+  return [...growing.intersection(new Set(known.map(nameOf)))];
+}
+
 /** The date does not count here: a copy of a Maildir may have lost the times of its files. */
 function pairByUid<M extends SourceMessage>({ source, ids, held, keeping }: Comparison<M>) {
   const byUid = new Map(source.map((message) => [`${ids.get(message)?.uid} ${nameOf(message)}`, message]));

@@ -25,6 +25,8 @@ export function oneOf(unread: readonly (number | undefined)[]): OldFolder['mayHa
 export interface OldIds<M> {
   /** By their names in the mailbox. */
   readonly folders: ReadonlyMap<string, OldFolder>;
+  /** The folders whose UIDs are damaged or ambiguous. */
+  readonly unreadable: ReadonlySet<string>;
   /** Those without a UID are in the order in which the old server would number them. */
   readonly messages: ReadonlyMap<M, OldMessageIds>;
 }
@@ -43,7 +45,8 @@ export interface NumberedFolder<M> {
  * Several folders of the source may become one, such as `Sent` and `Sent Items`. The one whose name stays keeps its
  * UIDs, or else the largest. None does if two of them share a UIDVALIDITY: their UIDs would be ambiguous.
  */
-export function gatherIds<M>(numbered: readonly NumberedFolder<M>[]): OldIds<M> {
+export function gatherIds<M>(numbered: readonly NumberedFolder<M>[], damaged: readonly string[] = []): OldIds<M> {
+  const unreadable = new Set(damaged);
   const folders = new Map<string, OldFolder>();
   const messages = new Map<M, OldMessageIds>();
   for (const [folderName, same] of Map.groupBy(numbered, (folder) => folder.folderName)) {
@@ -52,7 +55,8 @@ export function gatherIds<M>(numbered: readonly NumberedFolder<M>[]): OldIds<M> 
     );
     const first = same.find(({ ids }) => ids !== undefined);
     const isAmbiguous = same.some((each) => each !== first && each.ids?.uidValidity === first?.ids?.uidValidity);
-    if (first?.ids !== undefined && !isAmbiguous) folders.set(folderName, first.ids);
+    if (first?.ids !== undefined && isAmbiguous) unreadable.add(folderName);
+    else if (first?.ids !== undefined) folders.set(folderName, first.ids);
     for (const folder of same) {
       for (const [message, { uid, uidl }] of folder.messages) {
         messages.set(message, {
@@ -62,5 +66,5 @@ export function gatherIds<M>(numbered: readonly NumberedFolder<M>[]): OldIds<M> 
       }
     }
   }
-  return { folders, messages };
+  return { folders, unreadable, messages };
 }
