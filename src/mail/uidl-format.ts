@@ -40,7 +40,7 @@ export function parseUidlFormat(format: string): UidlFormat {
     if (literal !== undefined) return () => literal;
     const [name, ...piped] = braced?.split('|').map((each) => each.trim()) ?? [];
     const variable = VARIABLES.find((each, index) => each === name || LETTERS[index] === letter);
-    const filters = [...modifiers, ...piped].map(filterOf);
+    const filters = [...modifiers.split(''), ...piped].map(filterOf);
     if (variable === undefined || filters.includes(undefined)) throw refusal(`${whole} is not supported`);
     used.add(variable);
     return (values: UidlValues) =>
