@@ -88,7 +88,8 @@ export function splitScheme(text: string): { scheme: string; encoding: string; v
 /** Undefined if `value` is not valid in that encoding. Without an encoding, it stands for itself. */
 export function decodeValue(value: string, encoding: string): Buffer | undefined {
   if (encoding === '') return Buffer.from(value);
-  if (encoding === 'HEX') return /^([0-9a-f]{2})*$/i.test(value) ? Buffer.from(value, 'hex') : undefined;
+  if (encoding === 'HEX')
+    return value.length % 2 === 1 || /[^0-9a-f]/i.test(value) ? undefined : Buffer.from(value, 'hex');
   const isBase64 = /^B(ASE)?64$/.test(encoding) && /^[A-Za-z0-9+/]*={0,2}$/.test(value);
   return isBase64 ? Buffer.from(value, 'base64') : undefined;
 }

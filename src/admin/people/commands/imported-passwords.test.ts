@@ -74,7 +74,8 @@ test('New-Mailbox -FromPasswdFile: run again: only -UpdatePasswords changes pass
     hoster('New-Mailbox', { FromPasswdFile, Domain: 'own.test', ...more });
   await run(`anna:${MD5}\nbo:{PLAIN}mine\ncy:\ndi:\nsame:${SSHA}`);
   await hoster('New-Mailbox', { Identity: 'info@own.test', Shared: true });
-  const later = `anna:${SSHA}\nbo:${SSHA}\ncy:${SSHA}\ndi:!${SSHA}\nsame:${SSHA}\ninfo:${SSHA}\nnew:${SSHA}`;
+  await hoster('Set-Mailbox', { Identity: 'di@own.test', AddEmailAddress: ['sales@own.test'] });
+  const later = `sales:${SSHA}\nanna:${SSHA}\nbo:${SSHA}\ncy:${SSHA}\ndi:!${SSHA}\nsame:${SSHA}\ninfo:${SSHA}\nnew:${SSHA}`;
   const all = () => ['anna', 'bo', 'cy', 'di', 'info', 'new'].map(credentialOf);
   assert.equal((await run(later)).length, 1);
   assert.deepEqual(all(), [`imported ${MD5}`, '$hash$mine', null, null, null, `imported ${SSHA}`]);

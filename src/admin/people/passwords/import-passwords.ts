@@ -2,6 +2,7 @@
 import { neededLevel } from '../../../base/format-levels.ts';
 import { someOf } from '../../../base/problem.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { canonicalAddress } from '../../../mail/address.ts';
 import type { AdminContext } from '../../context.ts';
 import type { StorageGroup } from '../../objects.ts';
 import type { ListedMailbox } from '../mailboxes.ts';
@@ -40,6 +41,8 @@ export async function updatePasswords(context: AdminContext, listed: readonly Li
   for (const each of listed) {
     const { person, group, known } = each;
     if (known === undefined || person.password === undefined || isLockedOnlyInList(each)) continue;
+    // The old server's user of that name is not the owner of an alias.
+    if (canonicalAddress(known.address) !== canonicalAddress(person.address)) continue;
     const credential = await context.loginCredential(person.password);
     const request = { guid: known.guid, address: known.address, credential };
     if ((await context.askActiveCopy(group.name, peopleMethods.importCredential, request)).isSet) updated += 1;
