@@ -11,6 +11,13 @@ import { waitFor } from '../support/wait.ts';
 
 const [USER, FORWARDER, HOME, BANK] = ['user1@example.test', 'user2@example.test', 'a@home.test', 'notice@bank.test'];
 
+const BULK_FIELDS = [
+  'List-Unsubscribe: <https://example.test/stop/1>',
+  'List-Unsubscribe-Post: List-Unsubscribe=One-Click',
+  'Feedback-ID: news:example',
+  '',
+].join('\r\n');
+
 const VERIFY = `
 import dkim, json, sys
 texts, message = json.loads(sys.argv[1]), dkim.DKIM(sys.stdin.buffer.read())
@@ -18,6 +25,13 @@ count = sum(name.lower() == b'dkim-signature' for name, _ in message.headers)
 look_up = lambda name, timeout=0: texts[name.decode().rstrip('.')].encode()
 print(json.dumps([message.verify(index, look_up) for index in range(count)]))
 `;
+
+function verdictsOf(message: string, texts: object): readonly boolean[] {
+  const input = Buffer.from(message, 'latin1');
+  const { stdout, stderr } = spawnSync('/usr/bin/python3', ['-c', VERIFY, JSON.stringify(texts)], { input });
+  assert.equal(String(stderr), '');
+  return JSON.parse(String(stdout)) as boolean[];
+}
 
 test('dkimpy: mail of a login, of a named neighbour and our reports pass; that of strangers has no signature', {
   skip: skipWithout(['dkimverify']),
@@ -40,16 +54,16 @@ test('dkimpy: mail of a login, of a named neighbour and our reports pass; that o
   const client = new SmtpClient({ address, port: ports.smtp, protocol: 'smtp' });
   t.after(() => client.close());
   const bring = (sender: string, from = sender, to = FORWARDER) =>
-    client.send({ sender, recipients: [to] }, Buffer.from(`From: ${from}\r\nSubject: x\r\n\r\nhello\r\n`));
+    client.send(
+      { sender, recipients: [to] },
+      Buffer.from(`From: ${from}\r\n${BULK_FIELDS}Subject: x\r\n\r\nhello\r\n`),
+    );
   let seen = 0;
   const leaving = async (sent: Promise<unknown>) => {
     await sent;
     const mail = await waitFor('it has left', async () => sink.accepted[seen]);
     seen += 1;
-    const input = Buffer.from(mail.text, 'latin1');
-    const { stdout, stderr } = spawnSync('/usr/bin/python3', ['-c', VERIFY, JSON.stringify(texts)], { input });
-    assert.equal(String(stderr), '');
-    return { ...mail, verdicts: JSON.parse(String(stdout)) as boolean[] };
+    return { ...mail, verdicts: verdictsOf(mail.text, texts) };
   };
 
   for (const to of [HOME, FORWARDER])
@@ -69,10 +83,12 @@ test('dkimpy: mail of a login, of a named neighbour and our reports pass; that o
   sink.refusals.clear();
 
   await demo.cmdlet('Set-TransportConfig', { SignedAddresses: ['127.0.0.0/8'] });
-  const verdicts = await waitFor('the hubs know their neighbour', async () => {
+  const signed = await waitFor('the hubs know their neighbour', async () => {
     const mail = await leaving(bring(USER));
-    return mail.verdicts.length > 0 ? mail.verdicts : undefined;
+    return mail.verdicts.length > 0 ? mail : undefined;
   });
-  assert.deepEqual(verdicts, [true, true]);
+  assert.deepEqual(signed.verdicts, [true, true]);
+  for (const value of ['/stop/1', 'One-Click', 'news:example'])
+    assert.deepEqual(verdictsOf(signed.text.replace(value, 'forged'), texts), [false, false], value);
   await demo.cmdlet('Set-TransportConfig', { SignedAddresses: [] });
 });

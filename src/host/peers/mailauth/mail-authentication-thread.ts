@@ -8,6 +8,7 @@ import { getPolicy } from 'mailauth/lib/mta-sts.js';
 import { present } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/problem.ts';
 import type { SigningKey } from '../../../mail/transit/dkim-key.ts';
+import { signedFields } from '../../../mail/transit/signed-fields.ts';
 import { isNear } from '../../../transport/reception/near-address.ts';
 import { trustAuthoritiesByDefault } from '../../certificates/trusted-authorities.ts';
 import { messagePieces } from './message-pieces.ts';
@@ -89,7 +90,11 @@ async function sign({ keys }: SigningJob, message: Message): Promise<Answer> {
   });
   const [first] = signatureData;
   if (first === undefined) return { texts: [], problems: [] };
-  const { signatures, errors } = await dkimSign(streamOf(message), { ...first, signatureData });
+  const { signatures, errors } = await dkimSign(streamOf(message), {
+    ...first,
+    signatureData,
+    headerList: signedFields.join(':'),
+  });
   return { texts: [signatures], problems: errors.map(({ err, selector }) => `${selector}: ${messageOf(err)}`) };
 }
 
