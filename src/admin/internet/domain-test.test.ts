@@ -42,7 +42,7 @@ test('domain test: records that mean the same pass', async () => {
   const same = {
     'TXT example.test': ['site-verification=1', 'V=SPF1 include:other.test ip6:2001:db8::/64 -all'],
     'TXT _dmarc.example.test': ['v=DMARC1;p=reject'],
-    'MX example.test': ['1 mail.example.test.', '50 backup.test.'],
+    'MX example.test': ['1 MAIL.example.test.'],
     'AAAA mail.example.test': ['2001:DB8:0::20'],
     'CNAME autoconfig.example.test': [],
     'A autoconfig.example.test': ['192.0.2.20'],
@@ -60,7 +60,11 @@ test('domain test: a record that differs: what DNS has, and what to do; only tho
     ['TXT _dmarc.example.test', ['v=DMARC1; rua=x'], /^\*FAILED\* DMARC: .*names no policy/],
     ['TXT s._domainkey.example.test', ['v=DKIM1; p=AA'], /^\*FAILED\* DKIM: DNS has another key, or a part/],
     ['A mail.example.test', ['192.0.2.20', '192.0.2.9'], /^\*FAILED\* Server: DNS has 192\.0\.2\.9 too/],
-    ['MX example.test', ['10 mail.example.test.', '5 old.test.'], /^Warning MX: DNS has 5 old\.test\. too[^\n]*$/],
+    [
+      'MX example.test',
+      ['10 mail.example.test.', '5 old.test.'],
+      /^Warning MX: DNS has 5 old\.test\. too.*\n\*FAILED\* MTA-STS/,
+    ],
     ['MX example.test', ['10 old.test.'], /^\*FAILED\* MX: .*\n\*FAILED\* MTA-STS: the policy allows only mail/],
     ['TXT _mta-sts.example.test', ['v=STSv1; id=1'], /^Warning MTA-STS: .*old policy[^\n]*$/],
     ['SRV _imaps._tcp.example.test', [], /^Warning Clients: the record is missing[^\n]*$/],

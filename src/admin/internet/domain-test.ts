@@ -1,10 +1,13 @@
 /** The test of domains against DNS and the ports: what Test-Domain shows, and what the standing check goes by. */
+import { present } from '../../base/assert.ts';
 import { keysFor } from '../../mail/transit/dkim-key.ts';
 import type { AdminContext } from '../context.ts';
 import { type DnsRecord, recordsOf, zoneLine } from './dns-records.ts';
+import type { DnsView, Finding } from './finding.ts';
 import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup, PortQuestion } from './internet-probes.ts';
-import { checkRecord, type DnsView, type Finding } from './record-checks.ts';
+import { type ProposedRecord, proposedRecords } from './proposed-records.ts';
+import { checkRecord } from './record-checks.ts';
 
 export interface DomainResult extends Omit<DnsRecord, 'type' | 'purpose'> {
   readonly domain: string;
@@ -69,10 +72,13 @@ class DomainTest {
   }
 
   async of(domain: string): Promise<readonly DomainResult[]> {
-    const records = recordsOf(this.#facts, domain).map(async (wanted) => ({
-      ...wanted,
-      ...verdictOf(wanted, await this.#finding(wanted, domain)),
-    }));
+    const proposals = proposedRecords(this.#facts, domain, present(this.#servers[0], 'A resolver is asked').lookUp);
+    // The checks do not wait for the proposals, so that a silent resolver costs one timeout.
+    const records = recordsOf(this.#facts, domain).map(async (plain, index) => {
+      const [finding, proposed] = await Promise.all([this.#finding(plain, domain), proposals]);
+      const wanted: ProposedRecord = proposed[index] ?? plain;
+      return { ...plain, value: wanted.value, ...verdictOf(wanted, finding) };
+    });
     const ports = portsOf(this.#facts, domain).map((wanted) => this.#port(wanted));
     const results = [...missingKey(this.#facts, domain), ...(await Promise.all([...records, ...ports]))];
     return results.map((result) => ({ ...result, domain }));
@@ -81,7 +87,7 @@ class DomainTest {
   /** The worst of what the servers say. One that does not answer counts only when none does. */
   async #finding(wanted: DnsRecord, domain: string): Promise<Finding | undefined> {
     const ask = async ({ server, lookUp }: { server: string | undefined; lookUp: DnsLookup }) => {
-      const spfResults: DnsView['spfResults'] = (all) => this.#context.internet.spfResults(domain, all, server);
+      const spfResults: DnsView['spfResults'] = (all, name) => this.#context.internet.spfResults(name, all, server);
       return { server, finding: await checkRecord(wanted, { facts: this.#facts, domain, lookUp, spfResults }) };
     };
     const answers = await Promise.all(this.#servers.map(ask));
@@ -116,10 +122,11 @@ function askedOnce<Q extends unknown[], A>(ask: (...question: Q) => A): (...ques
   };
 }
 
-function verdictOf(wanted: DnsRecord, finding: Finding | undefined): Pick<DomainResult, 'result' | 'error'> {
+function verdictOf(wanted: ProposedRecord, finding: Finding | undefined): Pick<DomainResult, 'result' | 'error'> {
   if (finding === undefined) return { result: 'Passed' };
   const publish = wanted.type === 'PTR' ? 'Ask the provider of the address for' : 'Publish';
-  const { kind, state, next = `${publish}: ${zoneLine(wanted)}` } = finding;
+  const advice = wanted.isWithheld ? `Leave it for now: ${wanted.note}` : `${publish}: ${zoneLine(wanted)}`;
+  const { kind, state, next = advice } = finding;
   const isFailure = kind === 'harmful' || (wanted.isRequired && kind !== 'harmless');
   return { result: kind === 'unknown' ? 'Unknown' : isFailure ? '*FAILED*' : 'Warning', error: `${state}. ${next}` };
 }

@@ -4,39 +4,28 @@
  */
 import { AddressSet } from '../../base/wire/address-set.ts';
 import { dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
+import { checkDmarc, checkSpf } from './authentication-checks.ts';
+import { addressesAt, askBy, hasForeignPolicy, hostOfExchanger, NoAnswer } from './dns-questions.ts';
 import type { DnsRecord } from './dns-records.ts';
-import type { InternetFacts } from './internet-facts.ts';
-import type { DnsLookup, RecordType } from './internet-probes.ts';
+import {
+  type DnsView,
+  type Finding,
+  has,
+  ignoredOrMissing,
+  type Look,
+  MISSING,
+  quotedText,
+  severalRecords,
+} from './finding.ts';
+import type { RecordType } from './internet-probes.ts';
 
-export interface Finding {
-  /** `harmless`: it differs, and may be meant so · `harmful`: it stops mail, even if the record is optional. */
-  readonly kind: 'missing' | 'wrong' | 'harmless' | 'harmful' | 'unknown';
-  readonly state: string;
-  /** Absent: to publish the wanted record. */
-  readonly next?: string;
-}
-
-export interface DnsView {
-  readonly facts: InternetFacts;
-  readonly domain: string;
-  readonly lookUp: DnsLookup;
-  readonly spfResults: (addresses: readonly string[]) => Promise<readonly string[]>;
-}
-
-/** Ends the check of one record. */
-class NoAnswer extends Error {}
-
-type Ask = (name: string, type: RecordType) => Promise<readonly string[]>;
-type Look = DnsView & { readonly ask: Ask };
-
-const MISSING: Finding = { kind: 'missing', state: 'the record is missing' };
-const SHOWN_CHARACTERS = 200;
+/** A domain may name thousands. */
+const MAX_EXCHANGERS = 10;
 
 /** Undefined: DNS has it. */
 export async function checkRecord(wanted: DnsRecord, view: DnsView): Promise<Finding | undefined> {
-  const ask: Ask = async (name, type) => (await view.lookUp(name, type)) ?? Promise.reject(new NoAnswer(name));
   try {
-    return await checks[wanted.type](wanted, { ...view, ask });
+    return await checks[wanted.type](wanted, { ...view, ask: askBy(view.lookUp) });
   } catch (error) {
     if (!(error instanceof NoAnswer)) throw error;
     const next = 'Check the name servers of the domain and the resolver of this host, then test again';
@@ -54,18 +43,10 @@ const checks: Readonly<Record<RecordType, (wanted: DnsRecord, look: Look) => Pro
   PTR: (wanted, look) => checkAmong(wanted, look, (value) => value),
 };
 
-function has(values: readonly string[]): string {
-  return `DNS has ${values.join(', ').slice(0, SHOWN_CHARACTERS)}`;
-}
-
 async function checkAmong({ name, type, value }: DnsRecord, { ask }: Look, meaning: (value: string) => string) {
   const found = await ask(name, type);
   if (found.length === 0) return MISSING;
   return found.map(meaning).includes(meaning(value)) ? undefined : ({ kind: 'wrong', state: has(found) } as const);
-}
-
-async function addressesAt(name: string, ask: Ask): Promise<readonly string[]> {
-  return (await Promise.all([ask(name, 'A'), ask(name, 'AAAA')])).flat();
 }
 
 /** An address too many is as bad as one too few: clients and certificate authorities try it. */
@@ -97,68 +78,80 @@ async function checkAlias({ name, value }: DnsRecord, { ask, facts }: Look): Pro
   return { kind: 'wrong', state: has(aliases.length > 0 ? aliases : found) };
 }
 
-async function checkExchangers({ name, value }: DnsRecord, { ask }: Look): Promise<Finding | undefined> {
-  const found = await ask(name, 'MX');
+async function checkExchangers({ name, value }: DnsRecord, look: Look): Promise<Finding | undefined> {
+  const found = await look.ask(name, 'MX');
   if (found.length === 0) return MISSING;
-  const [own] = found.filter((each) => targetOf(each) === targetOf(value));
+  const fqdn = hostOfExchanger(value);
+  const own = ownExchanger(found, fqdn);
   if (own === undefined) return { kind: 'wrong', state: has(found) };
-  const rivals = found.filter((each) => each !== own && Number.parseInt(each, 10) <= Number.parseInt(own, 10));
+  const rivals = found.filter((each) => hostOfExchanger(each) !== fqdn && !isBackup(each, own));
+  const alias = await aliasAmong([own, ...found.filter((each) => each !== own)], look);
+  if (alias !== undefined) {
+    const state = `${alias} is an alias (CNAME), which an MX record must not name: some senders refuse it`;
+    const next = `Replace the CNAME of ${alias} with address records`;
+    return { kind: alias === fqdn ? 'wrong' : 'harmless', state, next };
+  }
   if (rivals.length === 0) return undefined;
   const next = 'Remove that record, unless the server forwards mail to this one';
   return { kind: 'harmless', state: `${has(rivals)} too, so mail also goes there`, next };
 }
 
-function targetOf(exchanger: string): string {
-  return exchanger.slice(exchanger.indexOf(' ') + 1);
+/** The most preferred of the MX records that name this server. */
+function ownExchanger(exchangers: readonly string[], fqdn: string): string | undefined {
+  const own = exchangers.filter((each) => hostOfExchanger(each) === fqdn);
+  return own.sort((left, right) => Number.parseInt(left, 10) - Number.parseInt(right, 10))[0];
+}
+
+function isBackup(exchanger: string, own: string): boolean {
+  return Number.parseInt(exchanger, 10) > Number.parseInt(own, 10);
+}
+
+/** RFC 2181 10.3. A name for which DNS does not answer is not held against the domain. */
+async function aliasAmong(exchangers: readonly string[], { lookUp }: Look): Promise<string | undefined> {
+  const hosts = exchangers.map(hostOfExchanger).filter(Boolean).slice(0, MAX_EXCHANGERS);
+  const aliases = await Promise.all(hosts.map((host) => lookUp(host, 'CNAME')));
+  return hosts.find((_, index) => (aliases[index]?.length ?? 0) > 0);
 }
 
 async function checkText(wanted: DnsRecord, look: Look): Promise<Finding | undefined> {
   const { purpose, name, value } = wanted;
+  if (purpose === 'SPF' || purpose === 'Sending host') return await checkSpf(wanted, look);
+  if (purpose === 'DMARC') return await checkDmarc(wanted, look);
   const texts = await look.ask(name, 'TXT');
   if (purpose === 'DKIM') {
     if (look.facts.keys.some((key) => dkimName(key) === name && isPublished(key, texts))) return undefined;
     return texts.length === 0 ? MISSING : { kind: 'wrong', state: 'DNS has another key, or a part of this one' };
   }
-  const found = texts.filter((text) => versionOf(text) === versionOf(value));
+  // Its case matters (RFC 8461 3.1, RFC 8460 3).
+  const version = versionOf(value);
+  const found = texts.filter((text) => versionOf(text) === version);
   const [text, second] = found;
-  if (text === undefined) return MISSING;
-  if (second !== undefined) {
-    const state = `there are ${found.length} ${versionOf(value)} records, and receivers then use none`;
-    return { kind: 'wrong', state, next: `Merge them into one, such as "${value}"` };
-  }
-  if (purpose === 'MTA-STS') return await checkPolicy(text, wanted, look);
-  if (purpose === 'SPF') return text === value ? checkSmartHost(look) : await checkSpf(text, look);
-  const isValid = purpose !== 'DMARC' || /;\s*p\s*=\s*(none|quarantine|reject)\s*(;|$)/i.test(text);
-  return isValid ? undefined : { kind: 'wrong', state: `${has([`"${text}"`])}, which names no policy` };
+  if (text === undefined) return ignoredOrMissing(texts, version);
+  if (second !== undefined) return severalRecords(found, version, value);
+  return purpose === 'MTA-STS' ? await checkPolicy(text, wanted, look) : undefined;
 }
 
 function versionOf(text: string): string {
-  return /^v=\w*/i.exec(text)?.[0].toLowerCase() ?? '';
-}
-
-/** Of the record as we print it. Only its provider knows from which addresses a smarthost sends. */
-function checkSmartHost({ facts }: Look): Finding | undefined {
-  const next = 'Add the include: or the addresses that its provider names';
-  return facts.hasSmartHosts ? { kind: 'harmless', state: 'the record does not cover the smarthost', next } : undefined;
-}
-
-async function checkSpf(text: string, { facts, spfResults }: Look): Promise<Finding | undefined> {
-  const addresses = [...new Set(facts.senders.filter(({ isGuessed }) => !isGuessed).map(({ address }) => address))];
-  const results = addresses.length === 0 ? [] : await spfResults(addresses);
-  const index = addresses.findIndex((_, each) => !results[each]?.startsWith('pass'));
-  if (index === -1) return undefined;
-  const result = results[index] ?? 'temperror';
-  const state = `${has([`"${text}"`])}, and mail from ${addresses[index]} gets ${result}`;
-  return result.startsWith('temperror') ? { kind: 'unknown', state, next: 'Test again' } : { kind: 'wrong', state };
+  return (text.split(';')[0] ?? '').trimEnd();
 }
 
 async function checkPolicy(text: string, { value }: DnsRecord, look: Look): Promise<Finding | undefined> {
-  const { fqdn, mtaStsMode } = look.facts.settings;
-  const exchangers = await look.ask(look.domain, 'MX');
-  if (mtaStsMode === 'Enforce' && exchangers.length > 0 && !exchangers.map(targetOf).includes(`${fqdn}.`)) {
-    const next = 'Correct the MX record, or run Set-InternetConfig -MtaStsMode None and publish the new id';
-    return { kind: 'harmful', state: `the policy allows only ${fqdn}, and no MX record names it`, next };
+  const { ask, facts, domain } = look;
+  const { fqdn, mtaStsMode } = facts.settings;
+  if (await hasForeignPolicy(facts, domain, ask)) {
+    const next = `Make sure that it has "mx: ${fqdn}" before an MX record names this server`;
+    return { kind: 'harmless', state: 'another server publishes the policy', next };
+  }
+  const exchangers = mtaStsMode === 'Enforce' ? await ask(domain, 'MX') : [];
+  const own = ownExchanger(exchangers, fqdn);
+  const excluded = exchangers.filter((each) => hostOfExchanger(each) !== fqdn);
+  if (excluded.length > 0) {
+    const hosts = excluded.map(hostOfExchanger).join(', ');
+    const state = `the policy allows only ${fqdn}, so senders that follow it do not deliver to the MX ${hosts}`;
+    const next = 'Correct the MX records, or run Set-InternetConfig -MtaStsMode None and publish the new id';
+    const areBackups = own !== undefined && excluded.every((each) => isBackup(each, own));
+    return { kind: areBackups ? 'harmless' : 'harmful', state, next };
   }
   if (text.replace(/\s|;$/g, '') === value.replaceAll(' ', '')) return undefined;
-  return { kind: 'wrong', state: `${has([`"${text}"`])}, so senders may keep an old policy` };
+  return { kind: 'wrong', state: `${has([quotedText(text)])}, so senders may keep an old policy` };
 }

@@ -4,14 +4,15 @@ import { keysFor } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
 import { acceptedDomain } from '../../domains/accepted-domains.ts';
 import { flag } from '../../schemas.ts';
-import { recordColumns, recordRow, recordsOf, zoneFile, zoneLine } from '../dns-records.ts';
+import { recordColumns, recordRow, zoneFile, zoneLine } from '../dns-records.ts';
 import { chosenDomains, doubtsAbout, gatherInternetFacts } from '../internet-facts.ts';
+import { proposalsFor } from '../proposed-records.ts';
 
 export const getDnsRecord = declareCommand({
   name: 'Get-DnsRecord',
   synopsis: 'Shows the DNS records that a domain needs: MX, SPF, DKIM, DMARC, MTA-STS, autoconfig, PTR.',
   description:
-    'Derives the records from the public name, the addresses, the send connectors and the DKIM keys. It does not ask DNS; Test-Domain does.',
+    'Derives the records from the public name, the addresses, the send connectors and the DKIM keys. They build on what the domain publishes: an SPF record is extended, a DMARC record is kept, and MTA-STS is left out while its policy would exclude another MX. Test-Domain checks them.',
   parameters: () =>
     z.strictObject({
       Domain: acceptedDomain.describe('An accepted domain. Default: all of them.').optional(),
@@ -31,10 +32,13 @@ export const getDnsRecord = declareCommand({
     const domains = chosenDomains(context, given, 'show the DNS records of');
     const facts = await gatherInternetFacts(context, 'Cannot show the DNS records');
     for (const doubt of doubtsAbout(facts)) context.reportProgress(`Warning: ${doubt}`);
-    return domains.flatMap((domain) => {
+    const proposals = await proposalsFor(facts, domains, context.internet.dnsAt(facts.settings.dnsServers[0]));
+    return proposals.flatMap(({ domain, proposed }) => {
       if (keysFor(facts.keys, domain).length === 0)
         context.reportProgress(`Warning: ${domain} has no DKIM key. Run New-DkimKey ${domain}`);
-      const records = recordsOf(facts, domain);
+      for (const note of new Set(proposed.flatMap(({ note }) => note ?? [])))
+        context.reportProgress(`Warning: ${note}`);
+      const records = proposed.filter(({ isWithheld }) => !isWithheld);
       if (!isZoneFile) return records.map((record) => ({ ...recordRow(domain, record), Line: zoneLine(record) }));
       const empty = Object.fromEntries(recordColumns.map(({ name }) => [name, null]));
       return zoneFile(domain, records).map((line) => ({ ...empty, Domain: domain, Line: line }));

@@ -118,8 +118,10 @@ async function check(
 async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
   const resolver = resolverUntil(performance.now() + dnsMs);
   const textOf = async (ip: string): Promise<string> => {
-    const { status } = await evaluateSpf({ sender: `postmaster@${domain}`, ip, helo: domain, mta: domain, resolver });
-    return status.result.endsWith('error') ? `${status.result} (${status.comment})` : status.result;
+    // The lenient default forgives syntax errors and empty lookups for which other receivers return permerror.
+    const question = { sender: `postmaster@${domain}`, ip, helo: domain, mta: domain, resolver, strict: true };
+    const { result, comment = '' } = (await evaluateSpf(question)).status;
+    return result.endsWith('error') ? `${result} (${comment.replace(/^.*? during lookup of \S+ /, '')})` : result;
   };
   return { texts: await Promise.all(addresses.map(textOf)), problems: [] };
 }

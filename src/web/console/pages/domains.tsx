@@ -118,7 +118,7 @@ function NoHostName() {
   );
 }
 
-/** The records are shown at once; their check can take seconds. */
+/** The records are shown before their check, which can take seconds. */
 function Records({ name }: { name: string }) {
   const records = useQuery('Get-DnsRecord', { Domain: name });
   const test = useQuery('Test-Domain', { Domain: name }, { everyMs: CHECK_MS });

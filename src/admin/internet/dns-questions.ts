@@ -1,0 +1,41 @@
+/** DNS questions for code that cannot continue without the answer, and the facts that several checks read from them. */
+import { AddressSet } from '../../base/wire/address-set.ts';
+import type { InternetFacts } from './internet-facts.ts';
+import type { DnsLookup, RecordType } from './internet-probes.ts';
+
+/** Its message is the name that was asked for. */
+export class NoAnswer extends Error {}
+
+/** Rejects with `NoAnswer`. */
+export type Ask = (name: string, type: RecordType) => Promise<readonly string[]>;
+
+export function askBy(lookUp: DnsLookup): Ask {
+  return async (name, type) => (await lookUp(name, type)) ?? Promise.reject(new NoAnswer(name));
+}
+
+export async function addressesAt(name: string, ask: Ask): Promise<readonly string[]> {
+  return (await Promise.all([ask(name, 'A'), ask(name, 'AAAA')])).flat();
+}
+
+/** Of an MX record, without the final dot. It is empty for a null MX (RFC 7505). */
+export function hostOfExchanger(value: string): string {
+  return value
+    .slice(value.indexOf(' ') + 1)
+    .toLowerCase()
+    .replace(/\.$/, '');
+}
+
+/** Whether senders fetch the MTA-STS policy of `domain` from a server outside this cluster. */
+export async function hasForeignPolicy(facts: InternetFacts, domain: string, ask: Ask): Promise<boolean> {
+  const host = `mta-sts.${domain}`;
+  if (!(await ask(`_mta-sts.${domain}`, 'TXT')).some((text) => text.startsWith('v=STSv1'))) return false;
+  if ((await ask(host, 'CNAME')).includes(`${facts.settings.fqdn}.`)) return false;
+  return (await foreignAddresses(facts, host, ask)).length > 0;
+}
+
+/** The addresses of `name`, unless one of them is this cluster's. */
+export async function foreignAddresses(facts: InternetFacts, name: string, ask: Ask): Promise<readonly string[]> {
+  const ours = new AddressSet([...facts.addresses, ...facts.ownAddresses]);
+  const addresses = await addressesAt(name, ask);
+  return addresses.some((address) => ours.has(address)) ? [] : addresses;
+}
