@@ -133,6 +133,8 @@ export const neededLevel = {
   lockOwners: 8,
   /** Password hashes of other servers, which front ends of an earlier version cannot check. */
   importedHashes: 8,
+  /** A send connector's connection limit, IP version and OAuth client. Hubs of an earlier version would reject them. */
+  connectorOptions: 8,
 };
 
 /** This version of the software writes at any level up to it. */

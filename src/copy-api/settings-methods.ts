@@ -9,7 +9,9 @@ import { directoryLimits as limits } from './limits.ts';
 
 const domain = text(deliveryLimits.maxAddressBytes);
 const connectorName = text(limits.maxConnectorNameCharacters);
-const password = v.nullable(text(limits.maxCredentialCharacters));
+const credential = text(limits.maxCredentialCharacters);
+const password = v.nullable(credential);
+const clientSecret = v.optional(credential);
 const keyText = text(limits.maxKeyCharacters);
 const selector = text(63);
 
@@ -21,6 +23,10 @@ const shownConnector = {
   fqdn: v.nullable(text(255)),
   requiresTls: v.boolean(),
   isEnabled: v.boolean(),
+  // From format level 8 on.
+  maxConnections: v.optional(count),
+  ipVersion: v.optional(v.picklist([4, 6])),
+  oauth: v.optional(v.strictObject({ tokenEndpoint: credential, clientId: credential, scope: v.nullable(credential) })),
 };
 const shownKey = {
   domain,
@@ -32,7 +38,7 @@ const shownKey = {
 };
 
 /** With their secrets: for hubs alone. */
-export const connectorSchema = v.strictObject({ ...shownConnector, password });
+export const connectorSchema = v.strictObject({ ...shownConnector, password, clientSecret });
 export const signingKeySchema = v.strictObject({ ...shownKey, privateKey: keyText });
 
 const times = v.strictObject({ delayedAfterMs: count, expiresAfterMs: count });
@@ -76,12 +82,12 @@ const since7 = { ...byNodes, level: 7, timeoutMs: 10_000 };
 
 export const settingsMethods = {
   sendConnectors: defineMethod('send-connectors', { ...since6, answer: v.array(v.object(shownConnector)) }),
-  /** Null: it is removed. Without a password the one that is there stays. */
+  /** Null: it is removed. Without a password or client secret, the one that is there stays. */
   setSendConnector: defineMethod('set-send-connector', {
     ...since6,
     question: v.strictObject({
       name: connectorName,
-      connector: v.nullable(v.strictObject({ ...shownConnector, password: v.optional(password) })),
+      connector: v.nullable(v.strictObject({ ...shownConnector, password: v.optional(password), clientSecret })),
     }),
   }),
   dkimKeys: defineMethod('dkim-keys', { ...since6, answer: v.array(v.object(shownKey)) }),

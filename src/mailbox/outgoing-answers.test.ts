@@ -9,6 +9,7 @@ import { parseMessage } from '../mail/message/mime.ts';
 import { encodeStructure } from '../mail/message/structure-codec.ts';
 import { encodeDelivery } from '../mail/transit/delivery.ts';
 import type { AttemptResult } from '../mail/transit/outgoing.ts';
+import { sendConnectors } from './sending-settings.ts';
 import { Copies } from './testing/copies.ts';
 import { MemoryStore } from './testing/memory-store.ts';
 
@@ -89,6 +90,20 @@ test('outgoing service: no connector, no way out; with one there is, and its pas
   assert.equal((await take()).connectors[0]?.password, 'secret', 'what is not given stays');
   await ask(settingsMethods.setSendConnector.name, { name: 'OUT', connector: null });
   assert.deepEqual(await ask(settingsMethods.sendConnectors.name, {}), []);
+});
+
+test('outgoing service: an OAuth client secret goes to hubs alone, stays when it is not given, and ends with OAuth', async () => {
+  const { ask, store } = await world();
+  const oauth = { tokenEndpoint: 'https://login.test/', clientId: 'app', scope: null };
+  const stored = async (rest: object) => {
+    await ask(settingsMethods.setSendConnector.name, { name: 'out', connector: { ...CONNECTOR, ...rest } });
+    return sendConnectors(store)[0]?.clientSecret;
+  };
+  assert.equal(await stored({ oauth, clientSecret: 'hidden' }), 'hidden');
+  assert.equal(await stored({ oauth, maxConnections: 3 }), 'hidden');
+  const shown = JSON.stringify(await ask(settingsMethods.sendConnectors.name, {}));
+  assert.ok(shown.includes('"maxConnections":3') && shown.includes('login.test') && !shown.includes('hidden'));
+  assert.equal(await stored({}), undefined);
 });
 
 test('outgoing service: DKIM keys: their secret half goes to hubs alone, and stays when it is not given', async () => {

@@ -35,8 +35,15 @@ function settingsOf({ outbox }: Pick<MailStore, 'outbox'>, kind: string): readon
   return settings.map(({ value }): unknown => JSON.parse(value.toString('utf8')));
 }
 
-function withoutPassword({ name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled }: SendConnector) {
-  return { name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled };
+function withoutSecrets(connector: SendConnector) {
+  const { name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled } = connector;
+  const { maxConnections, ipVersion, oauth } = connector;
+  const optional = {
+    ...(maxConnections && { maxConnections }),
+    ...(ipVersion && { ipVersion }),
+    ...(oauth && { oauth }),
+  };
+  return { name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled, ...optional };
 }
 
 function shownPart({ domain, selector, algorithm, publicKey, signing, createdMs }: SigningKey): DkimKey {
@@ -48,11 +55,12 @@ function set({ outbox }: CopyStore, name: string, value: object | null): Promise
 }
 
 export const settingsAnswers: readonly CopyAnswer[] = [
-  committed(settingsMethods.sendConnectors, (store) => sendConnectors(store).map(withoutPassword)),
+  committed(settingsMethods.sendConnectors, (store) => sendConnectors(store).map(withoutSecrets)),
   committed(settingsMethods.setSendConnector, (store, { name, connector }) => {
     const before = sendConnectors(store).find((each) => each.name.toLowerCase() === name.toLowerCase());
     const password = connector?.password === undefined ? (before?.password ?? null) : connector.password;
-    return set(store, CONNECTOR_SETTING + name.toLowerCase(), connector && { ...connector, password });
+    const clientSecret = connector?.oauth && (connector.clientSecret ?? before?.clientSecret);
+    return set(store, CONNECTOR_SETTING + name.toLowerCase(), connector && { ...connector, password, clientSecret });
   }),
   committed(settingsMethods.dkimKeys, (store) => signingKeys(store).map(shownPart)),
   committed(settingsMethods.setDkimKey, (store, { domain, selector, key }) => {

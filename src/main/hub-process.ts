@@ -17,12 +17,13 @@ import { FileSystemDisk } from '../host/disk/disk.ts';
 import { ThreadLogDevice } from '../host/disk/log-device.ts';
 import { namelessFiles } from '../host/disk/nameless-file.ts';
 import { replaceFile } from '../host/disk/synced-files.ts';
+import { webRequest } from '../host/http-client/web-request.ts';
 import { clientNames } from '../host/network/client-name.ts';
 import { dnsLookup } from '../host/network/dns-lookup.ts';
-import { otherHubs } from '../host/network/endpoints.ts';
+import { hubRank, otherHubs } from '../host/network/endpoints.ts';
 import { FurtherListeners } from '../host/network/further-listeners.ts';
 import { httpPost } from '../host/network/http-post.ts';
-import { DnsMailExchangers } from '../host/network/mail-exchangers.ts';
+import { DnsMailExchangers, lookUpAddresses } from '../host/network/mail-exchangers.ts';
 import { AuthenticationWorker } from '../host/peers/mailauth/authentication-worker.ts';
 import { MailAuthentication } from '../host/peers/mailauth/mail-authentication.ts';
 import { PublishedPolicies } from '../host/peers/mailauth/published-policies.ts';
@@ -153,6 +154,9 @@ function senderOf(parts: RoleParts, worker: AuthenticationWorker): SmtpSender {
       return publicNameOf(parts);
     },
     exchangers: new DnsMailExchangers(),
+    lookUpAddresses,
+    requestToken: webRequest,
+    rank: () => hubRank(parts.config),
     policies: new PublishedPolicies(worker, machineClock),
     clock: machineClock,
     logger: parts.logger,

@@ -160,6 +160,12 @@ export const smtpSenderLimits = {
   maxTargets: 20,
   /** Addresses of one server that are asked before the next server, and that may answer in one attempt. */
   turnsPerServer: 2,
+  /** Of one transaction. Amazon SES rejects a message with more for good, and only after its data. */
+  maxRecipients: 50,
+  /** A message waits this long for one of the connections that a smarthost allows. */
+  slotWaitMs: 10 * 60_000,
+  /** For the reply to QUIT. */
+  quitMs: 2_000,
   connectMs: 30_000,
   /** Until a connection is ready for a message, however often the server says a little meanwhile. */
   openingMs: 10 * 60_000,
@@ -176,6 +182,18 @@ export const smtpSenderLimits = {
   maxResponseBytes: 64 * KIB,
   /** nodemailer goes through each byte, and before V8 has compiled that it takes 50 ns for one. */
   pieceBytes: 64 * KIB,
+};
+
+export const accessTokenLimits = {
+  timeoutMs: 30_000,
+  maxResponseBytes: 64 * KIB,
+  /** Of the token server's error. */
+  maxQuotedCharacters: 400,
+  /** A token is replaced this long before it expires, but not in the first half of its life. */
+  renewBeforeMs: 5 * 60_000,
+  /** If the server does not state one. */
+  assumedLifeMs: 10 * 60_000,
+  maxLifeMs: 24 * HOUR_MS,
 };
 
 /** Sendings that the hub could not answer, for their retries. */

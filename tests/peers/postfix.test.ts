@@ -65,6 +65,32 @@ test('postfix: the next server: takes what people send, and hands it on; a serve
   await waitFor('the sender has a report', async () => ((await itemsOf(demo, 'user1')) === 1 ? true : undefined));
 });
 
+test('postfix: a smarthost that allows 3 connections and 20 recipients: nothing is deferred', { skip }, async (t) => {
+  const demo = await sharedDemo(t);
+  const world = new MailSink();
+  const worldPort = await world.start();
+  t.after(() => world.stop());
+  const postfix = await startPostfix(placeFor('limited'), worldPort, {
+    smtpd_client_connection_count_limit: '3',
+    smtpd_client_event_limit_exceptions: '',
+    smtpd_recipient_limit: '20',
+  });
+  t.after(() => postfix?.stop());
+  const route = { AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${postfix?.port}`] };
+  await demo.cmdlet('New-SendConnector', { Name: 'out', ...route, MaxOutboundConnections: 3, IPVersion: 'IPv4' });
+  const many = Array.from({ length: 70 }, (_, index) => `bo@d${index}.test`);
+  await Promise.all([many, ...many.slice(0, 12).map((one) => [one])].map((to) => submitMail(demo, to, 'limited')));
+  const count = () => world.accepted.flatMap(({ recipients }) => recipients).length;
+  await waitFor('all have it', async () => count() >= 82 || undefined);
+  assert.equal(count(), 82);
+  assert.doesNotMatch(postfix?.log() ?? '', /concurrency limit exceeded/);
+  const deferrals = await demo.cmdlet('Get-MessageTrackingLog', { EventId: 'DEFER' });
+  assert.deepEqual(
+    deferrals.filter((row) => /@d\d+\.test/.test(JSON.stringify(row))),
+    [],
+  );
+});
+
 test('postfix: brings mail from outside: with the recipient, once', { skip }, async (t) => {
   const demo = await sharedDemo(t);
   const { ports } = demo.description;

@@ -1,4 +1,5 @@
 /** All that the DNS records of the domains follow from: the public name, addresses, connectors and keys. */
+import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { Problem } from '../../base/problem.ts';
 import { bareAddress } from '../../cluster/addresses/moving-address.ts';
@@ -75,12 +76,15 @@ export async function gatherInternetFacts(context: AdminContext, cannot: string)
   const direct = connectors.filter(({ smartHosts }) => smartHosts.length === 0);
   const hasSmartHosts = connectors.length > direct.length;
   const greeting = direct.find(({ fqdn }) => fqdn !== null)?.fqdn ?? undefined;
+  const senders = hasSmartHosts && direct.length === 0 ? [] : await sendersOf(context, settings, greeting);
+  const isUsed = ({ address }: Sender): boolean =>
+    direct.length === 0 || direct.some(({ ipVersion }) => ipVersion === undefined || ipVersion === isIP(address));
   return {
     settings,
     addresses: settings.publicAddresses.length > 0 ? settings.publicAddresses : inside,
     ownAddresses: [...inside, ...hosts.map(({ address }) => address)],
     ports: publicPorts(settings, withOpenPorts(context.internet.ports, document)),
-    senders: hasSmartHosts && direct.length === 0 ? [] : await sendersOf(context, settings, greeting),
+    senders: senders.filter(isUsed),
     hasSmartHosts,
     keys: await listKeys(context),
     relayDomains: (document.transport?.relayDomains ?? []).map(asciiDomain),

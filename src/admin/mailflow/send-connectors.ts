@@ -15,11 +15,19 @@ import type { AdminContext } from '../context.ts';
 import { quoted } from '../objects.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { lineOfText, name, password } from '../schemas.ts';
+import {
+  checkOptions,
+  type OptionWords,
+  optionColumns,
+  optionRow,
+  usesOAuth,
+  withOptions,
+} from './connector-options.ts';
 
 export type ShownConnector = AnswerOf<typeof settingsMethods.sendConnectors>[number];
 
-/** Without a password the one that is there stays. */
-export type GivenConnector = ShownConnector & { readonly password?: string | null };
+/** Without a password or client secret, the one that is there stays. */
+export type GivenConnector = ShownConnector & { readonly password?: string | null; readonly clientSecret?: string };
 
 const MAX_LIST = 20;
 
@@ -75,10 +83,11 @@ export async function setConnector(
   connectorName: string,
   connector: GivenConnector | null,
 ): Promise<void> {
+  if (connector !== null) await checkOptions(context, connector);
   await changeOrganisation(context, settingsMethods.setSendConnector, { name: connectorName, connector });
 }
 
-export interface ConnectorWords {
+export interface ConnectorWords extends OptionWords {
   readonly AddressSpaces?: readonly string[] | undefined;
   readonly SmartHosts?: readonly string[] | undefined;
   readonly AuthenticationCredential?: string | undefined;
@@ -92,15 +101,16 @@ export interface ConnectorWords {
 export function changedConnector(before: ShownConnector, given: ConnectorWords): GivenConnector {
   const { AddressSpaces: spaces, SmartHosts: hosts, AuthenticationCredential: credential } = given;
   const { Fqdn: fqdn, RequireTLS: requiresTls, Enabled: isEnabled } = given;
-  return {
+  const changed = {
     ...before,
     ...(spaces === undefined ? {} : { addressSpaces: spaces.map(readSpace) }),
     ...(hosts === undefined ? {} : { smartHosts: readHosts(hosts) }),
-    ...readLogin(before, credential, given.Password),
+    ...readLogin(before, credential, given.Password, usesOAuth(before, given)),
     ...(fqdn === undefined ? {} : { fqdn: readFullName(fqdn) }),
     ...(requiresTls === undefined ? {} : { requiresTls }),
     ...(isEnabled === undefined ? {} : { isEnabled }),
   };
+  return withOptions(changed, given);
 }
 
 /** Exchange writes `SMTP:*;1`. */
@@ -130,6 +140,7 @@ function readLogin(
   { user }: ShownConnector,
   credential: string | undefined,
   secret: string | undefined,
+  isOAuth: boolean,
 ): { readonly user?: string | null; readonly password?: string | null } {
   if (credential?.toLowerCase() === NONE) return { user: null, password: null };
   if (credential === undefined) {
@@ -141,6 +152,7 @@ function readLogin(
   const colon = credential.indexOf(':');
   if (colon > 0 && colon < credential.length - 1)
     return { user: credential.slice(0, colon), password: credential.slice(colon + 1) };
+  if (isOAuth) return { user: credential };
   throw incomplete('the password is missing. Add -Password, which asks for it');
 }
 
@@ -161,6 +173,7 @@ export const connectorColumns: readonly Column[] = [
   { name: 'Fqdn', type: 'text', description: 'The EHLO name of the sending host; null: its own name.' },
   { name: 'RequireTLS', type: 'boolean', description: 'Whether TLS is required.' },
   { name: 'Enabled', type: 'boolean', description: 'Whether the connector is enabled.' },
+  ...optionColumns,
 ];
 
 export function connectorRow(connector: ShownConnector): Row {
@@ -173,5 +186,6 @@ export function connectorRow(connector: ShownConnector): Row {
     Fqdn: fqdn,
     RequireTLS: requiresTls,
     Enabled: isEnabled,
+    ...optionRow(connector),
   };
 }

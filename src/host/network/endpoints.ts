@@ -54,6 +54,15 @@ export function otherHubs({ host, hosts }: Pick<HostConfig, 'host' | 'hosts'>): 
   return hosts.filter(({ name, roles }) => name !== host && roles.includes('hub')).map(({ name }) => name);
 }
 
+/** This hub's position among all hubs, by name, so that each of them computes the same order. */
+export function hubRank(config: Pick<HostConfig, 'host' | 'hosts'>): {
+  readonly index: number;
+  readonly count: number;
+} {
+  const others = otherHubs(config);
+  return { index: others.filter((name) => name < config.host).length, count: others.length + 1 };
+}
+
 /** Every copy of the storage group that is listed in `copyPorts`. */
 export function copiesIn({ hosts }: Pick<HostConfig, 'hosts'>, storageGroup: string): readonly string[] {
   return hosts.flatMap(({ name, copyPorts }) =>

@@ -1,7 +1,8 @@
 /** Asks DNS to which servers mail for a domain goes. */
-import { Resolver } from 'node:dns/promises';
+import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
+import type { AddressLookup } from '../../transport/sending/ip-version.ts';
 import type { Exchangers, MailExchangers, SendTarget } from '../../transport/sending/mail-exchangers.ts';
 
 /** What of node:dns is needed. */
@@ -64,6 +65,12 @@ export class DnsMailExchangers implements MailExchangers {
     );
   }
 }
+
+/** By the resolver of the operating system, because a smarthost may be known only to /etc/hosts. */
+export const lookUpAddresses: AddressLookup = async (host, family) => {
+  const found = await lookup(host, { family, all: true });
+  return [...new Set(found.map(({ address }) => address))].slice(0, MAX_ADDRESSES);
+};
 
 async function orNothing<T>(answer: Promise<T[]>): Promise<T[]> {
   try {

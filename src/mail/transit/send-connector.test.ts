@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connectorFor, isAddressSpace, parseSmartHost, printSmartHost, type SendConnector } from './send-connector.ts';
+import {
+  connectionShare,
+  connectorFor,
+  isAddressSpace,
+  parseSmartHost,
+  printSmartHost,
+  type SendConnector,
+} from './send-connector.ts';
 
 function connector(name: string, addressSpaces: readonly string[], isEnabled = true): SendConnector {
   return { name, addressSpaces, smartHosts: [], user: null, password: null, fqdn: null, requiresTls: false, isEnabled };
@@ -34,4 +41,15 @@ test('send connector: smarthosts and address spaces as people type them', () => 
     assert.equal(parseSmartHost(wrong), undefined, wrong);
   for (const right of ['*', '*.example.org', 'example.org', 'bücher.test']) assert.ok(isAddressSpace(right), right);
   for (const wrong of ['', '**', 'a@b', '*example', 'a,b', 'a b', 'SMTP:*;1']) assert.ok(!isAddressSpace(wrong), wrong);
+});
+
+test('send connector: the hubs divide the lowest limit of the enabled connectors that name a smarthost', () => {
+  const relay = { host: 'relay.test', port: 587 };
+  const naming = (rest: Partial<SendConnector>) => ({ smartHosts: [relay], isEnabled: true, ...rest }) as SendConnector;
+  const shares = (count: number, ...connectors: Partial<SendConnector>[]) =>
+    Array.from({ length: count }, (_, index) => connectionShare(connectors.map(naming), relay, { index, count }));
+  assert.deepEqual(shares(3, {}), [7, 7, 6]);
+  assert.deepEqual(shares(2, {}, { maxConnections: 3, smartHosts: [{ ...relay, host: 'RELAY.test' }] }), [2, 1]);
+  assert.deepEqual(shares(1, { maxConnections: 50 }, { isEnabled: false }, { smartHosts: [] }), [50]);
+  assert.deepEqual(shares(2, { maxConnections: 1 }), [1, 1]);
 });

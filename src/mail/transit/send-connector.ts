@@ -12,6 +12,16 @@ export interface SmartHost {
   readonly port: number;
 }
 
+/** An application that is registered with the provider of a smarthost. */
+export interface OAuthClient {
+  readonly tokenEndpoint: string;
+  readonly clientId: string;
+  readonly scope: string | null;
+}
+
+export type IpVersion = 4 | 6;
+
+/** The optional fields need format level 8, and are absent while they have their defaults. */
 export interface SendConnector {
   readonly name: string;
   /** `*`, `*.example.org` (all below it) or `example.org`. */
@@ -26,7 +36,22 @@ export interface SendConnector {
   /** Nothing is sent in the clear. */
   readonly requiresTls: boolean;
   readonly isEnabled: boolean;
+  /** To each smarthost, from all hubs together. */
+  readonly maxConnections?: number | undefined;
+  /** Absent: both. */
+  readonly ipVersion?: IpVersion | undefined;
+  /** `user` logs in with a token of this client, and has no password. */
+  readonly oauth?: OAuthClient | undefined;
+  readonly clientSecret?: string | undefined;
 }
+
+/** A hub's position among the hubs of the cluster, from 0. */
+export interface HubRank {
+  readonly index: number;
+  readonly count: number;
+}
+
+export const DEFAULT_MAX_CONNECTIONS = 20;
 
 export const SMTP_PORT = 25;
 
@@ -44,6 +69,29 @@ export function parseSmartHost(text: string): SmartHost | undefined {
 
 export function printSmartHost({ host, port }: SmartHost): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/** Equal for all spellings of one server. */
+export function serverOf({ host, port }: SmartHost): string {
+  return `${host.toLowerCase()}:${port}`;
+}
+
+/**
+ * How many connections one hub may have to a smarthost. The lowest limit of the connectors that name it applies. It is
+ * divided among the hubs in advance, so they need not agree at run time. Each gets at least one, or its mail would
+ * never leave.
+ */
+export function connectionShare(
+  connectors: readonly SendConnector[],
+  smartHost: SmartHost,
+  { index, count }: HubRank = { index: 0, count: 1 },
+): number {
+  const server = serverOf(smartHost);
+  const limits = connectors
+    .filter(({ isEnabled, smartHosts }) => isEnabled && smartHosts.some((each) => serverOf(each) === server))
+    .map(({ maxConnections = DEFAULT_MAX_CONNECTIONS }) => maxConnections);
+  const limit = limits.length === 0 ? DEFAULT_MAX_CONNECTIONS : Math.min(...limits);
+  return Math.max(1, Math.floor(limit / count) + (index < limit % count ? 1 : 0));
 }
 
 /** As others want to hear it in EHLO (RFC 5321 4.1.1.1): with a dot at least. */

@@ -43,6 +43,10 @@ export interface OutgoingJob extends SignedBytes {
   /** Of the recipients; with a smarthost they may have several, and it is the first one's. */
   readonly domain: string;
   readonly connector: SendConnector;
+  /** All connectors, for the connection limit of a smarthost that several name. Absent: only `connector`. */
+  readonly connectors?: readonly SendConnector[];
+  /** The hub is stopping: a transaction that begins now might be cut off, and then be repeated. */
+  readonly isStopping?: () => boolean;
   /** Asked before the last byte leaves: another hub may be at it otherwise. */
   readonly isMine: () => boolean;
   /** Hears results that are final while the attempt goes on for others. They are among its results, too. */
@@ -244,14 +248,21 @@ export class OutgoingSender {
     const form = await forms.behind(fields);
     if (typeof form === 'string') return this.#tell(id, deferAll(recipients, form));
     const isMine = (): boolean => (this.#held.get(id)?.untilMs ?? 0) > this.#options.clock.monotonicMs();
-    const onSettled = (results: readonly AttemptResult[]): Promise<void> => this.#tell(id, results);
+    const told = new Set<string>();
+    const onSettled = (results: readonly AttemptResult[]): Promise<void> => {
+      // The tracking log would show a result twice.
+      const news = results.filter(({ address }) => !told.has(address));
+      for (const { address } of news) told.add(address);
+      return this.#tell(id, news);
+    };
+    const shared = { sender, connectors, ...form, isMine, isStopping: () => this.#isClosed, onSettled };
     const jobs = jobsFor(recipients, connectors).map(async ({ connector, ...to }) => {
       const results =
         connector === undefined
           ? deferAll(to.recipients, '4.4.4 No send connector takes mail for this domain any more')
-          : await this.#options.transport.send({ sender, ...to, connector, ...form, isMine, onSettled });
+          : await this.#options.transport.send({ ...shared, ...to, connector });
       this.#slow.note(to.domain, results);
-      await this.#tell(id, results);
+      await onSettled(results);
     });
     await Promise.all(jobs);
   }

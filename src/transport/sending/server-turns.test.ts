@@ -71,3 +71,30 @@ test('server turns: a server lacks what the mail needs: it is returned only when
   assert.equal(await outcomeOf(two, [LACKING, LACKING]), 'refused');
   assert.equal(await outcomeOf(server('a', 2), [DOWN, LACKING]), 'refused');
 });
+
+test('server turns: 120 recipients, and the second transaction fails: nobody gets the message twice', async () => {
+  const recipients = Array.from({ length: 120 }, (_, index) => `r${index}`);
+  const failures: readonly [(batch: readonly string[]) => Turn, string, number][] = [
+    [() => DOWN, 'a50 told50 a50 b50 told50 b20', 120],
+    [(batch) => ({ kind: 'answered', results: all(batch, 'deferred') }), 'a50 told50 a50 a20 told20 b50', 120],
+    [(batch) => ({ kind: 'unanswered', results: all(batch, 'deferred') }), 'a50 told50 a50 told50 a20', 70],
+    [() => ({ kind: 'not-mine' }), 'a50 told50 a50', 50],
+  ];
+  for (const [fail, expected, delivered] of failures) {
+    const events: string[] = [];
+    const results = await askInTurn([...server('a'), ...server('b')], {
+      recipients,
+      ask: async ({ host }, batch) =>
+        events.push(host + batch.length) === 3 ? fail(batch) : { kind: 'answered', results: all(batch, 'delivered') },
+      onSettled: async (settled) => void events.push(`told${settled.length}`),
+    });
+    assert.equal(events.join(' '), expected);
+    assert.equal(results.filter(({ outcome }) => outcome === 'delivered').length, delivered);
+  }
+});
+
+test('server turns: "too many recipients" for every one of them: they wait for the next attempt', async () => {
+  const results = [{ address: 'bo', outcome: 'deferred', reply: '452 4.5.3 Too many recipients' }] as const;
+  const delivered: Turn = { kind: 'answered', results: all(['bo'], 'delivered') };
+  assert.equal(await outcomeOf(server('a'), [{ kind: 'answered', results }, delivered]), 'deferred');
+});

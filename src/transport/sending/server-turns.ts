@@ -2,8 +2,12 @@
  * One attempt, as it goes from server to server (RFC 5321 5.1). Whoever is neither delivered nor refused by one is
  * offered to the next, whatever the stage at which he was put off. Every server has its turn before any has a third
  * one, so the many dead addresses of the first do not keep mail from the second.
+ *
+ * A server gets the recipients in transactions of limited size. What one transaction has settled is reported before the
+ * next begins, so no later failure repeats it.
  */
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
+import { serverOf } from '../../mail/transit/send-connector.ts';
 import { smtpSenderLimits } from '../limits.ts';
 import type { SendTarget } from './mail-exchangers.ts';
 import { cutReply } from './outgoing-sender.ts';
@@ -21,7 +25,7 @@ export type Turn =
 export interface Attempt {
   readonly recipients: readonly string[];
   readonly ask: (target: SendTarget, recipients: readonly string[]) => Promise<Turn>;
-  /** Hears what is final before further servers are asked, which may take minutes. */
+  /** Hears what is final before further transactions begin, which may take minutes. */
   readonly onSettled?: ((results: readonly AttemptResult[]) => Promise<void>) | undefined;
 }
 
@@ -39,15 +43,50 @@ export async function askInTurn(targets: readonly SendTarget[], attempt: Attempt
   const standing = new Standing(attempt.recipients);
   let untold: readonly AttemptResult[] = [];
   for (const target of inTurn(targets)) {
-    const { open } = standing;
-    if (open.length === 0) break;
     if (standing.hasHadItsSay(target)) continue;
-    if (untold.length > 0) await attempt.onSettled?.(untold);
-    const turn = await attempt.ask(target, open);
-    if (turn.kind === 'not-mine') return standing.settled;
-    untold = standing.note(target, turn);
+    const batches = new Batches(standing.open);
+    for (let batch = batches.next(); batch.length > 0; batch = batches.next()) {
+      if (untold.length > 0) await attempt.onSettled?.(untold);
+      const turn = await attempt.ask(target, batch);
+      if (turn.kind === 'not-mine') return standing.settled;
+      if (turn.kind === 'answered') batches.repeatOverflow(turn.results);
+      untold = standing.note(target, turn, batches.isEmpty);
+      if (turn.kind === 'unreached') break;
+    }
   }
   return standing.results();
+}
+
+/** Whether the reply says that the transaction has too many recipients. A bare 452 may mean it (RFC 5321 4.5.3.1.10). */
+export function isOverRecipientLimit(reply: string): boolean {
+  return /^(4\d\d|552)[ -]([45]\.5\.3\b|.*too many (recipients|rcpt))|^452(?![ -]4\.[23]\.)/i.test(reply);
+}
+
+/** The recipients that one server has not been offered yet. */
+class Batches {
+  readonly #waiting: string[];
+  #size = smtpSenderLimits.maxRecipients;
+
+  constructor(recipients: readonly string[]) {
+    this.#waiting = [...recipients];
+  }
+
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
+  next(): readonly string[] {
+    return this.#waiting.splice(0, this.#size);
+  }
+
+  /** Only after a transaction that has settled a recipient, so the attempt ends. */
+  repeatOverflow(results: readonly AttemptResult[]): void {
+    if (results.every(({ outcome }) => outcome === 'deferred')) return;
+    const overflow = results.filter(({ outcome, reply }) => outcome === 'deferred' && isOverRecipientLimit(reply));
+    this.#waiting.unshift(...overflow.map(({ address }) => address));
+    // Servers count excess recipients as errors. A single reply may have another cause, and sets no limit.
+    if (overflow.length > 1 && overflow.at(-1) === results.at(-1)) this.#size = results.length - overflow.length;
+  }
 }
 
 class Standing {
@@ -77,14 +116,14 @@ class Standing {
     return (this.#answers.get(serverOf(target)) ?? 0) >= smtpSenderLimits.turnsPerServer;
   }
 
-  /** Gives those who are settled by it. */
-  note(target: SendTarget, turn: Exclude<Turn, { kind: 'not-mine' }>): readonly AttemptResult[] {
+  /** Gives those who are settled by it. `isLast`: the server has now been offered every recipient. */
+  note(target: SendTarget, turn: Exclude<Turn, { kind: 'not-mine' }>, isLast: boolean): readonly AttemptResult[] {
     const server = serverOf(target);
     if (turn.kind === 'unreached') {
       this.#unreached.set(server, `4.4.1 ${target.host} (${target.address}:${target.port}): ${turn.reason}`);
       return [];
     }
-    this.#answers.set(server, (this.#answers.get(server) ?? 0) + 1);
+    if (isLast) this.#answers.set(server, (this.#answers.get(server) ?? 0) + 1);
     if (turn.kind === 'answered') for (const each of turn.unfit ?? []) this.#unfit.set(each.address, each);
     const settled = turn.results.filter(({ outcome }) => outcome !== 'deferred' || turn.kind === 'unanswered');
     for (const each of turn.results) this.#putOff.set(each.address, each);
@@ -102,10 +141,6 @@ class Standing {
       return said ?? unfit ?? { address, outcome: 'deferred', reply };
     });
   }
-}
-
-function serverOf({ host, port }: SendTarget): string {
-  return `${host.toLowerCase()}:${port}`;
 }
 
 /** A machine that has no way to one family of addresses fails at all of them. */

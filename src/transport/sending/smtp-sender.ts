@@ -1,71 +1,62 @@
 /**
  * Takes mail to other servers, by the SMTP client of nodemailer: one attempt at a time, which ends with an answer for
  * each recipient. Which server is asked, and for whom, is in server-turns.ts; what it may be given in
- * announced-form.ts.
- *
- * TLS wherever it is offered, with any certificate: it is better than none, and who could forge one could as well take
- * the offer away. A server that gets a password proves its name first.
+ * announced-form.ts; how a connection is opened in smtp-session.ts.
  */
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { SecureContext } from 'node:tls';
-import SMTPConnection from 'nodemailer/lib/smtp-connection';
-import type { Cancel, Clock } from '../../base/clock.ts';
+import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Logger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import { allowsServer } from '../../mail/transit/mail-server-policy.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
-import type { SendConnector } from '../../mail/transit/send-connector.ts';
+import { connectionShare, type HubRank, serverOf } from '../../mail/transit/send-connector.ts';
 import { smtpSenderLimits } from '../limits.ts';
+import { AccessTokens, type TokenRequest } from './access-tokens.ts';
 import { type Announced, fitTo, hasEightBit, onTheWire, sizeOnTheWire } from './announced-form.ts';
+import { ConnectionPool } from './connection-pool.ts';
+import { type AddressLookup, ofIpVersion, smartHostTargets } from './ip-version.ts';
 import type { Exchangers, MailExchangers, MailServerPolicies, SendTarget } from './mail-exchangers.ts';
 import { cutReply, deferAll, type OutgoingJob, type OutgoingTransport } from './outgoing-sender.ts';
-import { askInTurn, type Turn } from './server-turns.ts';
+import { askInTurn, isOverRecipientLimit, type Turn } from './server-turns.ts';
+import { openSession, type SessionOptions, type SmtpError, type SmtpSession } from './smtp-session.ts';
 import { UnreachedServers } from './unreached-servers.ts';
 
-export interface SmtpSenderOptions {
-  /** As we greet, unless the connector says otherwise. */
-  readonly hostName: string;
+export interface SmtpSenderOptions extends SessionOptions {
   readonly exchangers: MailExchangers;
-  /** The trust store. It is called only for a server that has to prove its name. */
-  readonly trust: () => SecureContext;
   /** Absent: what domains say of their servers is not asked for. */
   readonly policies?: MailServerPolicies;
-  /** Those that the SMTP client measures by timers of its own. Absent: as in limits.ts. */
-  readonly limits?: Partial<Pick<typeof smtpSenderLimits, 'connectMs' | 'silenceMs'>>;
-  readonly clock: Clock;
+  /** For connectors with OAuth. */
+  readonly requestToken?: TokenRequest;
+  /** For connectors with smarthosts and one IP version. */
+  readonly lookUpAddresses?: AddressLookup;
+  /** The hubs share the connections that a smarthost allows. Absent: this sender has them all. */
+  readonly rank?: () => HubRank;
   readonly logger: Logger;
 }
 
-interface Idle {
-  readonly connection: SMTPConnection;
-  readonly cancel: Cancel;
+/** `session`: it is still open, and can carry another message. */
+interface Exchange {
+  readonly turn: Turn;
+  readonly session?: SmtpSession | undefined;
 }
 
-/** What nodemailer adds to its errors. */
-interface SmtpError extends Error {
-  readonly response?: string;
-  readonly code?: string;
-  readonly command?: string;
-  readonly rejectedErrors?: readonly (SmtpError & { readonly recipient?: string })[];
-}
-
-const TLS_FAILED = 'ETLS';
 /** The client itself refuses: an address that none would take. */
 const REFUSED_HERE = 'EENVELOPE';
 const REFUSED_HERE_CODE = 550;
-const SMTPS_PORT = 465;
-const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/i;
+const NOT_MINE: Turn = { kind: 'not-mine' };
 
 export class SmtpSender implements OutgoingTransport {
   readonly #options: SmtpSenderOptions;
-  /** By server; each is used again for a moment. */
-  readonly #idle = new Map<string, Idle[]>();
+  readonly #pool: ConnectionPool<SmtpSession>;
+  readonly #tokens: AccessTokens | undefined;
   readonly #unreached: UnreachedServers;
 
   constructor(options: SmtpSenderOptions) {
     this.#options = options;
+    this.#pool = new ConnectionPool(options.clock);
+    this.#tokens = options.requestToken && new AccessTokens(options.requestToken, options.clock);
     this.#unreached = new UnreachedServers(options.clock);
   }
 
@@ -91,16 +82,12 @@ export class SmtpSender implements OutgoingTransport {
   }
 
   close(): void {
-    for (const { connection, cancel } of [...this.#idle.values()].flat()) {
-      cancel();
-      connection.close();
-    }
-    this.#idle.clear();
+    this.#pool.close();
   }
 
-  async #exchangersOf({ connector, domain }: OutgoingJob): Promise<Exchangers> {
-    if (connector.smartHosts.length === 0) return this.#serversOf(domain);
-    return { kind: 'found', targets: connector.smartHosts.map(({ host, port }) => ({ host, address: host, port })) };
+  async #exchangersOf({ connector: { smartHosts, ipVersion }, domain }: OutgoingJob): Promise<Exchangers> {
+    if (smartHosts.length === 0) return ofIpVersion(await this.#serversOf(domain), ipVersion);
+    return await smartHostTargets(smartHosts, ipVersion, this.#options.lookUpAddresses);
   }
 
   async #serversOf(domain: string): Promise<Exchangers> {
@@ -114,60 +101,60 @@ export class SmtpSender implements OutgoingTransport {
   }
 
   async #sendTo(target: SendTarget, job: OutgoingJob): Promise<Turn> {
+    const { connector, connectors = [connector] } = job;
     // What an administrator has changed since, a login or TLS, is not true of a connection from before.
-    const key = JSON.stringify([target, job.connector]);
-    const idle = this.#takeIdle(key);
-    if (idle !== undefined) {
-      const turn = await this.#offer(idle, key, job);
-      // It may have closed the connection while nothing was said, or take only so many messages on one.
-      const isSpent = turn.kind === 'answered' && turn.results.length > 0 && turn.results.every(isFarewell);
-      if (turn.kind !== 'unreached' && !isSpent) return turn;
+    const key = JSON.stringify([target, connector]);
+    const isDirect = connector.smartHosts.length === 0;
+    const limit = isDirect ? Number.POSITIVE_INFINITY : connectionShare(connectors, target, this.#options.rank?.());
+    const slot = await this.#pool.acquire({ server: isDirect ? key : serverOf(target), key, limit });
+    if (slot === undefined) return { kind: 'unreached', reason: 'the connections that it allows stay busy' };
+    let exchange: Exchange | undefined;
+    try {
+      // The wait for the slot may have been long.
+      const isWanted = job.isMine() && job.isStopping?.() !== true;
+      exchange = isWanted ? await this.#exchange(slot.idle, target, key, job) : { turn: NOT_MINE, session: slot.idle };
+      return exchange.turn;
+    } finally {
+      slot.release(exchange?.session);
     }
+  }
+
+  async #exchange(idle: SmtpSession | undefined, target: SendTarget, key: string, job: OutgoingJob): Promise<Exchange> {
+    if (idle !== undefined && idle.usableUntilMs > this.#options.clock.monotonicMs()) {
+      const exchange = await this.#offer(idle, job);
+      if (!isSpent(exchange.turn)) return exchange;
+    }
+    await idle?.quit();
     const known = this.#unreached.reasonFor(key);
-    if (known !== undefined) return { kind: 'unreached', reason: known };
-    const connection = await this.#connect(target, job.connector);
-    if (typeof connection === 'string') {
-      this.#unreached.failed(key, connection);
-      return { kind: 'unreached', reason: connection };
+    if (known !== undefined) return { turn: { kind: 'unreached', reason: known } };
+    const session = await openSession(target, job.connector, this.#options, this.#tokens).catch(messageOf);
+    if (typeof session === 'string') {
+      this.#unreached.failed(key, session);
+      return { turn: { kind: 'unreached', reason: session } };
     }
     this.#unreached.reached(key);
-    return this.#offer(connection, key, job);
+    return await this.#offer(session, job);
   }
 
-  async #connect(target: SendTarget, connector: SendConnector): Promise<SMTPConnection | string> {
-    try {
-      return await openConnection(target, connector, this.#options, true);
-    } catch (error) {
-      const mayBeClear = !connector.requiresTls && !needsProof(target, connector);
-      if ((error as SmtpError).code !== TLS_FAILED || !mayBeClear) return messageOf(error);
-    }
-    try {
-      return await openConnection(target, connector, this.#options, false);
-    } catch (error) {
-      return messageOf(error);
-    }
+  async #offer(session: SmtpSession, job: OutgoingJob): Promise<Exchange> {
+    const { fitted, unfit } = await fitTo(announcedBy(session.connection), job);
+    if (fitted.recipients.length === 0) return { turn: { kind: 'answered', results: [], unfit }, session };
+    const turn = await this.#transmit(session.connection, fitted);
+    return {
+      turn: turn.kind === 'answered' ? { ...turn, unfit } : turn,
+      session: session.connection.destroyed ? undefined : session,
+    };
   }
 
-  async #offer(connection: SMTPConnection, key: string, job: OutgoingJob): Promise<Turn> {
-    const { fitted, unfit } = await fitTo(announcedBy(connection), job);
-    if (fitted.recipients.length === 0) {
-      connection.quit();
-      return { kind: 'answered', results: [], unfit };
-    }
-    const turn = await this.#transmit(connection, key, fitted);
-    return turn.kind === 'answered' ? { ...turn, unfit } : turn;
-  }
-
-  async #transmit(connection: SMTPConnection, key: string, job: OutgoingJob): Promise<Turn> {
+  /** After a failure the connection is closed. */
+  async #transmit(connection: SMTPConnection, job: OutgoingJob): Promise<Turn> {
     const progress = { isWhole: false };
     const cancel = this.#options.clock.after(smtpSenderLimits.transactionMs, () => connection.close());
     try {
-      const info = await transaction(connection, job, progress);
-      this.#keepIdle(key, connection);
-      return { kind: 'answered', results: resultsOf(job.recipients, info) };
+      return { kind: 'answered', results: resultsOf(job.recipients, await transaction(connection, job, progress)) };
     } catch (error) {
       connection.close();
-      if (!job.isMine() && !progress.isWhole) return { kind: 'not-mine' };
+      if (!job.isMine() && !progress.isWhole) return NOT_MINE;
       const failure = error as SmtpError;
       if ([failure, ...(failure.rejectedErrors ?? [])].some((each) => replyCodeOf(each) !== undefined))
         return { kind: 'answered', results: resultsOfFailure(job.recipients, failure) };
@@ -177,28 +164,14 @@ export class SmtpSender implements OutgoingTransport {
       cancel();
     }
   }
-
-  #takeIdle(key: string): SMTPConnection | undefined {
-    const idle = this.#idle.get(key)?.pop();
-    idle?.cancel();
-    return idle?.connection;
-  }
-
-  #keepIdle(key: string, connection: SMTPConnection): void {
-    const all = this.#idle.get(key) ?? [];
-    const forget = (): void => {
-      const index = all.findIndex((each) => each.connection === connection);
-      if (index !== -1) all.splice(index, 1);
-      if (all.length === 0 && this.#idle.get(key) === all) this.#idle.delete(key);
-      connection.quit();
-    };
-    all.push({ connection, cancel: this.#options.clock.after(smtpSenderLimits.idleMs, forget) });
-    this.#idle.set(key, all);
-  }
 }
 
-function isFarewell({ reply }: AttemptResult): boolean {
-  return reply.startsWith('421');
+/** The server may have closed the connection while it was idle, or take only so many messages or recipients on one. */
+function isSpent(turn: Turn): boolean {
+  if (turn.kind !== 'answered') return turn.kind === 'unreached';
+  return (
+    turn.results.length > 0 && turn.results.every(({ reply }) => reply.startsWith('421') || isOverRecipientLimit(reply))
+  );
 }
 
 /** nodemailer has no public word for it. Without these notes of its own it would send neither parameter. */
@@ -209,54 +182,6 @@ function announcedBy(connection: SMTPConnection): Announced {
     takesUtf8Addresses: notes._supportedExtensions.includes('SMTPUTF8'),
     maxBytes: notes._maxAllowedSize || Number.POSITIVE_INFINITY,
   };
-}
-
-/** A password goes to nobody but the server that it is for. */
-function needsProof({ address, mustProveName }: SendTarget, { user }: SendConnector): boolean {
-  return mustProveName === true || (user !== null && !LOOPBACK.test(address));
-}
-
-/** Ready for a message. Rejects with why not. */
-function openConnection(
-  target: SendTarget,
-  connector: SendConnector,
-  { hostName, limits, clock, trust }: SmtpSenderOptions,
-  withTls: boolean,
-): Promise<SMTPConnection> {
-  const { host, address, port } = target;
-  const { connectMs, silenceMs } = { ...smtpSenderLimits, ...limits };
-  const isProven = needsProof(target, connector);
-  const connection = new SMTPConnection({
-    host: address,
-    port,
-    servername: /^[\d.]+$|:/.test(host) ? undefined : host,
-    name: connector.fqdn ?? hostName,
-    secure: port === SMTPS_PORT,
-    ...(isProven || connector.requiresTls ? { requireTLS: true } : { opportunisticTLS: true, ignoreTLS: !withTls }),
-    tls: isProven ? { rejectUnauthorized: true, secureContext: trust() } : { rejectUnauthorized: false },
-    connectionTimeout: connectMs,
-    greetingTimeout: connectMs,
-    socketTimeout: silenceMs,
-    maxResponseSize: smtpSenderLimits.maxResponseBytes,
-  });
-  let cancel: Cancel | undefined;
-  return new Promise<SMTPConnection>((resolve, reject) => {
-    const fail = (error: unknown): void => {
-      // A handshake fails with whatever the socket says.
-      const code = connection.upgrading === true ? { code: TLS_FAILED } : {};
-      connection.close();
-      reject(Object.assign(error instanceof Error ? error : new Error(messageOf(error)), code));
-    };
-    cancel = clock.after(smtpSenderLimits.openingMs, () => fail(new Error('it does not get ready for a message')));
-    // It stays: whatever happens to the connection later, its transaction or the next one meets.
-    connection.on('error', fail);
-    connection.connect((error) => {
-      if (error) return fail(error);
-      const { user, password } = connector;
-      if (user === null) return resolve(connection);
-      connection.login({ user, pass: password ?? '' }, (problem) => (problem ? fail(problem) : resolve(connection)));
-    });
-  }).finally(() => cancel?.());
 }
 
 interface Accepted {
@@ -335,6 +260,9 @@ function replyCodeOf({ response, code }: SmtpError): number | undefined {
 }
 
 function resultOfError(address: string, error: SmtpError): AttemptResult {
-  const isForGood = (replyCodeOf(error) ?? 0) >= 500;
+  const code = replyCodeOf(error) ?? 0;
+  // RFC 821 had 552 for too many recipients, which is temporary (RFC 5321 4.5.3.1.10).
+  const isOverflow = code === 552 && error.command === 'RCPT TO' && isOverRecipientLimit(error.response ?? '');
+  const isForGood = code >= 500 && !isOverflow;
   return { address, outcome: isForGood ? 'refused' : 'deferred', reply: cutReply(error.response ?? error.message) };
 }

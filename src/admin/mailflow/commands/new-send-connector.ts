@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { quoted } from '../../objects.ts';
+import { optionParameters } from '../connector-options.ts';
 import { mustCarryMail } from '../relay-domains.ts';
 import {
   changedConnector,
@@ -32,6 +33,7 @@ export const newSendConnector = declareCommand({
       Fqdn: Fqdn.optional(),
       RequireTLS: RequireTLS.optional(),
       Enabled: Enabled.optional(),
+      ...optionParameters,
     }),
   positional: ['Name'],
   permission: 'Server Administrator',

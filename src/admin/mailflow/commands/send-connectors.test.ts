@@ -49,6 +49,11 @@ test('send connectors: New-SendConnector: as typed, and as in Exchange; the pass
       Fqdn: null,
       RequireTLS: false,
       Enabled: true,
+      MaxOutboundConnections: 20,
+      IPVersion: 'Any',
+      OAuthTokenEndpoint: null,
+      OAuthClientId: null,
+      OAuthScope: null,
     },
   ]);
   assert.equal(lastConnector(cluster)?.['password'], 'se:cret');
@@ -90,4 +95,46 @@ test('send connectors: what cannot be: refused with what to write, and no passwo
   await assert.rejects(run(cluster, 'Remove-SendConnector', { Identity: 'x' }), { code: 'ConnectorNotFound' });
   await run(cluster, 'Remove-SendConnector', { Identity: 'Out' });
   assert.deepEqual(cluster.asked.at(-1)?.body, { name: 'out', connector: null });
+});
+
+const ENDPOINT = 'https://login.microsoftonline.com/tenant/oauth2/v2.0/token';
+const OAUTH = { OAuthTokenEndpoint: ENDPOINT, OAuthClientId: 'app', OAuthClientSecret: 's3cret' };
+const oauth = { tokenEndpoint: ENDPOINT, clientId: 'app', scope: 'https://outlook.office365.com/.default' };
+
+async function changed(before: object, given: Record<string, unknown>, formatLevel = 8) {
+  const cluster = Object.assign(clusterWith(before), { formatLevel });
+  cluster.copyAnswers['settings-version'] = { version: 0, stamp: '' };
+  await run(cluster, 'Set-SendConnector', { Identity: 'out', ...given });
+  const bodies = cluster.asked.map(({ body }) => body as { connector?: object } | undefined);
+  return bodies.find((body) => body?.connector !== undefined)?.connector;
+}
+
+test('send connectors: a limit, an IP version and OAuth need level 8, and their defaults are not stored', async () => {
+  const options = { MaxOutboundConnections: 3, IPVersion: 'IPv4' };
+  const limited = { ...OUT, maxConnections: 3, ipVersion: 4 };
+  assert.deepEqual(await changed(OUT, options), limited);
+  assert.deepEqual(await changed(limited, { Enabled: true }), limited);
+  assert.deepEqual(await changed(limited, { MaxOutboundConnections: 20, IPVersion: 'Any' }, 7), OUT);
+  for (const given of [options, OAUTH]) await assert.rejects(changed(OUT, given, 7), { code: 'FormatLevelTooLow' });
+  await assert.rejects(changed(limited, { SmartHosts: ['[::1]'] }), /address of the other version/);
+});
+
+test('send connectors: OAuth replaces the password, and an incomplete change is refused', async () => {
+  const withOAuth = { ...OUT, oauth };
+  assert.deepEqual(await changed(OUT, OAUTH), { ...withOAuth, password: null, clientSecret: 's3cret' });
+  const renamed = await changed(withOAuth, { AuthenticationCredential: 'them' });
+  assert.deepEqual(renamed, { ...withOAuth, user: 'them', password: null });
+  assert.deepEqual(await changed(withOAuth, { OAuthTokenEndpoint: 'none', Password: 'p' }), { ...OUT, password: 'p' });
+  const anonymous = await changed(withOAuth, { AuthenticationCredential: 'none' });
+  assert.deepEqual(anonymous, { ...OUT, user: null, password: null });
+  for (const [before, given, expected] of [
+    [OUT, { OAuthClientId: 'app' }, /Add -OAuthTokenEndpoint/],
+    [OUT, { OAuthTokenEndpoint: ENDPOINT, OAuthClientId: 'app' }, /Add -OAuthClientSecret/],
+    [OUT, { ...OAUTH, OAuthTokenEndpoint: 'http://login.test/' }, /not an https URL/],
+    [{ ...OUT, user: null }, OAUTH, /Add -AuthenticationCredential/],
+    [withOAuth, { OAuthTokenEndpoint: 'https://other.test/' }, /secret for other\.test is missing/],
+    [withOAuth, { OAuthTokenEndpoint: 'none' }, /Add -Password/],
+    [withOAuth, { Password: 'p' }, /uses no password/],
+  ] as const)
+    await assert.rejects(changed(before, given), expected);
 });

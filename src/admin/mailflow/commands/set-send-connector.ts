@@ -1,6 +1,7 @@
 /** Set-SendConnector: changes which mail leaves, and by which way. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
+import { optionParameters } from '../connector-options.ts';
 import { mustCarryMail } from '../relay-domains.ts';
 import {
   changedConnector,
@@ -28,11 +29,16 @@ export const setSendConnector = declareCommand({
       Fqdn: Fqdn.optional(),
       RequireTLS: RequireTLS.optional(),
       Enabled: Enabled.optional(),
+      ...optionParameters,
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change send connector ${identity}` },
   examples: [
     { line: 'Set-SendConnector out -SmartHosts relay2.example.net:587', what: 'Switches to another server.' },
+    {
+      line: 'Set-SendConnector out -MaxOutboundConnections 3 -IPVersion IPv4',
+      what: 'Uses three connections, by IPv4.',
+    },
     { line: 'Set-SendConnector out -Enabled:false', what: 'Disables the connector.' },
   ],
   handler: async (context, { Identity: identity, ...given }) => {

@@ -56,6 +56,16 @@ const connectorFields: readonly FieldSpec[] = [
   { name: 'Password', label: 'Smart host password' },
   { name: 'Fqdn', label: 'EHLO name', cleared: 'none' },
   { name: 'RequireTLS' },
+  {
+    name: 'MaxOutboundConnections',
+    help: 'From all hubs together. The default is 20; Microsoft 365 allows 3.',
+    cleared: '20',
+  },
+  { name: 'IPVersion', choices: { Any: 'IPv4 and IPv6', IPv4: 'Only IPv4', IPv6: 'Only IPv6' } },
+  { name: 'OAuthTokenEndpoint', help: 'To log in with OAuth in place of a password.', cleared: 'none' },
+  { name: 'OAuthClientId' },
+  { name: 'OAuthClientSecret' },
+  { name: 'OAuthScope', help: 'Leave it empty for Microsoft 365.', cleared: 'none' },
 ];
 
 export const newConnector = (): Task => ({
