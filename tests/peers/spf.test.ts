@@ -52,8 +52,13 @@ test('spf: Test-Domain judges each record as a receiver does', { skip: skipWitho
   const findingOf = (domain: string, hasSmartHosts: boolean) => {
     const view: DnsView = {
       facts: {
-        ...{ settings: defaultInternetSettings, ports: new FakeInternet().ports, hasSmartHosts },
-        ...{ addresses: [], ownAddresses: [], keys: [], relayDomains: [] },
+        settings: defaultInternetSettings,
+        ports: new FakeInternet().ports,
+        hasSmartHosts,
+        addresses: [],
+        ownAddresses: [],
+        keys: [],
+        relayDomains: [],
         senders: hasSmartHosts ? [] : [{ name: 'node1.example.test', address: '192.0.2.11' }],
       },
       domain,

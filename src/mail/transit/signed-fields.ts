@@ -1,17 +1,17 @@
 /**
- * The header fields that a DKIM signature covers, wherever a message has them. Fields that relays add or remove, such
+ * The header fields that a DKIM signature covers, separated by colons as in h=. Fields that relays add or remove, such
  * as Received, Return-Path and Bcc, are left out (RFC 6376 5.4.1).
  */
-export const signedFields: readonly string[] = [
+export const signedFields = [
   // What RFC 6376 5.4.1 recommends, and what else a reader sees.
-  ...['From', 'Sender', 'Reply-To', 'To', 'Cc', 'Subject', 'Date', 'Message-ID', 'In-Reply-To', 'References'],
-  ...['Resent-Date', 'Resent-From', 'Resent-Sender', 'Resent-To', 'Resent-Cc', 'Resent-Message-ID'],
-  ...['List-Id', 'List-Help', 'List-Subscribe', 'List-Post', 'List-Owner', 'List-Archive'],
+  'From:Sender:Reply-To:To:Cc:Subject:Date:Message-ID:In-Reply-To:References',
+  'Resent-Date:Resent-From:Resent-Sender:Resent-To:Resent-Cc:Resent-Message-ID',
+  'List-Id:List-Help:List-Subscribe:List-Post:List-Owner:List-Archive',
   // These decide how the signed body is displayed.
-  ...['MIME-Version', 'Content-Type', 'Content-Transfer-Encoding', 'Content-Disposition'],
-  ...['Content-ID', 'Content-Description'],
+  'MIME-Version:Content-Type:Content-Transfer-Encoding:Content-Disposition',
+  'Content-ID:Content-Description',
   // Receivers offer one-click unsubscription only if both are signed (RFC 8058 4).
-  ...['List-Unsubscribe', 'List-Unsubscribe-Post'],
+  'List-Unsubscribe:List-Unsubscribe-Post',
   // Complaint reports (RFC 9477, and Gmail's feedback loop), read receipts and logos.
-  ...['CFBL-Address', 'CFBL-Feedback-ID', 'Feedback-ID', 'Disposition-Notification-To', 'BIMI-Selector'],
-];
+  'CFBL-Address:CFBL-Feedback-ID:Feedback-ID:Disposition-Notification-To:BIMI-Selector',
+].join(':');

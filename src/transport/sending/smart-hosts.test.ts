@@ -30,7 +30,10 @@ function refusal(responseCode: number, text: string): Error {
 async function smartHost(t: TestContext, options: SMTPServerOptions = {}) {
   const transactions: number[] = [];
   const server = new SMTPServer({
-    ...{ authOptional: true, disabledCommands: ['STARTTLS'], disableReverseLookup: true, closeTimeout: 100 },
+    authOptional: true,
+    disabledCommands: ['STARTTLS'],
+    disableReverseLookup: true,
+    closeTimeout: 100,
     onData: (stream, { envelope }, done) => {
       transactions.push(envelope.rcptTo.length);
       stream.resume().on('end', () => done());
@@ -46,15 +49,25 @@ async function smartHost(t: TestContext, options: SMTPServerOptions = {}) {
 function senderTo(t: TestContext, port: number, options: Partial<SmtpSenderOptions> = {}) {
   const targets = [{ host: 'mx.outside.test', address: '127.0.0.1', port }];
   const sender = new SmtpSender({
-    ...{ hostName: 'mail.example.test', trust: trustedAuthorities, clock: realClock, logger: silentLogger },
+    hostName: 'mail.example.test',
+    trust: trustedAuthorities,
+    clock: realClock,
+    logger: silentLogger,
     exchangers: { find: async () => ({ kind: 'found', targets }) },
     ...options,
   });
   t.after(() => sender.close());
   return (changes: Partial<SendConnector> = {}, job: Partial<OutgoingJob> = {}) => {
     const connector = {
-      ...{ name: 'out', addressSpaces: ['*'], smartHosts: [{ host: '127.0.0.1', port }], isEnabled: true },
-      ...{ user: null, password: null, fqdn: null, requiresTls: false, ...changes },
+      name: 'out',
+      addressSpaces: ['*'],
+      smartHosts: [{ host: '127.0.0.1', port }],
+      isEnabled: true,
+      user: null,
+      password: null,
+      fqdn: null,
+      requiresTls: false,
+      ...changes,
     };
     const envelope = { sender: 'anna@example.test', recipients: addresses(1), domain: 'outside.test' };
     return sender.send({ ...envelope, bytes: Buffer.from('\r\nhi\r\n'), connector, isMine: () => true, ...job });

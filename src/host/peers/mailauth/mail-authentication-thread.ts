@@ -93,7 +93,7 @@ async function sign({ keys }: SigningJob, message: Message): Promise<Answer> {
   const { signatures, errors } = await dkimSign(streamOf(message), {
     ...first,
     signatureData,
-    headerList: signedFields.join(':'),
+    headerList: signedFields,
   });
   return { texts: [signatures], problems: errors.map(({ err, selector }) => `${selector}: ${messageOf(err)}`) };
 }

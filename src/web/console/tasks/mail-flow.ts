@@ -72,7 +72,7 @@ export const newConnector = (): Task => ({
   label: 'New connector',
   command: 'New-SendConnector',
   fields: [{ name: 'Name' }, ...connectorFields],
-  initial: { AddressSpaces: '*' },
+  initial: { AddressSpaces: '*', IPVersion: 'Any' },
   submit: 'Create',
   done: 'Connector created.',
 });
