@@ -9,7 +9,20 @@ const STEP_BYTES = 100;
 const textOf = (...units: string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 300, size: 'max' });
 const texts = {
   base64: textOf('A', 'A', 'AAAA', 'z', 'Q/+', '=', '\r\n', '!'),
-  'quoted-printable': textOf('=', '=41', '=00', '4', ' ', '=\r\n', '= \r\n', '\r\n', 'some text without any escape'),
+  'quoted-printable': textOf(
+    '=',
+    '=41',
+    '=00',
+    '4',
+    ' ',
+    ' \t ',
+    '\r',
+    '\n',
+    '=\r\n',
+    '= \r\n',
+    '\r\n',
+    'some text without any escape',
+  ),
 };
 
 for (const [encoding, text] of Object.entries(texts)) {
@@ -32,5 +45,21 @@ test('decoded part: no place where it can be cut: it ends all the same, and has 
   ] as const) {
     const part = await decodedPart(piecesOf(Buffer.from(text)), encoding, async () => undefined, STEP_BYTES);
     assert.equal((await part.read(0, 2_000)).length, part.sizeBytes);
+  }
+});
+
+test('decoded part: quoted-printable: blanks at the end of a line are removed, wherever a step ends', async () => {
+  for (const [encoded, expected] of [
+    ['a \t\r\nb  \n \r\nc ', 'a\r\nb\n\r\nc'],
+    ['a=20 \r\nb=09\r\n', 'a \r\nb\t\r\n'],
+    [`a =${' '.repeat(30)}\r\n\r\nb  c \rd =`, 'a \r\nb  c \rd '],
+    ['a =0D=0Ab', 'a \r\nb'],
+  ] as const) {
+    for (let before = 0; before <= STEP_BYTES; before++) {
+      const start = 'x'.repeat(before);
+      const bytes = piecesOf(Buffer.from(start + encoded));
+      const part = await decodedPart(bytes, 'quoted-printable', async () => undefined, STEP_BYTES);
+      assert.deepEqual([part.sizeBytes, String(await part.read(before, 99))], [before + expected.length, expected]);
+    }
   }
 });

@@ -7,9 +7,6 @@ const EQUALS = 0x3d;
 const CR = 0x0d;
 const LF = 0x0a;
 const UNDERSCORE = 0x5f;
-/** Between the `=` of a soft line break and its line end. */
-const MAX_PADDING_BYTES = 16;
-const MAX_ESCAPE_BYTES = MAX_PADDING_BYTES + 3;
 
 /** `encoding` in lower case, as in a Part; unknown ones are taken for the identity. */
 export function decodeTransferEncoding(bytes: Buffer, encoding: string): Buffer {
@@ -20,7 +17,7 @@ export function decodeTransferEncoding(bytes: Buffer, encoding: string): Buffer 
 
 /**
  * How much of `bytes`, behind which more follows, decodes by itself as it does within the whole: no group of base64
- * and no escape is cut. All of it where there is no such place.
+ * and no escape is cut, nor blanks that may end a line. All of it where there is no such place.
  */
 export function decodableLength(bytes: Buffer, encoding: string): number {
   const length = encoding === 'base64' ? wholeGroupsLength(bytes) : wholeEscapesLength(bytes);
@@ -39,11 +36,10 @@ function wholeGroupsLength(bytes: Buffer): number {
 }
 
 function wholeEscapesLength(bytes: Buffer): number {
-  for (let length = bytes.length; length > 0; ) {
-    const start = Math.max(0, length - MAX_ESCAPE_BYTES);
-    const equals = bytes.subarray(start, length).indexOf(EQUALS);
-    if (equals === -1 || bytes[length - 1] === LF) return length;
-    length = start + Math.max(equals, bytes.subarray(start, length).lastIndexOf(LF) + 1);
+  for (let length = bytes.length; length > 0; length--) {
+    const last = bytes[length - 1];
+    if (last === LF || !(isBlank(last) || last === CR || last === EQUALS || bytes[length - 2] === EQUALS))
+      return length;
   }
   return 0;
 }
@@ -94,23 +90,31 @@ function isPaddingOnly(text: string, start: number): boolean {
   return true;
 }
 
+/** Blanks at the end of a line are transport padding, and are removed (RFC 2045 6.7, rule 3). */
 export function decodeQuotedPrintable(bytes: Buffer): Buffer {
-  if (!bytes.includes(EQUALS)) return bytes;
   const output = Buffer.allocUnsafe(bytes.length);
   let length = 0;
+  /** The length of the output without the unencoded blanks at its end. */
+  let unpadded = 0;
   for (let index = 0; index < bytes.length; index++) {
     const byte = bytes[index] as number;
-    const value = byte === EQUALS ? hexPair(bytes, index + 1) : byte;
-    if (value >= 0) {
-      output[length++] = value;
-      if (byte === EQUALS) index += 2;
-      continue;
+    if (byte === EQUALS) {
+      const value = hexPair(bytes, index + 1);
+      const lineEnd = value < 0 ? softBreakEnd(bytes, index + 1) : -1;
+      if (lineEnd !== -1) index = lineEnd - 1;
+      else output[length++] = value < 0 ? byte : value;
+      if (value >= 0) index += 2;
+    } else {
+      if (byte === LF || (byte === CR && bytes[index + 1] === LF)) length = unpadded;
+      output[length++] = byte;
     }
-    const lineEnd = softBreakEnd(bytes, index + 1);
-    if (lineEnd === -1) output[length++] = byte;
-    else index = lineEnd - 1;
+    if (!isBlank(byte)) unpadded = length;
   }
-  return output.subarray(0, length);
+  return output.subarray(0, unpadded);
+}
+
+function isBlank(byte: number | undefined): boolean {
+  return byte === 0x20 || byte === 0x09;
 }
 
 /** The Q of encoded words: quoted-printable with _ for the blank (RFC 2047 4.2). */
@@ -131,9 +135,7 @@ export function decodeQ(bytes: Buffer): Buffer {
 /** Offset behind a soft line break whose `=` stands before `start`; -1 when it is none. */
 function softBreakEnd(bytes: Buffer, start: number): number {
   let index = start;
-  // Blanks may have been added on the way. A long run of them is no transport padding, and would be walked again.
-  const blanksEnd = Math.min(bytes.length, start + MAX_PADDING_BYTES);
-  while (index < blanksEnd && (bytes[index] === 0x20 || bytes[index] === 0x09)) index += 1;
+  while (isBlank(bytes[index])) index += 1;
   if (index === bytes.length) return index;
   if (bytes[index] === LF) return index + 1;
   return bytes[index] === CR && bytes[index + 1] === LF ? index + 2 : -1;
