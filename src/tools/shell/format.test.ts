@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Column } from '../../admin/command.ts';
 import { registry } from '../../admin/registry.ts';
-import { escapeControl, formatList, formatRows, formatTable } from './format.ts';
+import { escapeControl, formatList, formatRows, formatTable, formatText } from './format.ts';
 
 const columns: readonly Column[] = [
   { name: 'Name', type: 'text', description: '' },
@@ -65,4 +65,9 @@ test('format: any text in any format: no control character but the line feeds of
       if (format === 'Json') assert.deepEqual(JSON.parse(printed), [{ Name: text, DisplayName: text }]);
     }),
   );
+});
+
+test('format: a column as text: one line for each item, with its tabs and joiners, and without terminal controls', () => {
+  const rows = [{ Script: ['if true {', '\tkeep; # 👩\u200d💻, a', '', '} \u001b[2K\u202e'] }, { Script: 'one line' }];
+  assert.equal(formatText(rows, 'Script'), 'if true {\n\tkeep; # 👩\u200d💻, a\n\n} \\u{1b}[2K\\u{202e}\none line\n');
 });

@@ -72,6 +72,16 @@ function formatValue(value: Value, type: Column['type']): string {
   return escapeControl(value);
 }
 
+/**
+ * One column as the lines of a file that can be uploaded again. Tabs and the joiners of emoji and of some scripts stay,
+ * so only what can move the cursor or reorder a line is escaped.
+ */
+export function formatText(rows: readonly Row[], column: string): string {
+  const unsafe = /(?!\t)[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/gu;
+  const lines = rows.flatMap((row) => row[column] ?? []);
+  return lines.map((line) => `${String(line).replace(unsafe, escapeControl)}\n`).join('');
+}
+
 /** Control and format characters (bidirectional overrides among them), lone surrogates and line separators as \u{…}. */
 export function escapeControl(text: string): string {
   return text.replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Zl}\p{Zp}]/gu, (character) => {

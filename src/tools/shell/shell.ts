@@ -15,7 +15,7 @@ import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
 import { AdminClient, findCluster } from './admin-client.ts';
 import { subCommands } from './command-line.ts';
 import { fileParameter } from './file-parameter.ts';
-import { escapeControl, formatAnswer } from './format.ts';
+import { escapeControl, formatAnswer, formatText } from './format.ts';
 
 export interface ShellStreams {
   readonly out: (text: string) => void;
@@ -87,7 +87,7 @@ function print(command: Command, given: ParsedArguments, answered: AdminAnswer):
     return answered.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
   }
   const column = given.format === undefined ? command.textColumn?.(given.parameters) : undefined;
-  if (column !== undefined) return answered.rows.map((row) => `${escapeControl(String(row[column]))}\n`).join('');
+  if (column !== undefined) return formatText(answered.rows, column);
   return formatAnswer(command, answered, given.format ?? command.defaultFormat);
 }
 
