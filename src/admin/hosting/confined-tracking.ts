@@ -5,10 +5,9 @@
  */
 import { canonicalAddress } from '../../mail/address.ts';
 import { type AddedTimes, domainsAt, isInDomains } from '../../mail/domains.ts';
-import { acceptedMsOf, QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
+import { acceptedMsOf, addressedTo, QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
 import { withoutOthers } from './domain-view.ts';
 
-const VIA = /^addressed to (\S+)$/;
 /** What befalls mail in the outbox. */
 const LEAVING: readonly TrackingEvent['kind'][] = ['SEND', 'DEFER', 'FAIL', 'DSN'];
 
@@ -18,7 +17,7 @@ export function eventWithin<E extends TrackingEvent>(domains: readonly string[],
   if (isOwn(event.login)) return event;
   const recipients = event.recipients.filter((recipient) => isOwn(recipient));
   if (recipients.length === 0) {
-    const via = VIA.exec(event.detail ?? '')?.[1] ?? '';
+    const via = addressedTo(event) ?? '';
     // Where to is not told: a member of his group may be another customer, who forwards it.
     return event.kind === 'REDIRECT' && isOwn(via) ? { ...event, recipients: [via], detail: 'sent on' } : undefined;
   }

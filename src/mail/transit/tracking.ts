@@ -69,6 +69,11 @@ export function acceptedMsOf(trackingId: string): number {
   return Number.parseInt(trackingId, 36);
 }
 
+/** The alias, group or forwarding mailbox by which the message reached the event's recipients, if it says so. */
+export function addressedTo({ detail = '' }: TrackingEvent): string | undefined {
+  return /^addressed to (\S+)$/.exec(detail)?.[1];
+}
+
 /** What happened to one recipient. */
 export type RecipientOutcome = Pick<TrackingEvent, 'kind' | 'detail' | 'folder'> & { readonly recipient: string };
 

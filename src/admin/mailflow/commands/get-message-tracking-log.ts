@@ -1,7 +1,4 @@
-/**
- * Get-MessageTrackingLog: what became of a message. Only the hub that received it knows its subject, and other hosts
- * know where it went. So all hosts are asked twice: which messages match, then for all events of these.
- */
+/** Get-MessageTrackingLog: what became of a message. */
 
 import { z } from 'zod';
 import { commandHosts } from '../../../base/wire/callers.ts';
@@ -15,10 +12,8 @@ import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { lineOfText, name, plainAddress } from '../../schemas.ts';
 import { logResultSize, olderNotShown, periodBound, periodOf } from '../../search-parameters.ts';
+import { findMessages, type TrackingLogs } from '../tracked-messages.ts';
 import { type LoggedEvent, type TrackingQuery, trackingMethods } from '../tracking-methods.ts';
-
-/** By which the clock of a copy's host may be behind that of the hub. */
-const CLOCK_MARGIN_MS = 60 * 60_000;
 
 const address = lineOfText(adminLimits.addressCharacters).regex(
   /^(<>|[^@]*@[^@*]+)$/,
@@ -82,18 +77,19 @@ export const getMessageTrackingLog = declareCommand({
     const sender = given.Sender === undefined ? undefined : searchedAddress(given.Sender);
     const wanted = { sender, recipients: given.Recipients?.map(searchedAddress), messageId, subject };
     const { domains } = context.caller;
-    // Whether the event of an attempt is his, only other hosts know. So he searches all his messages for that kind.
-    const scope = domains === undefined || kind === undefined ? { kind, limit } : { limit: adminLimits.maxLogEntries };
-    const asked = await reachableWith(context, commandHosts, 'the tracking log');
-    const matching = await search(context, asked, { ...wanted, ...periodOf(given.Start, given.End), ...scope });
-    const ids = [...new Set(matching.events.map(({ id }) => id))];
-    if (ids.length === 0) return [];
-    const startMs = Math.min(...ids.map(acceptedMsOf)) - CLOCK_MARGIN_MS;
-    const all = await search(context, matching.asked, { ids, startMs, limit: adminLimits.maxLogEntries });
+    let asked = await reachableWith(context, commandHosts, 'the tracking log');
     const { addedMs } = domains === undefined ? {} : addedTimes(await context.register(), domains);
-    const events = domains === undefined ? all.events : eventsWithin(domains, all.events, addedMs);
+    const logs: TrackingLogs<HostEvent> = {
+      search: async (query) => {
+        const found = await search(context, asked, query);
+        asked = found.asked;
+        return found;
+      },
+      confine: domains && ((all) => eventsWithin(domains, all, addedMs)),
+    };
+    const { events, isCut } = await findMessages(logs, { ...wanted, ...periodOf(given.Start, given.End), kind, limit });
     const rows = rowsOf(events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
-    if (matching.isCut || all.isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
+    if (isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
     return rows.slice(-limit);
   },
 });
