@@ -36,8 +36,9 @@ export interface ReplyStamp {
   readonly nowMs: number;
 }
 
-const ROBOT =
-  /^(?:mailer-daemon|listserv|majordomo|owner-.*|.*-(?:request|bounces)|(?:no|do[-_.]?not)[-_.]?reply)(?:\+|$)/i;
+const ROBOT = /^(?:mailer-daemon|listserv|majordomo|owner-.*|.*-(?:request|bounces))(?:\+|$)/i;
+/** Anywhere in a local part. Before a separator, "no" must be a word of its own: bruno.reply is a person. */
+const NO_REPLY = /noreply|(?<![a-z])no[-_.]reply|do[-_.]?no?t[-_.]?reply/i;
 const LIST_FIELDS = ['id', 'help', 'subscribe', 'unsubscribe', 'post', 'owner', 'archive'].map(
   (name) => `list-${name}`,
 );
@@ -52,10 +53,14 @@ export function whyNotAnswered({ fields, sender }: Answered): string | undefined
   const has = (name: string, pattern: RegExp): boolean => fields.written(name).some((value) => pattern.test(value));
   const localPart = parseAddress(sender)?.localPart;
   if (localPart === undefined) return 'it has no sender';
-  if (ROBOT.test(localPart) || has('auto-submitted', /^(?!no\b)/i)) return 'it was sent automatically';
+  if (ROBOT.test(localPart) || NO_REPLY.test(localPart) || isAutoSubmitted(fields)) return 'it was sent automatically';
   if (has('precedence', /^(?:bulk|list|junk)\b/i) || LIST_FIELDS.some((name) => has(name, /^/)))
     return 'it came from a mailing list';
   return has('x-auto-response-suppress', /\b(?:all|oof|autoreply)\b/i) ? 'its sender asks for none' : undefined;
+}
+
+export function isAutoSubmitted(fields: Fields): boolean {
+  return fields.written('auto-submitted').some((value) => !/^no\b/i.test(value));
 }
 
 /** An absence note answers only mail that somebody else has addressed to its owner in person (RFC 5230 4.5). */

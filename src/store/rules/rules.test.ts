@@ -101,12 +101,15 @@ test('rules: lists, robots, spam, blind copies and oneself: get no absence note'
   const letters = [
     ...fields.map((field) => ({ header: `${field}\r\n` })),
     ...senders.map((sender) => ({ sender })),
+    ...['noreply-billing', 'shop-noreply', 'orders.No_Reply', 'shopnoreply2', 'a.do-not-reply.b', 'dontreply'].map(
+      (name) => ({ sender: `${name}@x.test` }),
+    ),
     { trace: SPAM },
   ].map((each, index) => letter(index, each));
   for (const each of [...letters, { ...letter(50, { recipients: [BO] }), recipients: [ANNA] }])
     assert.match((await notesOf(world, each)).join(), /^no automatic reply: /);
   assert.deepEqual([outboxOf(world), mailOf(world, ANNA).length], [[], letters.length + 1]);
-  await world.store.deliver(letter(51, { header: 'Auto-Submitted: no\r\n' }));
+  await world.store.deliver(letter(51, { header: 'Auto-Submitted: no\r\n', sender: 'bruno.reply@x.test' }));
   assert.equal(outboxOf(world).length, 1);
 });
 
