@@ -135,6 +135,8 @@ export const neededLevel = {
   importedHashes: 8,
   /** A send connector's connection limit, IP version and OAuth client. Hubs of an earlier version would reject them. */
   connectorOptions: 8,
+  /** Sieve's enotify and imapflags, and filing into shared folders. On an earlier copy such a script would fail. */
+  sieveExtensions: 8,
 };
 
 /** This version of the software writes at any level up to it. */

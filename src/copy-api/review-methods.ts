@@ -20,6 +20,7 @@ export const accessTypes = [
   'Forwarding',
   'UserForwarding',
   'Redirect',
+  'Notification',
   'AutoReply',
   'Script',
   'OrganizationRedirect',

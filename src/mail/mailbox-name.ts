@@ -13,6 +13,19 @@ import { MAX_MAILBOX_LEVELS, MAX_MAILBOX_NAME_BYTES } from './limits.ts';
 export const HIERARCHY_SEPARATOR = '/';
 export const INBOX = 'INBOX';
 
+/** The namespace of other users' folders (RFC 2342). */
+export const OTHER_USERS = 'Other Users';
+
+/** Whether a valid name lies in that namespace. */
+export function isOthers(name: string): boolean {
+  return name === OTHER_USERS || name.startsWith(OTHER_USERS + HIERARCHY_SEPARATOR);
+}
+
+/** The name for a folder that an import or a restore creates. In that namespace it would hide a shared folder. */
+export function privateFolderName(name: string): string {
+  return isOthers(name) ? `${OTHER_USERS} (own)${name.slice(OTHER_USERS.length)}` : name;
+}
+
 /** What a folder can be for (RFC 6154). */
 export const SPECIAL_USES = ['\\Archive', '\\Drafts', '\\Junk', '\\Sent', '\\Trash'] as const;
 

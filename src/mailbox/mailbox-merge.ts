@@ -3,12 +3,14 @@
  * as a client's APPEND would bring them, by ordinary records, so they reach every copy and count for the limits; those
  * that were delivered once bring along by whom and from where.
  */
+
 import * as b from '../base/binary.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { AnswerOf, QuestionOf } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
 import { MAX_KEYWORDS, MAX_UID } from '../mail/limits.ts';
+import { privateFolderName } from '../mail/mailbox-name.ts';
 import { parseMessage } from '../mail/message/mime.ts';
 import { date, sourceFields, uid } from '../store/database/fact-fields.ts';
 import { UIDL, uidKind } from '../store/imported/imported-facts.ts';
@@ -103,9 +105,9 @@ function contentsOf(
  * rights: the folder that it replaces may have been private.
  */
 export async function folderFor(store: CopyStore, mailbox: number, name: string): Promise<Folder> {
-  const found = store.folderByName(mailbox, name);
+  const found = store.folderByName(mailbox, name) ?? store.folderByName(mailbox, privateFolderName(name));
   if (found !== undefined) return found;
-  const made = await store.createFolder(mailbox, name, undefined, undefined, true);
+  const made = await store.createFolder(mailbox, privateFolderName(name), undefined, undefined, true);
   await store.setSubscribed(mailbox, made.name, true);
   return made;
 }

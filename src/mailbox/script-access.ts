@@ -14,7 +14,7 @@ export interface Scope {
   readonly domains?: readonly string[] | undefined;
 }
 
-/** Lists the redirects and automatic replies that the mailbox's own scripts cause, external redirects first. */
+/** Lists the redirects, notifications and automatic replies of the mailbox's own scripts, external ones first. */
 export function ruleEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly AccessEntry[] {
   const personal = store.scripts.of(mailbox.id);
   if (personal.length === 0) return [];
@@ -26,7 +26,8 @@ export function ruleEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): r
     const base = { mailbox: mailbox.address, ...(!isSimple && { details: originOf(action, scope) }) };
     if (action.kind === 'reply')
       return { ...base, type: 'AutoReply', name: '', ...(isLocked && { suspendedBy: 'lock' }) };
-    const redirect = { ...base, type: isSimple ? 'UserForwarding' : 'Redirect', ...targetOf(action, scope) } as const;
+    const type = action.isNotification ? 'Notification' : isSimple ? 'UserForwarding' : 'Redirect';
+    const redirect = { ...base, type, ...targetOf(action, scope) } as const;
     // Neither the lock nor the policy stops an internal redirect. A computed target may be internal, and so may an
     // address that is external for a domain administrator, who must not learn which other domains are hosted.
     if (action.kind === 'computed' || !redirect.isExternal || scope.domains !== undefined) return redirect;
@@ -61,7 +62,7 @@ export function organisationEntries(store: CopyStore, mailbox: string, scope: Sc
       .map((action) => ({
         type: 'OrganizationRedirect',
         mailbox,
-        details: originOf(action, scope),
+        details: `${originOf(action, scope)}${action.isNotification ? '; a notification' : ''}`,
         ...targetOf(action, scope),
       })),
   );

@@ -83,7 +83,12 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     ...defaultTiming,
     yieldTurn,
     gate: gateBy(config),
-    site: config,
+    site: {
+      // adoptHosts changes this array in place.
+      acceptedDomains: config.acceptedDomains,
+      tagSeparator: config.tagSeparator,
+      domainAdministrators: notedSettings(hostFiles.domainAdministrators(args.dataFolder), {}, machineClock),
+    },
     track: tracking.track,
     sessions: openSessions(args, link, settings, logger),
     acceptRepair: (channel) => maintenance.accept(channel),

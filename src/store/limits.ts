@@ -197,7 +197,7 @@ export const SENT_PERIOD_MS = 10 * 60_000;
 export const SCRIPT_CACHE = { characters: 2 * MIB, entryCharacters: 64 };
 /** How often one delivery is planned: for its scripts' turns, their new folders, and recipients that came meanwhile. */
 export const MAX_DELIVERY_PLANS = 8;
-/** Absence notes and notices of rejection for one message in one storage group. */
+/** Absence notes, notices of rejection and notifications for one message in one storage group. */
 export const MAX_DELIVERY_REPLIES = 100;
 /** Scripts that redirect one message one after the other. */
 export const MAX_REDIRECT_HOPS = 10;

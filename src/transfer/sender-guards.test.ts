@@ -95,6 +95,13 @@ test("sending limits: a colleague's redirects in another storage group: beyond t
   assert.deepEqual([await send([CARLA], { sender: '' }), reached(), inbox(CARLA).length], [250, [], 2]);
 });
 
+test('sending limits: notifications: count for the submitter as redirects do', async (t) => {
+  const { send, script, reached, inbox } = await begin(t);
+  await script(CARLA, `notify "mailto:${far('a', 'b').join()}";`);
+  assert.deepEqual([await send([CARLA]), reached()], [250, far('a', 'b')]);
+  assert.deepEqual([await send([CARLA]), reached(), inbox(CARLA).length], [250, [], 2]);
+});
+
 test("sending limits: the organisation's redirect to an archive: is not counted, and leaves beyond the limit", async (t) => {
   const { story, send, script, reached } = await begin(t);
   const archive = 'redirect :copy "archive@far.test";';
@@ -190,6 +197,22 @@ test('held mail: locked after a move: held in every outbox, whoever has her addr
   await story.clock.advance(61_000);
   await story.pass(4);
   assert.deepEqual(reached(), far('direct', 'forwarded', 'stranger', 'thief'));
+});
+
+test('held mail: notifications: a lock holds the queued ones, and no more are queued', async (t) => {
+  const { story, find, send, script, suspend, reached } = await begin(t);
+  await suspend(true);
+  await script(BO, 'notify "mailto:thief@far.test";');
+  await send([BO], { login: null });
+  await story.here.people.setLocked(find(BO).id, true);
+  await send([BO], { login: null });
+  await suspend(false);
+  await story.pass(4);
+  assert.deepEqual(reached(), []);
+  await story.here.people.setLocked(find(BO).id, false);
+  await story.clock.advance(61_000);
+  await story.pass(4);
+  assert.deepEqual(reached(), far('thief'));
 });
 
 test("held mail: the submitter's storage group is down: the mail waits for it", async (t) => {

@@ -12,7 +12,7 @@ import { SeededRandom } from '../../src/base/random.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { REQUIRE_ALL, ScriptMaker } from '../../src/mail/sieve/testing/made-scripts.ts';
 import { actionLines, RECIPIENT, SENDER, tryScript } from '../../src/mail/sieve/testing/try-script.ts';
-import { MESSAGE, MISTAKES, SCRIPTS, TESTS } from '../../src/mail/sieve/testing/written-scripts.ts';
+import { MESSAGE, MISTAKES, OLD_FLAG_SCRIPTS, SCRIPTS, TESTS } from '../../src/mail/sieve/testing/written-scripts.ts';
 import { corpusMails } from '../../src/mail/testing/corpus.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
@@ -34,7 +34,7 @@ hostname = peer.test
 postmaster_address = postmaster@example.test
 plugin {
   sieve = file:${folder}/none;active=${folder}/none.sieve
-  sieve_extensions = +vacation-seconds +special-use
+  sieve_extensions = +vacation-seconds +special-use +imapflags
   sieve_vacation_min_period = 0
 }
 `,
@@ -63,6 +63,10 @@ function lineOf(action: string): readonly string[] {
   if (action.startsWith('store')) return [['store', behind('in folder'), ...[...new Set(flags)].sort()].join(' ')];
   if (action.startsWith('redirect')) return [`redirect ${behind('message to')?.slice(1, -1)}`];
   if (action.startsWith('reject')) return [`reject ${behind('reason')}`];
+  if (action.startsWith('send notification')) {
+    const recipients = action.match(/(?<=\+ (?:To|Cc): <?)[^<>\s]+/g) ?? [];
+    return [['notify', behind('importance'), behind('=> subject') ?? '-', ...recipients].join(' ')];
+  }
   return action.startsWith('discard') ? [] : [`vacation ${behind('seconds')}`];
 }
 
@@ -73,6 +77,7 @@ test('Pigeonhole: the scripts that were written by hand: do there what they do h
   }
   for (const [script, ...actions] of SCRIPTS)
     assert.deepEqual(pigeonhole(`${REQUIRE_ALL}\n${script}\n`, MESSAGE), actions, script);
+  for (const [script, ...actions] of OLD_FLAG_SCRIPTS) assert.deepEqual(pigeonhole(script, MESSAGE), actions, script);
   for (const [script, line] of MISTAKES) assert.equal(pigeonhole(`${REQUIRE_ALL}\n${script}\n`, MESSAGE), line, script);
 });
 

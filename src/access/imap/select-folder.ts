@@ -1,8 +1,8 @@
 /** What SELECT and EXAMINE say of a folder (RFC 3501 6.3.1, RFC 9051 6.3.2). */
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { hasAny } from '../../mailbox/account/rights.ts';
 import type { Folder } from '../../store/mail-store.ts';
+import { hasAny } from '../../store/sharing/rights.ts';
 import type { Completion, SessionContext } from './command.ts';
 import { type SelectWish, tellChanges } from './resync.ts';
 import { SelectedFolder } from './selected-folder.ts';

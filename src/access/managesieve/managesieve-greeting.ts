@@ -1,4 +1,5 @@
 /** ManageSieve before a login (RFC 5804 2.1 to 2.4). */
+import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { LoginGreeting } from '../front/login-greeting.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { manageSieveLimits } from '../limits.ts';
@@ -10,14 +11,16 @@ const TAG = '*';
 
 export class ManageSieveGreeting extends LoginGreeting {
   protected readonly input = new SieveCommandReader(manageSieveLimits.beforeLogin);
+  readonly #formatLevel: number;
 
   constructor(options: GreetingOptions) {
     super(options, manageSieveWords);
+    this.#formatLevel = options.formatLevel ?? FIRST_LEVEL;
   }
 
   /** After STARTTLS too, without being asked. */
   protected firstWords(): string {
-    return capabilities(this.offer);
+    return capabilities(this.offer, this.#formatLevel);
   }
 
   protected readResponse(): { readonly response: string } | 'tooLong' | undefined {
@@ -43,7 +46,7 @@ export class ManageSieveGreeting extends LoginGreeting {
     const [first, second] = command.arguments;
     switch (command.fault ?? shapeOf(command)) {
       case 'CAPABILITY':
-        return this.send(capabilities(this.offer));
+        return this.send(this.firstWords());
       case 'NOOP':
       case 'NOOP s':
         return this.send(noop(first));

@@ -70,7 +70,7 @@ export class ManageSieveSpeaker implements Speaker<SieveCommand> {
     const [first, second] = command.arguments;
     switch (shapeOf(command)) {
       case 'CAPABILITY':
-        return capabilities({ owner: store.mailboxById(mailboxId)?.address ?? '' });
+        return capabilities({ owner: store.mailboxById(mailboxId)?.address ?? '' }, store.formatLevel);
       case 'NOOP':
       case 'NOOP s':
         return noop(first);

@@ -1,6 +1,6 @@
 /** How ManageSieve spells its answers (RFC 5804 1.3, 1.7, 4). */
 import { sieveLimits } from '../../mail/sieve/limits.ts';
-import { sieveExtensions } from '../../mail/sieve/signatures.ts';
+import { extensionsAt } from '../../mail/sieve/signatures.ts';
 import type { LoginOffer, LoginWords, Refusal } from '../front/login-greeting.ts';
 import { manageSieveLimits } from '../limits.ts';
 
@@ -25,10 +25,12 @@ export function noop(tag: Buffer | number | undefined): string {
 }
 
 /** `state`: what is offered before a login, or whose scripts these are after it. */
-export function capabilities(state: LoginOffer | { readonly owner: string }): string {
+export function capabilities(state: LoginOffer | { readonly owner: string }, formatLevel: number): string {
+  const extensions = extensionsAt(formatLevel);
   const pairs = [
     ['IMPLEMENTATION', 'Holdfast'],
-    ['SIEVE', sieveExtensions.join(' ')],
+    ['SIEVE', extensions.join(' ')],
+    ...(extensions.includes('enotify') ? [['NOTIFY', 'mailto']] : []),
     ['MAXREDIRECTS', `${sieveLimits.redirects}`],
     ...('owner' in state ? [['OWNER', state.owner]] : [['SASL', state.mechanisms.join(' ')]]),
     ...('startTls' in state && state.startTls ? [['STARTTLS']] : []),

@@ -2,6 +2,7 @@
 import { canonicalAddress } from '../address.ts';
 import { INBOX, normaliseMailboxName } from '../mailbox-name.ts';
 import { sieveLimits } from './limits.ts';
+import { checkNotifiedCount, type Mailto } from './mailto.ts';
 import { ScriptError, shown } from './script-error.ts';
 
 export interface Filing {
@@ -23,6 +24,13 @@ export interface Vacation {
   readonly seconds: number;
 }
 
+export interface Notification extends Mailto {
+  readonly from: string | undefined;
+  /** 1 is high, 3 is low. */
+  readonly importance: '1' | '2' | '3';
+  readonly message: string | undefined;
+}
+
 export interface Rejection {
   readonly reason: string;
   /** `reject` wants its words to arrive as they are; `ereject` wants the message refused in the protocol. */
@@ -40,6 +48,7 @@ export interface Actions {
   readonly keep: readonly string[] | undefined;
   readonly filings: readonly Filing[];
   readonly redirects: readonly string[];
+  readonly notifications: readonly Notification[];
   readonly vacation: Vacation | undefined;
   readonly rejection: Rejection | undefined;
   readonly seen: readonly SeenId[];
@@ -49,6 +58,7 @@ export const KEEP: Actions = {
   keep: [],
   filings: [],
   redirects: [],
+  notifications: [],
   vacation: undefined,
   rejection: undefined,
   seen: [],
@@ -57,6 +67,8 @@ export const KEEP: Actions = {
 export class ActionList {
   readonly #filings = new Map<string, Filing>();
   readonly #redirects = new Map<string, string>();
+  readonly #notifications: Notification[] = [];
+  readonly #notified = new Set<string>();
   readonly #seen = new Map<string, SeenId>();
   #keep: readonly string[] | undefined;
   #keepsImplicitly = true;
@@ -70,6 +82,7 @@ export class ActionList {
       keep: this.#keep ?? (this.#keepsImplicitly ? flags : undefined),
       filings: [...this.#filings.values()],
       redirects: [...this.#redirects.values()],
+      notifications: this.#notifications,
       vacation: this.#rejection === undefined ? this.#vacation?.vacation : undefined,
       rejection: this.#rejection,
       seen: [...this.#seen.values()],
@@ -100,6 +113,15 @@ export class ActionList {
     if (this.#redirects.size > sieveLimits.redirects)
       throw new ScriptError(`a message is redirected to at most ${sieveLimits.redirects} addresses`);
     this.#check();
+  }
+
+  /** Each address gets only the first notification that names it, as in Pigeonhole. */
+  notify(notification: Notification): void {
+    const isNew = (address: string): boolean =>
+      this.#notified.size < this.#notified.add(canonicalAddress(address)).size;
+    const [to, cc] = [notification.to.filter(isNew), notification.cc.filter(isNew)];
+    checkNotifiedCount(this.#notified.size);
+    if (to.length + cc.length > 0) this.#notifications.push({ ...notification, to, cc });
   }
 
   /**
@@ -143,6 +165,7 @@ export function joinActions(first: Actions, second: Actions): Actions {
     keep: second.keep,
     filings: [...first.filings, ...second.filings],
     redirects: [...first.redirects, ...second.redirects],
+    notifications: [...first.notifications, ...second.notifications],
     vacation: second.rejection === undefined ? (second.vacation ?? first.vacation) : undefined,
     rejection: isDelivered ? undefined : second.rejection,
     seen: [...first.seen, ...second.seen],

@@ -6,6 +6,7 @@ import { formatAddress, parseAddress } from '../address.ts';
 import { parseAddressList } from '../message/address-list.ts';
 import { datePartOf, zoneMinutesOf } from './date-parts.ts';
 import { sieveLimits } from './limits.ts';
+import { parseMailto } from './mailto.ts';
 import { comparatorOf, relationOf } from './match.ts';
 import { parseRegex } from './pattern.ts';
 import type { Call, Value } from './script.ts';
@@ -26,7 +27,10 @@ export function checkArguments(call: Call, extensions: ReadonlySet<Extension>): 
   constants(tags['zone']?.value).forEach(zoneMinutesOf);
   constants(tags['specialuse']?.value).forEach(checkSpecialUse);
   constants(tags['from']?.value).forEach(singleAddressOf);
+  constants(tags['importance']?.value).forEach(importanceOf);
+  constants(tags['options']?.value).forEach(checkOption);
   if (name === 'redirect') constants(values[0]).forEach(singleAddressOf);
+  else if (name === 'notify') constants(values[0]).forEach(parseMailto);
   else if (name === 'envelope') constants(values[0]).forEach(envelopePartOf);
   else if (name === 'date' || name === 'currentdate') constants(values.at(-2)).forEach(datePartOf);
   else if (name === 'specialuse_exists') constants(values[1]).forEach(checkSpecialUse);
@@ -63,6 +67,16 @@ export function isScriptName(name: string): boolean {
 
 export function checkSpecialUse(use: string): void {
   if (!/^\\[\w$-]+$/.test(use)) throw new ScriptError(`${shown(use)} is no special use, such as "\\\\Junk"`);
+}
+
+export function importanceOf(text: string): '1' | '2' | '3' {
+  if (text === '1' || text === '2' || text === '3') return text;
+  throw new ScriptError(`:importance is "1", "2" or "3", not ${shown(text)}`);
+}
+
+/** Only the form is checked (RFC 5435 3.5), because the mailto method has no options. */
+function checkOption(option: string): void {
+  if (!/^[a-z\d][\w.-]*=/i.test(option)) throw new ScriptError(`the option ${shown(option)} is not "name=value"`);
 }
 
 export function envelopePartOf(part: string): 'from' | 'to' {

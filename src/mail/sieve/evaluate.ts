@@ -4,6 +4,7 @@ import { parseMessageDate, parseMessageZone } from '../internal-date.ts';
 import { checkSpecialUse, envelopePartOf } from './check-arguments.ts';
 import { datePartOf, zoneMinutesOf } from './date-parts.ts';
 import { sieveLimits } from './limits.ts';
+import { isMailto } from './mailto.ts';
 import { findMatch } from './match.ts';
 import type { Test, Value } from './script.ts';
 import type { ScriptRun } from './script-run.ts';
@@ -21,6 +22,8 @@ export function* evaluate(run: ScriptRun, test: Test): Reading<boolean> {
   }
   if (name in answers) return answers[name as keyof typeof answers](run, test);
   const found = name === 'body' ? yield* bodyValues(run, test) : sources[name as keyof typeof sources](run, test);
+  // An unknown method or capability fails every comparison, also :count (RFC 5435 5).
+  if (name === 'notify_method_capability' && found.length === 0) return false;
   const compared = test.tags['match']?.name === 'count' ? [String(countOf(test, found))] : found;
   const keys = run.list(values.at(-1));
   const match = yield* findMatch(
@@ -57,6 +60,7 @@ const answers = {
       return run.execution.specialUseOf(folder)?.toLowerCase() === use.toLowerCase();
     });
   },
+  valid_notify_method: (run, { values }) => run.uris(values[0]).every(isMailto),
   duplicate: isDuplicate,
 } satisfies Record<string, (run: ScriptRun, test: Test) => boolean>;
 
@@ -73,6 +77,9 @@ const sources = {
     const timeMs = parseMessageDate(text);
     return timeMs === undefined ? [] : [datePart(run, test, timeMs, parseMessageZone(text))];
   },
+  // Whether a recipient of mail is online is never known (RFC 5436 2.2).
+  notify_method_capability: (run, { values }) =>
+    run.uris(values[0]).every(isMailto) && run.text(values[1]).toLowerCase() === 'online' ? ['maybe'] : [],
   currentdate: (run, test) => [datePart(run, test, run.execution.nowMs, 0)],
 } satisfies Record<string, (run: ScriptRun, test: Test) => Value>;
 

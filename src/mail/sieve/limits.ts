@@ -28,6 +28,10 @@ export const sieveLimits = {
   /** Folders and redirects for one message. */
   actions: 32,
   redirects: 10,
+  /** Of all notifications about one message. */
+  notifiedAddresses: 10,
+  /** Of a notification's URI, and of its :message. */
+  notificationCharacters: 16 * KIB,
   duplicateTests: 16,
 
   /** A step takes some tens of nanoseconds. A script that needs more fails. */

@@ -1,8 +1,9 @@
 /**
- * Finds what a mailbox's scripts can send, without running them: redirects and automatic replies. Conditions are not
- * evaluated, so the result includes every action that some message could trigger.
+ * Finds what a mailbox's scripts can send, without running them: redirects, notifications and automatic replies.
+ * Conditions are not evaluated, so the result includes every action that some message could trigger.
  */
 import { singleAddressOf } from './check-arguments.ts';
+import { parseMailto } from './mailto.ts';
 import { parseScript } from './parse.ts';
 import type { Command, Script } from './script.ts';
 import { ScriptError, shown } from './script-error.ts';
@@ -14,6 +15,8 @@ export interface OutgoingAction {
   readonly kind: 'redirect' | 'computed' | 'reply';
   /** An address; for `computed`, the expression and the addresses that the scripts assign; '' for a reply. */
   readonly target: string;
+  /** The target gets a notification instead of the message. */
+  readonly isNotification?: true;
   /** The script that contains the action. */
   readonly script: string;
   readonly isGlobal: boolean;
@@ -27,7 +30,7 @@ export interface ScriptSets {
 /** The maximum number of assigned addresses that are shown with a computed target. */
 const MAX_ASSIGNED = 3;
 /** Command names cannot be encoded, so a script without these words need not be parsed. */
-const RELEVANT = /redirect|vacation|include|\bset\b/i;
+const RELEVANT = /redirect|notify|vacation|include|\bset\b/i;
 
 /** Returns the distinct actions of the active script at `start` and of all scripts that it includes. */
 export function outgoingActions(sets: ScriptSets, start: keyof ScriptSets): readonly OutgoingAction[] {
@@ -36,11 +39,8 @@ export function outgoingActions(sets: ScriptSets, start: keyof ScriptSets): read
   const hint = assigned.size === 0 ? '' : ` (set to ${[...assigned].slice(0, MAX_ASSIGNED).join(', ')})`;
   const actions = new Map<string, OutgoingAction>();
   for (const { name: script, isGlobal, commands, hasVariables } of reached) {
-    for (const command of commands) {
-      const action = actionOf(command, hasVariables, hint);
-      if (action !== undefined)
-        actions.set(JSON.stringify([action, script, isGlobal]), { ...action, script, isGlobal });
-    }
+    for (const action of commands.flatMap((command) => actionsOf(command, hasVariables, hint)))
+      actions.set(JSON.stringify([action, script, isGlobal]), { ...action, script, isGlobal });
   }
   return [...actions.values()];
 }
@@ -54,13 +54,24 @@ export function mayIncludePersonal(global: ScriptSet): boolean {
   return global.some(({ isActive, text }) => isActive && /include/i.test(text));
 }
 
-function actionOf({ name, values }: Command, hasVariables: boolean, hint: string) {
+function actionsOf(
+  { name, values }: Command,
+  hasVariables: boolean,
+  hint: string,
+): readonly Omit<OutgoingAction, 'script' | 'isGlobal'>[] {
   const text = values[0]?.[0] ?? '';
-  if (name === 'vacation') return { kind: 'reply', target: '' } as const;
-  if (name !== 'redirect') return undefined;
-  if (hasVariables && hasReferences(text)) return { kind: 'computed', target: `${shown(text)}${hint}` } as const;
-  const target = unlessInvalid(() => singleAddressOf(text).address);
-  return target === undefined ? undefined : ({ kind: 'redirect', target } as const);
+  if (name === 'vacation') return [{ kind: 'reply', target: '' }];
+  if (name !== 'redirect' && name !== 'notify') return [];
+  const form = name === 'notify' && ({ isNotification: true } as const);
+  // A variable anywhere in a URI can add recipients.
+  if (hasVariables && hasReferences(text)) return [{ kind: 'computed', target: `${shown(text)}${hint}`, ...form }];
+  const targets = unlessInvalid(() => (form ? notifiedBy(text) : [singleAddressOf(text).address]));
+  return targets?.map((target) => ({ kind: 'redirect', target, ...form })) ?? [];
+}
+
+function notifiedBy(uri: string): readonly string[] {
+  const { to, cc } = parseMailto(uri);
+  return [...to, ...cc];
 }
 
 function assignedAddress({ name, values }: Command): readonly string[] {

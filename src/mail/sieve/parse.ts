@@ -68,6 +68,7 @@ class Parser {
     if (extension === undefined) throw new ScriptError(`the extension ${shown(wanted)} is not supported`, line);
     this.#extensions.add(extension);
     if (extension === 'vacation-seconds') this.#extensions.add('vacation');
+    if (extension === 'imapflags') this.#extensions.add('imap4flags');
   }
 
   #end({ name }: Call<Command['name']>, depth: number): readonly Command[] {

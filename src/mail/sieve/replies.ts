@@ -1,6 +1,7 @@
 /**
- * What a script sends back: an absence note (RFC 5230), or the notice of a rejection (RFC 5429), and who gets none (RFC
- * 3834). A reply is signed as ours, so its author is always an address of the mailbox, whatever the script says.
+ * The messages that a script writes: an absence note (RFC 5230), the notice of a rejection (RFC 5429) or a notification
+ * (RFC 5436), and who gets no reply (RFC 3834). They are signed as ours, so the author is always an address of the
+ * mailbox, whatever the script says.
  */
 
 import { domainToASCII } from 'node:url';
@@ -11,7 +12,7 @@ import { asEncodedWords, encodeWords } from '../message/encoded-word.ts';
 import { findHeaderEnd, headerText, parseHeader } from '../message/header.ts';
 import { cutText } from '../message/raw-text.ts';
 import { lookingLikeAddresses } from '../transit/authors.ts';
-import type { Vacation } from './actions.ts';
+import type { Notification, Vacation } from './actions.ts';
 import { singleAddressOf } from './check-arguments.ts';
 import type { Fields } from './tested-message.ts';
 
@@ -73,17 +74,45 @@ export function whyNoVacation(answered: Answered, answerer: Answerer, { addresse
 
 /** Problem('ScriptInvalid') for a :from that is no address. */
 export function printVacation(answered: Answered, answerer: Answerer, vacation: Vacation, stamp: ReplyStamp): Buffer {
-  const given = vacation.from === undefined ? undefined : singleAddressOf(vacation.from);
+  const subject = vacation.subject ?? (answered.subject === '' ? 'Automated reply' : `Auto: ${answered.subject}`);
+  const head = replyHeader(answered, authorOf(answered, answerer, vacation.from), subject, stamp);
+  const entity = vacation.isMime ? mimeEntity(vacation.reason) : textEntity(vacation.reason);
+  return Buffer.from([...head, ...entity].join(CRLF));
+}
+
+const IMPORTANCE = {
+  1: ['Importance: High', 'X-Priority: 1 (Highest)'],
+  2: ['Importance: Normal', 'X-Priority: 3 (Normal)'],
+  3: ['Importance: Low', 'X-Priority: 5 (Lowest)'],
+};
+
+/** Problem('ScriptInvalid') for a :from that is no address. */
+export function printNotification(
+  about: Answered,
+  owner: Answerer,
+  notification: Notification,
+  stamp: ReplyStamp,
+): Buffer {
+  const { from, message, subject, body, importance } = notification;
+  const author = authorOf(about, owner, from);
+  const lines = [
+    ...ownHeader(author, notification, message ?? subject ?? `Notification: ${about.subject || '(no subject)'}`, stamp),
+    `Auto-Submitted: auto-notified; owner-email="${onTheWire(author.address).replace(/["\\]/g, '\\$&')}"`,
+    'X-Auto-Response-Suppress: All',
+    ...IMPORTANCE[importance],
+    ...textEntity(body ?? message ?? `A new message has arrived for ${author.address}.`),
+  ];
+  return Buffer.from(lines.join(CRLF));
+}
+
+function authorOf(answered: Answered, answerer: Answerer, from: string | undefined): Author {
+  const given = from === undefined ? undefined : singleAddressOf(from);
   const wished = [...(given === undefined ? [] : [canonicalAddress(given.address)]), ...addressees(answered)];
   const own = new Map(answerer.addresses.map((address) => [canonicalAddress(address), address]));
   const address = own.get(wished.find((each) => own.has(each)) ?? '') ?? answerer.addresses[0];
-  const subject = vacation.subject ?? (answered.subject === '' ? 'Automated reply' : `Auto: ${answered.subject}`);
   // Many mail clients show only the name, so it must not contain another person's address.
   const isHonest = lookingLikeAddresses(oneLine(given?.name ?? '')).every((each) => own.has(canonicalAddress(each)));
-  const name = (isHonest ? given?.name : undefined) ?? answerer.displayName;
-  const head = replyHeader(answered, { name, address }, subject, stamp);
-  const entity = vacation.isMime ? mimeEntity(vacation.reason) : textEntity(vacation.reason);
-  return Buffer.from([...head, ...entity].join(CRLF));
+  return { name: (isHonest ? given?.name : undefined) ?? answerer.displayName, address };
 }
 
 /** A disposition notification (RFC 8098), as RFC 5429 2.2.1 has it. */
@@ -131,7 +160,7 @@ export function printFailureNotice(address: string, about: Answered, reason: str
 /** A plain-text message from the server to the owner of `address`. */
 export function printNotice(address: string, subject: string, text: readonly string[], stamp: ReplyStamp): Buffer {
   const from = { name: 'Mail Delivery System', address: `postmaster@${address.slice(address.lastIndexOf('@') + 1)}` };
-  const head = ownHeader(from, address, subject, stamp);
+  const head = ownHeader(from, { to: [address] }, subject, stamp);
   return Buffer.from([...head, 'Auto-Submitted: auto-generated', ...textEntity(text.join(CRLF))].join(CRLF));
 }
 
@@ -151,24 +180,35 @@ function replyHeader({ fields, sender }: Answered, from: Author, subject: string
   const [messageId] = messageIds(fields, 'message-id');
   const references = [...messageIds(fields, 'references'), messageId].slice(-MAX_REFERENCES);
   return [
-    ...ownHeader(from, sender, subject, stamp),
+    ...ownHeader(from, { to: [sender] }, subject, stamp),
     ...(messageId === undefined ? [] : [`In-Reply-To: ${messageId}`, `References: ${references.join(`${CRLF} `)}`]),
     'Auto-Submitted: auto-replied',
     'X-Auto-Response-Suppress: All',
   ];
 }
 
-function ownHeader(from: Author, to: string, subject: string, { id, nowMs }: ReplyStamp): string[] {
+interface Addressed {
+  readonly to: readonly string[];
+  readonly cc?: readonly string[];
+}
+
+function ownHeader(from: Author, { to, cc = [] }: Addressed, subject: string, { id, nowMs }: ReplyStamp): string[] {
   const [address, name] = [onTheWire(from.address), oneLine(from.name)];
   const phrase = /^[\w .'-]*$/.test(name) ? `"${name}"` : `${asEncodedWords(name)}${CRLF}`;
   return [
     `From: ${name === '' || name === from.address ? '' : `${phrase} `}<${address}>`,
-    `To: <${onTheWire(to)}>`,
+    ...addressField('To', to),
+    ...addressField('Cc', cc),
     `Subject: ${encodeWords(oneLine(subject))}`,
     `Date: ${formatMessageDate(nowMs)}`,
     `Message-ID: <${id}@${address.slice(address.lastIndexOf('@') + 1)}>`,
     'MIME-Version: 1.0',
   ];
+}
+
+function addressField(name: string, addresses: readonly string[]): readonly string[] {
+  const list = addresses.map((address) => `<${onTheWire(address)}>`).join(`,${CRLF} `);
+  return list === '' ? [] : [`${name}: ${list}`];
 }
 
 function onTheWire(text: string): string {

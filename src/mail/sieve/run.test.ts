@@ -11,7 +11,7 @@ import { ScriptError } from './script-error.ts';
 import { checkScript } from './script-set.ts';
 import { REQUIRE_ALL, ScriptMaker } from './testing/made-scripts.ts';
 import { actionLines, tryScript } from './testing/try-script.ts';
-import { MESSAGE, MISTAKES, SCRIPTS, TESTS } from './testing/written-scripts.ts';
+import { MESSAGE, MISTAKES, OLD_FLAG_SCRIPTS, SCRIPTS, TESTS } from './testing/written-scripts.ts';
 
 const linesOf = (script: string, given: Parameters<typeof tryScript>[2] = {}, message: Buffer = MESSAGE) =>
   actionLines(tryScript(`${REQUIRE_ALL}\n${script}\n`, message, given));
@@ -58,6 +58,11 @@ test('sieve: a script as editors save it: is the same script', () => {
   assert.throws(() => parseScript(Buffer.from(script, 'utf16le').toString()), { message: /save it as UTF-8/ });
 });
 
+test('sieve: imapflags: sets flags as imap4flags does, and mark is \\Flagged', () => {
+  for (const [script, ...actions] of OLD_FLAG_SCRIPTS)
+    assert.deepEqual(actionLines(tryScript(script, MESSAGE)), actions);
+});
+
 test('sieve: included scripts: return, stop, run once, and share only global variables', () => {
   const scripts: Record<string, string> = {
     one: `global "g"; set "g" "\${g}1"; set "own" "theirs"; return; discard;`,
@@ -93,6 +98,7 @@ test('sieve: beyond a limit: a clear refusal', () => {
   const failures: readonly (readonly [readonly string[], RegExp])[] = [
     [many(33, (index) => `fileinto "f${index}";`), /more than 32 actions/],
     [many(11, (index) => `redirect "${index}@far.test";`), /at most 10 addresses/],
+    [many(11, (index) => `notify "mailto:${index}@far.test";`), /at most 10 addresses are notified/],
     [many(256, (index) => `set "v${index}" "";`), /more than 255 variables/],
     [['set "a" "x";', ...many(3, () => `set "a" "${`\${a}`.repeat(100)}";`)], /grows too long/],
   ];

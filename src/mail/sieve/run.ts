@@ -3,10 +3,12 @@
  * a turn or bytes of the message are missing.
  */
 import { removeKeywords } from '../flags.ts';
-import { ActionList, type Actions, type Vacation } from './actions.ts';
-import { checkSpecialUse, singleAddressOf } from './check-arguments.ts';
+import { cutText } from '../message/raw-text.ts';
+import { ActionList, type Actions, type Notification, type Vacation } from './actions.ts';
+import { checkSpecialUse, importanceOf, singleAddressOf } from './check-arguments.ts';
 import { evaluate } from './evaluate.ts';
 import { sieveLimits } from './limits.ts';
+import { parseMailto } from './mailto.ts';
 import type { Command, Script, Test } from './script.ts';
 import { ScriptError, shown, withLine } from './script-error.ts';
 import { type Circumstances, type Execution, ScriptRun } from './script-run.ts';
@@ -14,6 +16,7 @@ import { Fields, type Reading } from './tested-message.ts';
 import { modified, Variables } from './variables.ts';
 
 const DAY_SECONDS = 86_400;
+const FLAGGED = '\\Flagged';
 /** What a delivery may put in front of a message (mail/transit/trace-header.ts). */
 const HEAD_FIELDS = new Set(['return-path', 'delivered-to', 'authentication-results', 'x-spam-status', 'received']);
 
@@ -121,12 +124,17 @@ const effects = {
   reject: (run, { values }) => run.execution.actions.reject({ reason: run.text(values[0]), keepsWords: true }, run),
   ereject: (run, { values }) => run.execution.actions.reject({ reason: run.text(values[0]), keepsWords: false }, run),
   vacation: (run, command) => run.execution.actions.reply(vacationOf(run, command), run),
+  notify: (run, command) => run.execution.actions.notify(notificationOf(run, command)),
+  mark: changeFlags((flags) => [...flags, FLAGGED]),
+  unmark: changeFlags((flags) => removeKeywords(flags, [FLAGGED])),
   setflag: changeFlags((_, given) => given),
   addflag: changeFlags((flags, given) => [...flags, ...given]),
   removeflag: changeFlags(removeKeywords),
   set: (run, { values, tags }) => {
     const value = run.text(values[1]);
     run.execution.budget.charge(Object.keys(tags).length * value.length);
+    if (tags['encodeurl'] !== undefined)
+      run.execution.budget.charge(8 * Math.min(value.length, sieveLimits.variableCharacters));
     run.variables.set(values[0]?.[0] ?? '', modified(value, tags));
   },
   global: (run, { values }) => {
@@ -144,6 +152,16 @@ function changeFlags(change: (flags: readonly string[], given: readonly string[]
     const flags = run.flagList(change(run.flagsOf(variable), run.flagList(run.list(values[1]))));
     if (variable === undefined) run.execution.flags = flags;
     else run.variables.set(variable, flags.join(' '));
+  };
+}
+
+function notificationOf(run: ScriptRun, command: Command): Notification {
+  const message = run.tagText(command, 'message');
+  return {
+    ...parseMailto(run.uris(command.values[0])[0] ?? ''),
+    from: run.tagText(command, 'from'),
+    importance: importanceOf(run.tagText(command, 'importance') ?? '2'),
+    message: message && cutText(message, sieveLimits.notificationCharacters),
   };
 }
 

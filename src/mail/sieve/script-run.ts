@@ -3,6 +3,7 @@ import { addKeywords, flagNames, parseFlag } from '../flags.ts';
 import { MAX_KEYWORDS } from '../limits.ts';
 import type { ActionList } from './actions.ts';
 import type { Budget } from './budget.ts';
+import { sieveLimits } from './limits.ts';
 import type { Call, Script, Value } from './script.ts';
 import type { TestedMessage } from './tested-message.ts';
 import type { Variables } from './variables.ts';
@@ -61,6 +62,14 @@ export class ScriptRun {
 
   text(value: Value | undefined): string {
     return this.list(value)[0] ?? '';
+  }
+
+  /** Like `list`, and charges for parsing them. */
+  uris(value: Value | undefined): Value {
+    const uris = this.list(value);
+    for (const { length } of uris)
+      this.execution.budget.charge(300 + 16 * Math.min(length, sieveLimits.notificationCharacters));
+    return uris;
   }
 
   tagText({ tags }: Call, group: string): string | undefined {

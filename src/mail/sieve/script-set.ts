@@ -2,11 +2,13 @@
  * The scripts of one owner, of which at most one is active, and what can be done to them (RFC 5804 2). A change gives
  * the whole set as it is to be, so one record holds it, whatever the protocol.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { isScriptName } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';
 import { parseScript } from './parse.ts';
 import { shown } from './script-error.ts';
+import { extensionsAt, sieveExtensions } from './signatures.ts';
 
 export interface NamedScript {
   readonly name: string;
@@ -20,6 +22,19 @@ export type ScriptSet = readonly NamedScript[];
 export function checkScript(text: string): void {
   checkSize(Buffer.byteLength(text));
   parseScript(text);
+}
+
+/** After a failover, a copy of the previous release would fail on such a script. Problem('FormatLevelTooLow') */
+export function checkExtensions(text: string, formatLevel: number): void {
+  const available = extensionsAt(formatLevel);
+  if (available.length === sieveExtensions.length) return;
+  const missing = [...parseScript(text).extensions].find((name) => !available.includes(name));
+  if (missing === undefined) return;
+  const state = `"${missing}" needs format level ${neededLevel.sieveExtensions}`;
+  throw new Problem(
+    'FormatLevelTooLow',
+    `Cannot store the script: ${state}. An administrator runs Set-ClusterVersion.`,
+  );
 }
 
 /** Problem('ScriptNameInvalid' | 'ScriptTooLarge' | 'TooManyScripts' | 'NoRoomForScript') */

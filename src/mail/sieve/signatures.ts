@@ -1,4 +1,5 @@
 /** The vocabulary of Sieve: each command and test with its arguments, and the extension that brings it. */
+import { neededLevel } from '../../base/format-levels.ts';
 
 /** As a script requires them, and as ManageSieve announces them. */
 export const sieveExtensions = [
@@ -10,10 +11,12 @@ export const sieveExtensions = [
   'date', // RFC 5260
   'duplicate', // RFC 7352
   'encoded-character',
+  'enotify', // RFC 5435
   'envelope',
   'ereject', // RFC 5429
   'fileinto',
   'imap4flags', // RFC 5232
+  'imapflags', // draft-melnikov-sieve-imapflags
   'include', // RFC 6609
   'index', // RFC 5260
   'mailbox', // RFC 5490
@@ -28,6 +31,13 @@ export const sieveExtensions = [
 ] as const;
 
 export type Extension = (typeof sieveExtensions)[number];
+
+/** The extensions that every copy of a cluster at this format level can run. */
+export function extensionsAt(formatLevel: number): readonly Extension[] {
+  if (formatLevel >= neededLevel.sieveExtensions) return sieveExtensions;
+  return sieveExtensions.filter((name) => name !== 'enotify' && name !== 'imapflags');
+}
+
 export type ArgumentKind = 'string' | 'list' | 'number';
 
 export interface TagSignature {
@@ -98,6 +108,18 @@ export const commandSignatures = {
     },
     takes: ['string'],
   },
+  notify: {
+    needs: 'enotify',
+    tags: {
+      from: { takes: 'string' },
+      importance: { takes: 'string' },
+      options: { takes: 'list' },
+      message: { takes: 'string' },
+    },
+    takes: ['string'],
+  },
+  mark: { needs: 'imapflags' },
+  unmark: { needs: 'imapflags' },
   setflag: flagChange,
   addflag: flagChange,
   removeflag: flagChange,
@@ -108,6 +130,7 @@ export const commandSignatures = {
       ...oneOf('first', ['lowerfirst', 'upperfirst']),
       ...oneOf('quote', ['quotewildcard']),
       ...oneOf('quote', ['quoteregex'], { needs: 'regex' }),
+      encodeurl: { needs: 'enotify' },
       length: {},
     },
     takes: ['string', 'string'],
@@ -154,6 +177,8 @@ export const testSignatures = {
       last: {},
     },
   },
+  valid_notify_method: { needs: 'enotify', takes: ['list'] },
+  notify_method_capability: { needs: 'enotify', tags: matching, takes: ['string', 'string', 'list'] },
   mailboxexists: { needs: 'mailbox', takes: ['list'] },
   specialuse_exists: { needs: 'special-use', takes: ['string', 'list'], isFirstOptional: true },
 } as const satisfies Record<string, Signature>;

@@ -1,6 +1,7 @@
 /** The variables of one script while it runs (RFC 5229), and those that it shares with others (RFC 6609 3.4). */
 import { cutText } from '../message/raw-text.ts';
 import { sieveLimits } from './limits.ts';
+import { percentEncoded } from './mailto.ts';
 import type { Call } from './script.ts';
 import { ScriptError, shown } from './script-error.ts';
 import type { Extension } from './signatures.ts';
@@ -76,10 +77,11 @@ export class Variables {
 }
 
 /** What `set` stores: its modifiers apply in this order, and only to the letters of ASCII (RFC 5229 4.1). */
-export function modified(value: string, { case: letters, first, quote, length }: Call['tags']): string {
+export function modified(value: string, { case: letters, first, quote, encodeurl, length }: Call['tags']): string {
   let text = letters === undefined ? value : inCase(value, letters.name);
   if (first !== undefined) text = inCase(text.slice(0, 1), first.name) + text.slice(1);
   if (quote !== undefined) text = text.replace(quote.name === 'quoteregex' ? /[\\^$.|?*+()[\]{}]/g : /[*?\\]/g, '\\$&');
+  if (encodeurl !== undefined) text = percentEncoded(text, sieveLimits.variableCharacters);
   return length === undefined ? text : String(Array.from(text).length);
 }
 

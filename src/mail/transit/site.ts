@@ -1,11 +1,14 @@
 /** What a storage group knows of the addresses outside itself. */
 import { canonicalDomain } from '../address.ts';
+import type { DomainAdministrators } from '../customers.ts';
 import { domainOf } from './outgoing.ts';
 
 export interface MailSite {
   /** The first is the main one. */
   readonly acceptedDomains: readonly string[];
   readonly tagSeparator?: string | undefined;
+  /** Returns the current ones. Absent: there are none. */
+  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
 }
 
 /** Whether mail from the mailbox `own` to `address` stays with us. */

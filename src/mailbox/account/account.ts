@@ -13,7 +13,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import { areSeparated, type DomainAdministrators } from '../../mail/customers.ts';
-import { INBOX, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
+import { INBOX, isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
 import type { UidSet } from '../../mail/uid-set.ts';
 import type {
   AppendResult,
@@ -37,9 +37,9 @@ import {
   WHOLE_MAILBOX,
 } from '../../store/mailbox-keeping.ts';
 import type { Once } from '../../store/messages/command-memory.ts';
+import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing/other-users.ts';
+import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
 import type { SearchReader } from './large-message-search.ts';
-import { type FolderPlace, isOthers, nameOfFolder, placeOfName } from './other-users.ts';
-import { hasAll, notPermitted, settableFlags } from './rights.ts';
 import { AccountScripts } from './scripts.ts';
 import type { SessionTurns } from './session-turns.ts';
 import { Slice } from './slice.ts';

@@ -1,5 +1,6 @@
 /** The Sieve scripts of an account. Problems are those of mail/sieve/script-set.ts, and as MailStore has them. */
 import {
+  checkExtensions,
   checkRoom,
   checkScript,
   type ScriptSet,
@@ -12,10 +13,10 @@ import {
 import type { MailStore } from '../../store/mail-store.ts';
 
 export class AccountScripts {
-  readonly #store: Pick<MailStore, 'scripts'>;
+  readonly #store: Pick<MailStore, 'scripts' | 'formatLevel'>;
   readonly #mailboxId: number;
 
-  constructor(store: Pick<MailStore, 'scripts'>, mailboxId: number) {
+  constructor(store: Pick<MailStore, 'scripts' | 'formatLevel'>, mailboxId: number) {
     this.#store = store;
     this.#mailboxId = mailboxId;
   }
@@ -31,6 +32,7 @@ export class AccountScripts {
 
   check(text: string): void {
     checkScript(text);
+    checkExtensions(text, this.#store.formatLevel);
   }
 
   haveSpace(name: string, sizeBytes: number): void {

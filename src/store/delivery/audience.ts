@@ -44,6 +44,8 @@ export class Audience {
   readonly #redirected: Onward = { names: new Map(), fallbacks: [], ruleOwners: new Map() };
   /** By mailbox. */
   readonly #replies = new Map<number, Leaving>();
+  /** By delivery id. */
+  readonly #notifications = new Map<string, Leaving>();
 
   /** One that only forwards the message can still get it as a keeper. */
   has(mailboxId: number, orForwards = false): boolean {
@@ -60,13 +62,13 @@ export class Audience {
 
   /** For what scripts send. */
   room(): { replies: number; redirects: number } {
-    const replies = MAX_DELIVERY_REPLIES - this.#replies.size;
+    const replies = MAX_DELIVERY_REPLIES - this.#replies.size - this.#notifications.size;
     return { replies, redirects: deliveryLimits.maxRecipients - this.#redirected.names.size };
   }
 
   add(shares: readonly Share[], away: readonly string[], name: string, fallbacks: readonly Fallback<string>[]): void {
     for (const share of shares) {
-      const { filed, redirects, ownRedirects = [], reply, forwarding } = share.fate;
+      const { filed, redirects, ownRedirects = [], reply, notifications = [], forwarding } = share.fate;
       const { id, guid } = share.mailbox;
       this.#shares.set(id, share);
       this.destinations.push(...destinationsOf(share));
@@ -75,6 +77,7 @@ export class Audience {
       for (const address of filed.length === 0 && forwarding !== 'only' ? redirects : [])
         this.#redirected.fallbacks.push({ recipients: [address], keeper: keeperReference(share.mailbox) });
       if (reply !== undefined) this.#replies.set(id, leavingReply(reply, guid));
+      for (const each of notifications) this.#notifications.set(each.delivery.deliveryId.toString('hex'), each);
     }
     for (const address of away) this.#sendOn(this.#elsewhere, address, name);
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
@@ -82,7 +85,7 @@ export class Audience {
 
   facts(present: Present, delivery: Delivery): readonly Fact[] {
     const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(present, delivery, each, hops));
-    const facts = [...planLeaving(present, [...onward, ...this.#replies.values()])];
+    const facts = [...planLeaving(present, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
     const bodyId = present.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
     const marks = [...this.#shares.values()].flatMap(({ fate }) => fate.marks);
     if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(present.wallMs), marks });
@@ -101,9 +104,13 @@ export class Audience {
 
   #targets(firstHeadId: number): readonly DeliveryTarget[] {
     const targets: DeliveryTarget[] = [];
+    // By folder. The scripts of several recipients can file into the same shared one.
+    const counts = new Map<number, number>();
     for (const { mailbox, fate, recipient, fields } of this.#shares.values()) {
       for (const { folder, flags, keywords } of fate.filed) {
-        checkUidsLeft(folder, 1);
+        const before = counts.get(folder.id) ?? 0;
+        counts.set(folder.id, before + 1);
+        checkUidsLeft(folder, before + 1);
         const head = fields && { head: { bodyId: firstHeadId + targets.length, fields } };
         const marked = (flags !== 0 || keywords.length > 0) && { marked: { flags, keywords } };
         targets.push({
@@ -111,7 +118,7 @@ export class Audience {
           ...marked,
           mailboxId: mailbox.id,
           folderId: folder.id,
-          uid: folder.uidNext,
+          uid: folder.uidNext + before,
           recipient,
         });
       }
@@ -131,7 +138,7 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
   const dropped = isDropped ? [rejection ? 'rejected' : 'discarded'] : [];
   return [
     ...notes.map((detail) => ({ address, via, kind: 'note', detail }) as const),
-    ...filed.map(({ folder }) => ({ address, via, kind: 'filed', folder: folder.name }) as const),
+    ...filed.map(({ name }) => ({ address, via, kind: 'filed', folder: name }) as const),
     ...dropped.map((how) => ({ address, via, kind: 'dropped', detail: `${how} by a rule` }) as const),
   ];
 }

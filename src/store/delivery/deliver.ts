@@ -10,7 +10,6 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import type { Filing } from '../../mail/sieve/actions.ts';
 import { type Answered, printFailureNotice } from '../../mail/sieve/replies.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
-import { DEFAULT_TAG_SEPARATOR } from '../../mail/transit/recipient-names.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
@@ -18,7 +17,9 @@ import type { DeliveryHow, Mailbox, MailStore } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { DeliveryScripts } from '../rules/delivery-scripts.ts';
 import { planActions, unruledFate } from '../rules/plan-actions.ts';
+import { ScriptFolders } from '../rules/script-folders.ts';
 import type { StoredScripts } from '../rules/scripts.ts';
+import { nameOfFolder } from '../sharing/other-users.ts';
 import { type FateOf, planDelivery } from './plan-delivery.ts';
 
 const DAY_MS = 86_400_000;
@@ -52,8 +53,7 @@ export class Deliverer {
     this.#delivery = delivery;
     this.#how = how;
     this.#site = how.site ?? NO_SITE;
-    const { tagSeparator = DEFAULT_TAG_SEPARATOR } = this.#site;
-    this.#scripts = new DeliveryScripts(parts.port, parts.scripts, delivery, tagSeparator);
+    this.#scripts = new DeliveryScripts(parts.port, parts.scripts, delivery, this.#site);
   }
 
   async deliver(): Promise<readonly DeliveryResult[]> {
@@ -106,8 +106,11 @@ export class Deliverer {
     for (const [key, { mailboxId, folder, specialUse }] of this.#wantedFolders) {
       this.#triedFolders.add(key);
       try {
-        const { name } = await store.createFolder(mailboxId, folder, undefined, specialUseCalled(specialUse));
-        await store.setSubscribed(mailboxId, name, true);
+        const place = new ScriptFolders(port.present(), this.#site, mailboxId).placeForNew(folder);
+        if (place === undefined) continue;
+        const use = place.mailboxId === mailboxId ? specialUseCalled(specialUse) : undefined;
+        const made = await store.createFolder(place.mailboxId, place.name, undefined, use);
+        await store.setSubscribed(mailboxId, nameOfFolder(port.present().queries, mailboxId, made), true);
       } catch (error) {
         // The next plan finds the folder, or tells its owner that it cannot be created.
         if (!isProblem(error) || error.temporary) throw error;

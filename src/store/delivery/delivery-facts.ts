@@ -18,7 +18,10 @@ const targetFields = { mailboxId: id, folderId: id, uid, recipient: b.string };
 
 /** What stands before the message for this recipient (contents.ts). */
 export type DeliveryHead = b.ValueOf<typeof head>;
-/** All targets of a delivery have a head, or none has. */
+/**
+ * All targets of a delivery have a head, or none has. `mailboxId` is the recipient's, also if its script has filed the
+ * message into another mailbox's folder.
+ */
 export type DeliveryTarget = b.ValuesOf<typeof targetFields> & {
   readonly head?: DeliveryHead;
   /** The flags that a script has given it. */

@@ -210,7 +210,7 @@ class SharePlanner {
     };
     const fate = fateOf(landing, { name, head: fields ?? NO_HEAD, isKeeper: landing.isKeeper });
     room.redirects -= fate.redirects.length;
-    if (fate.reply !== undefined) room.replies -= 1;
+    room.replies -= (fate.reply === undefined ? 0 : 1) + (fate.notifications?.length ?? 0);
     const recorded = recordedAs(present, mailbox, isNamed ? recipient : mailbox.address);
     const share = { mailbox, fate, recipient: recorded, name, fields };
     this.#shares.set(mailbox.id, share);
@@ -219,7 +219,7 @@ class SharePlanner {
 }
 
 function hasEffect({ filed, redirects, marks, notes }: Fate): boolean {
-  // An automatic reply always has a note.
+  // An automatic reply or a notification always has a note.
   return filed.length + redirects.length + marks.length + notes.length > 0;
 }
 

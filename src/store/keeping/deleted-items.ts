@@ -2,7 +2,9 @@
  * Deleted items of a mounted storage group: listed, got back, and forgotten when they were kept long enough. Long
  * changes are cut into records, and other sessions get their turn between.
  */
+
 import { present } from '../../base/assert.ts';
+import { privateFolderName } from '../../mail/mailbox-name.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
 import {
@@ -106,8 +108,9 @@ export class StoredDeletedItems implements DeletedItems {
   }
 
   /** Recreated when it is gone. */
-  #folder(state: Present, mailboxId: number, name: string): Folder {
-    const found = state.queries.folderByName(mailboxId, name);
+  #folder(state: Present, mailboxId: number, former: string): Folder {
+    const name = privateFolderName(former);
+    const found = state.queries.folderByName(mailboxId, former) ?? state.queries.folderByName(mailboxId, name);
     if (found !== undefined) return found;
     this.#port.record([planFolder(state, mailboxId, name)]);
     return present(state.queries.folderByName(mailboxId, name), 'The folder was just made');

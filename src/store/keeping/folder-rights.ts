@@ -8,7 +8,7 @@ import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_RIGHTS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
-import { ALL_RIGHTS, ANYONE, type FolderRights, type InactiveRights } from '../mailbox-keeping.ts';
+import { ALL_RIGHTS, ANYONE, DELEGATE_RIGHTS, type FolderRights, type InactiveRights } from '../mailbox-keeping.ts';
 import { folderOrProblem, type Present } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';
 import type { GrantedRight } from './granted-rights.ts';
@@ -138,4 +138,20 @@ export function inOrder(rights: string): string {
   return ALL_RIGHTS.split('')
     .filter((right) => rights.includes(right))
     .join('');
+}
+
+/** All rights of a mailbox on a folder. `isAnyone`: whether those of `anyone` count. */
+export function rightsOf(
+  { keeping, queries }: Present,
+  folderId: number,
+  mailboxId: number,
+  isAnyone: boolean,
+): string {
+  const ownerId = queries.folderById(folderId)?.mailboxId;
+  if (ownerId === mailboxId) return ALL_RIGHTS;
+  const guid = queries.mailboxById(mailboxId)?.guid ?? '';
+  const delegated = queries.access.isDelegate(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
+  const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
+  const given = keeping.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
+  return inOrder([delegated, keeping.granted.rightsOf(folderId, guid), ...given.map(({ rights }) => rights)].join(''));
 }

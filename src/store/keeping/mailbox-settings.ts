@@ -1,20 +1,17 @@
 /** What is set for the mailboxes of a mounted storage group. */
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder } from '../mail-store.ts';
-import {
-  ALL_RIGHTS,
-  ANYONE,
-  type Annotation,
-  type AnnotationChange,
-  type AnnotationPlace,
-  DELEGATE_RIGHTS,
-  type FolderRights,
-  type MailboxLimits,
-  type MailboxQuota,
-  type MailboxSettings,
+import type {
+  Annotation,
+  AnnotationChange,
+  AnnotationPlace,
+  FolderRights,
+  MailboxLimits,
+  MailboxQuota,
+  MailboxSettings,
 } from '../mailbox-keeping.ts';
 import { quotaOf } from '../messages/room.ts';
-import { activeRights, inactiveRights, inOrder, planRights, removalOf, rightsHeldBy } from './folder-rights.ts';
+import { activeRights, inactiveRights, planRights, removalOf, rightsHeldBy, rightsOf } from './folder-rights.ts';
 import { planAnnotations, planLimits } from './plan-keeping.ts';
 import { planMailboxSettings } from './setting-rows.ts';
 
@@ -72,16 +69,7 @@ export class StoredSettings implements MailboxSettings {
   }
 
   rightsOf(folderId: number, mailboxId: number, isAnyone = true): string {
-    const { keeping, queries } = this.#port.present();
-    const ownerId = queries.folderById(folderId)?.mailboxId;
-    if (ownerId === mailboxId) return ALL_RIGHTS;
-    const guid = queries.mailboxById(mailboxId)?.guid ?? '';
-    const delegated = queries.access.isDelegate(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
-    const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
-    const given = keeping.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
-    return inOrder(
-      [delegated, keeping.granted.rightsOf(folderId, guid), ...given.map(({ rights }) => rights)].join(''),
-    );
+    return rightsOf(this.#port.present(), folderId, mailboxId, isAnyone);
   }
 
   setRights(folderId: number, rights: FolderRights): Promise<void> {

@@ -39,7 +39,8 @@ export class LastChanges {
   #mailboxesOf(fact: Fact): readonly (number | undefined)[] {
     switch (fact.type) {
       case 'MessageDelivered':
-        return fact.targets.map(({ mailboxId }) => mailboxId);
+        // A script can file into a folder of another mailbox than the recipient's.
+        return fact.targets.map(({ folderId }) => this.#mailboxOf(folderId));
       case 'MessagesAppended':
       case 'MessagesSaved':
       case 'MessagesImported':

@@ -11,14 +11,14 @@ import type { Queries } from '../queries.ts';
 
 export interface AccessChange {
   /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */
-  readonly kind: 'password' | 'app-password' | 'passkey' | 'forwarding' | 'computed' | 'large';
+  readonly kind: 'password' | 'app-password' | 'passkey' | 'forwarding' | 'notification' | 'computed' | 'large';
   /** The name of the credential, or the target. Never a secret. */
   readonly detail: string;
 }
 
-const MAY_REDIRECT = /redirect|:global/i;
-/** Scripts without these words neither redirect nor assign a target. */
-const MAY_CHANGE_TARGET = /redirect|\bset\b/i;
+const MAY_REDIRECT = /redirect|notify|:global/i;
+/** Scripts without these words neither redirect, notify nor assign a target. */
+const MAY_CHANGE_TARGET = /redirect|\bnotify|\bset\b/i;
 
 /** `queries` shows the state before the fact. `global` are the organisation's scripts, which a user's may include. */
 export function accessChangesOf(queries: Queries, fact: Fact, global: ScriptSet): readonly AccessChange[] {
@@ -85,9 +85,10 @@ function isTooLarge(scripts: ScriptSet): boolean {
 function redirectsOf(personal: ScriptSet, global: ScriptSet): ReadonlyMap<string, AccessChange> {
   const found = new Map<string, AccessChange>();
   const sets = { personal, global };
-  for (const { kind, target } of [...outgoingActions(sets, 'personal'), ...includedActions(sets)]) {
+  for (const { kind, target, isNotification } of [...outgoingActions(sets, 'personal'), ...includedActions(sets)]) {
     if (kind === 'computed') found.set(target, { kind, detail: target });
-    if (kind === 'redirect') found.set(canonicalAddress(target), { kind: 'forwarding', detail: target });
+    const change = { kind: isNotification ? 'notification' : 'forwarding', detail: target } as const;
+    if (kind === 'redirect') found.set(`${change.kind} ${canonicalAddress(target)}`, change);
   }
   return found;
 }

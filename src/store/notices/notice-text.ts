@@ -20,6 +20,7 @@ const SUBJECTS = {
   'app-password': 'An app password was added to your account',
   passkey: 'A passkey was added to your account',
   forwarding: 'Your mail is forwarded to a new address',
+  notification: 'A new address is notified of your mail',
   computed: 'Your mail is forwarded to a new address',
   large: 'Your mail may be forwarded to a new address',
 };
@@ -61,6 +62,7 @@ function sentenceOf({ kind, detail }: AccessChange): string {
   const text = oneLine(detail);
   if (kind === 'password') return 'A new password was set.';
   if (kind === 'forwarding') return `New mail can be forwarded to <${text}>.`;
+  if (kind === 'notification') return `Notifications of new mail, which can quote it, can be sent to <${text}>.`;
   if (kind === 'large') return 'Your rules were changed. They can forward mail, and are too large to list the targets.';
   if (kind === 'computed') return `A rule can forward new mail to an address that it computes: ${text}`;
   return `${kind === 'passkey' ? 'A passkey' : 'An app password'} named ${JSON.stringify(text)} was added.`;

@@ -22,7 +22,7 @@ function notices(world: World): readonly string[] {
 function scriptsOf(world: World) {
   const change = (next: Parameters<World['store']['scripts']['change']>[1]) =>
     world.store.scripts.change(idOf(world, ANNA), next, 'managesieve');
-  const required = 'require ["include", "variables", "copy"];';
+  const required = 'require ["include", "variables", "copy", "enotify"];';
   return {
     change,
     put: (name: string, text: string) => change((all) => withScript(all, name, `${required} ${text}`)),
@@ -50,6 +50,15 @@ test('owner notices: a rule that discards, a forwarding and a full mailbox: the 
   ])
     assert.ok(text.includes(part), part);
   assert.ok(!text.includes(password) && !text.includes(hash));
+});
+
+test('owner notices: a notification, and then a redirect to the same address: each is reported', async () => {
+  const world = await rulesWorld({});
+  const { put, activate } = scriptsOf(world);
+  await put('main', 'notify "mailto:one@far.test";');
+  await activate('main');
+  await put('main', 'redirect "one@far.test";');
+  assert.match(notices(world).join(), /Notifications .* <one@far.test>.*forwarded to <one@far.test>/s);
 });
 
 test('owner notices: scripts: each target is reported when it becomes active, also through includes and variables', async () => {

@@ -3,7 +3,6 @@
  * or wants bytes of a large message, is put off: it runs in turns between two plans, and the next one finds its result.
  */
 import { crc32 } from '../../base/checksum.ts';
-import { normaliseMailboxName } from '../../mail/mailbox-name.ts';
 import { decodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Actions, KEEP } from '../../mail/sieve/actions.ts';
 import { Budget } from '../../mail/sieve/budget.ts';
@@ -13,11 +12,12 @@ import { ScriptError } from '../../mail/sieve/script-error.ts';
 import type { Circumstances } from '../../mail/sieve/script-run.ts';
 import { type Reading, TestedMessage } from '../../mail/sieve/tested-message.ts';
 import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
+import { DEFAULT_TAG_SEPARATOR } from '../../mail/transit/recipient-names.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import type { Folder } from '../mail-store.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import type { Present } from '../messages/plan-folders.ts';
 import { noteOfMark } from './marks.ts';
+import { ScriptFolders } from './script-folders.ts';
 import type { StoredScripts } from './scripts.ts';
 
 /** One mailbox that gets the message. */
@@ -41,18 +41,18 @@ export class DeliveryScripts {
   readonly #port: ChangePort;
   readonly #scripts: StoredScripts;
   readonly #delivery: Delivery;
-  readonly #tagSeparator: string;
+  readonly #site: MailSite;
   readonly #message: TestedMessage;
   readonly #budget = new Budget();
   readonly #verdicts = new Map<number, Verdict>();
   readonly #putOff = new Map<number, Arrival>();
   #about: Answered | undefined;
 
-  constructor(port: ChangePort, scripts: StoredScripts, delivery: Delivery, tagSeparator: string) {
+  constructor(port: ChangePort, scripts: StoredScripts, delivery: Delivery, site: MailSite) {
     this.#port = port;
     this.#scripts = scripts;
     this.#delivery = delivery;
-    this.#tagSeparator = tagSeparator;
+    this.#site = site;
     const root = () => decodeStructure(delivery.structure).root;
     this.#message = new TestedMessage({ bytes: delivery.bytes, sizeBytes: sizeOf(delivery), root });
   }
@@ -140,14 +140,17 @@ export class DeliveryScripts {
       head,
       sender,
       recipient: name,
-      tagSeparator: this.#tagSeparator,
+      tagSeparator: this.#site.tagSeparator ?? DEFAULT_TAG_SEPARATOR,
       nowMs: present.wallMs,
       budget: this.#budget,
       script: (location, wanted) =>
         asked(STEPS_FOR_A_QUERY, () => this.#scripts.parsed(location === 'global' ? ALL_MAILBOXES : mailboxId, wanted)),
       specialUseOf: (folderName) => {
-        const folder = asked(STEPS_FOR_A_QUERY, () => folderCalled(present, mailboxId, folderName));
-        return folder && (folder.specialUse ?? '');
+        const folder = asked(STEPS_FOR_A_QUERY, () =>
+          new ScriptFolders(present, this.#site, mailboxId).find(folderName),
+        );
+        // As in LIST, a shared folder has no special use.
+        return folder && (folder.mailboxId === mailboxId ? (folder.specialUse ?? '') : '');
       },
       hasSpecialUse: (use) => {
         uses ??= new Set(present.queries.folders(mailboxId).map(({ specialUse }) => specialUse?.toLowerCase()));
@@ -171,9 +174,4 @@ const STEPS_FOR_A_QUERY = 500;
 /** Of the mark of an id that was seen: an attempt that comes again is no duplicate of itself. */
 export function noteOfDelivery(deliveryId: Buffer): number {
   return crc32(deliveryId);
-}
-
-export function folderCalled({ queries }: Present, mailboxId: number, name: string): Folder | undefined {
-  const normal = normaliseMailboxName(name);
-  return normal === undefined ? undefined : queries.folderByName(mailboxId, normal);
 }

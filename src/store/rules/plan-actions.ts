@@ -7,7 +7,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { parseFlag } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
-import { INBOX } from '../../mail/mailbox-name.ts';
+import { INBOX, isOthers } from '../../mail/mailbox-name.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import {
@@ -15,11 +15,14 @@ import {
   type Filing,
   joinActions,
   KEEP,
+  type Notification,
   type Rejection,
   type Vacation,
 } from '../../mail/sieve/actions.ts';
 import {
   type Answerer,
+  isAutoSubmitted,
+  printNotification,
   printRejection,
   printVacation,
   type ReplyStamp,
@@ -28,21 +31,26 @@ import {
 } from '../../mail/sieve/replies.ts';
 import { ScriptError, shown } from '../../mail/sieve/script-error.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
-import { decodeTrace, responseTrace } from '../../mail/transit/delivery-trace.ts';
+import { decodeTrace, encodeTrace, responseTrace } from '../../mail/transit/delivery-trace.ts';
 import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import { isInSite, type MailSite } from '../../mail/transit/site.ts';
 import { DELIVERY_MEMORY_MS, MAX_REDIRECT_HOPS } from '../limits.ts';
-import type { Folder, Mailbox } from '../mail-store.ts';
+import type { FlagMask, Folder, Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { hasRoom, quotaOf } from '../messages/room.ts';
-import { whyNotOut } from '../outbox/plan-outgoing.ts';
-import { folderCalled, noteOfDelivery, type Verdict } from './delivery-scripts.ts';
+import { type Leaving, whyNotOut } from '../outbox/plan-outgoing.ts';
+import { nameOfFolder } from '../sharing/other-users.ts';
+import { settableFlags } from '../sharing/rights.ts';
+import { noteOfDelivery, type Verdict } from './delivery-scripts.ts';
 import { type MarkName, newMark, noteOfMark } from './marks.ts';
 import type { Mark } from './rule-facts.ts';
+import { ScriptFolders } from './script-folders.ts';
 import type { StoredScripts } from './scripts.ts';
 
 export interface Filed {
   readonly folder: Folder;
+  /** As the recipient's folder list has it. */
+  readonly name: string;
   readonly flags: number;
   readonly keywords: readonly string[];
 }
@@ -61,6 +69,7 @@ export interface Fate {
   readonly marks: readonly Mark[];
   /** An absence note, or the notice of a rejection. */
   readonly reply?: Delivery | undefined;
+  readonly notifications?: readonly Leaving[];
   readonly rejection?: Rejection | undefined;
   /** For the tracking log. */
   readonly notes: readonly string[];
@@ -97,7 +106,7 @@ export interface Surroundings {
 }
 
 export function unruledFate(folder: Folder): Fate {
-  return { filed: [{ folder, flags: 0, keywords: [] }], redirects: [], marks: [], notes: [] };
+  return { filed: [{ folder, name: folder.name, flags: 0, keywords: [] }], redirects: [], marks: [], notes: [] };
 }
 
 /** A script whose actions cannot all be carried out has failed. The other one still counts. */
@@ -169,6 +178,7 @@ class ActionPlan {
   readonly #landing: Landing;
   readonly #verdict: Verdict;
   readonly #mailboxId: number;
+  readonly #folders: ScriptFolders;
   readonly #marks: Mark[] = [];
   /** The mailbox keeps no copy, because an administrator forwards the message. */
   readonly #onlyForwards: boolean;
@@ -180,6 +190,7 @@ class ActionPlan {
     this.#landing = landing;
     this.#verdict = verdict;
     this.#mailboxId = landing.mailbox.id;
+    this.#folders = new ScriptFolders(surroundings.present, surroundings.site, landing.mailbox.id);
   }
 
   /** Problem('ScriptInvalid') */
@@ -201,6 +212,7 @@ class ActionPlan {
       ownRedirects,
       marks: this.#marks,
       reply,
+      notifications: this.#notifications(actions, this.#landing.room.replies - (reply === undefined ? 0 : 1)),
       rejection,
       notes: this.#notes,
     };
@@ -209,29 +221,38 @@ class ActionPlan {
   #filed({ keep, filings }: Actions): readonly Filed[] {
     const byFolder = new Map<number, Filed>();
     const add = (folder: Folder | undefined, flags: readonly string[]): void => {
-      if (folder !== undefined) byFolder.set(folder.id, { folder, ...storedFlags(flags) });
+      if (folder === undefined) return;
+      const name = nameOfFolder(this.#present.queries, this.#mailboxId, folder);
+      const allowed = settableFlags(this.#folders.rightsIn(folder));
+      byFolder.set(folder.id, { folder, name, ...storedFlags(flags, allowed) });
     };
     for (const filing of filings) add(this.#folderFor(filing), filing.flags);
     if (keep !== undefined) add(this.#landing.folder, keep);
-    const growth = { messages: byFolder.size, sizeBytes: byFolder.size * this.#landing.sizeBytes };
-    if (byFolder.size > 1 && !hasRoom(quotaOf(this.#present, this.#mailboxId), growth))
-      throw new ScriptError(`the mailbox has no room for ${byFolder.size} copies`);
+    for (const [ownerId, copies] of Map.groupBy(byFolder.values(), ({ folder }) => folder.mailboxId))
+      this.#checkRoom(ownerId, copies);
     return [...byFolder.values()];
+  }
+
+  /** The delivery itself has checked the room for one copy in the recipient's mailbox. */
+  #checkRoom(ownerId: number, copies: readonly Filed[]): void {
+    const [isOwn, messages] = [ownerId === this.#mailboxId, copies.length];
+    if (isOwn && messages === 1) return;
+    if (hasRoom(quotaOf(this.#present, ownerId), { messages, sizeBytes: messages * this.#landing.sizeBytes })) return;
+    if (isOwn) throw new ScriptError(`the mailbox has no room for ${messages} copies`);
+    throw new ScriptError(`the mailbox of the folder ${shown(copies[0]?.name ?? '')} is full`);
   }
 
   /** Undefined while it is still to be created. */
   #folderFor(filing: Filing): Folder | undefined {
     const use = filing.specialUse?.toLowerCase();
     const all = use === undefined ? [] : this.#present.queries.folders(this.#mailboxId);
-    const folder =
-      all.find(({ specialUse }) => specialUse?.toLowerCase() === use) ??
-      folderCalled(this.#present, this.#mailboxId, filing.folder);
+    const folder = all.find(({ specialUse }) => specialUse?.toLowerCase() === use) ?? this.#folders.find(filing.folder);
     if (folder !== undefined && folder.uidNext < MAX_UID) return folder;
     if (folder !== undefined) throw new ScriptError(`the folder ${shown(folder.name)} is full: its UIDs are used up`);
     if (filing.creates && this.#surroundings.willCreate(this.#mailboxId, filing)) return undefined;
-    throw new ScriptError(
-      `the folder ${shown(filing.folder)} ${filing.creates ? 'cannot be created' : 'does not exist'}`,
-    );
+    const state = filing.creates ? 'cannot be created' : 'does not exist';
+    const orRights = isOthers(filing.folder) ? ', or you may not add messages to it' : '';
+    throw new ScriptError(`the folder ${shown(filing.folder)} ${state}${orRights}`);
   }
 
   /** A lock withholds the user's redirects if one of them is external. The organisation's continue. */
@@ -264,9 +285,7 @@ class ActionPlan {
   #whyWithheld(addresses: readonly string[]): string | undefined {
     const { isJunk, hops, room, sizeBytes } = this.#landing;
     if (isJunk) return SPAM;
-    const own = new Set(this.#answerer().addresses.map(canonicalAddress));
-    const wasHere = this.#verdict.about.fields.written('delivered-to').some((each) => own.has(canonicalAddress(each)));
-    if (wasHere || hops >= MAX_REDIRECT_HOPS) return LOOP;
+    if (this.#wasHere() || hops >= MAX_REDIRECT_HOPS) return LOOP;
     return addresses.length > room.redirects || whyNotOut(this.#present, sizeBytes) ? NO_ROOM : undefined;
   }
 
@@ -304,23 +323,73 @@ class ActionPlan {
     return this.#landing.room.replies <= 0 || whyNotOut(this.#present, 0) ? NO_ROOM : undefined;
   }
 
-  /** Its id follows from the delivery and the mailbox, so another attempt finds it in the outbox. */
   #reply(print: (stamp: ReplyStamp) => Buffer): Delivery {
-    const { deliveryId: original, acceptedMs, sender, trace } = this.#surroundings.delivery;
-    const about = Buffer.from(`reply\n${this.#landing.mailbox.guid}`);
+    const { sender, trace } = this.#surroundings.delivery;
+    const recipients = [referenceOrAddress(sender, decodeTrace(trace).senderGuid)];
+    return { ...this.#written('reply', print), recipients, trace: responseTrace(decodeTrace(trace)) };
+  }
+
+  /** A notification that may not be sent is only noted: the script's other actions do not depend on it. */
+  #notifications({ notifications, rejection }: Actions, room: number): readonly Leaving[] {
+    if (notifications.length === 0) return [];
+    const why = rejection === undefined ? this.#whyNoNotifications(notifications.length, room) : 'it was rejected';
+    if (why !== undefined) return this.#leftOut(`no notification: ${why}`) ?? [];
+    return notifications.flatMap((notification) => this.#notification(notification) ?? []);
+  }
+
+  #whyNoNotifications(count: number, room: number): string | undefined {
+    const { isJunk, isKeeper, hops } = this.#landing;
+    if (isJunk) return SPAM;
+    // RFC 5436 2.7. Every notification has this field, so none causes another.
+    if (isAutoSubmitted(this.#verdict.about.fields)) return 'it was sent automatically';
+    if (isKeeper || this.#wasHere() || hops >= MAX_REDIRECT_HOPS) return LOOP;
+    return count > room || whyNotOut(this.#present, 0) ? NO_ROOM : undefined;
+  }
+
+  #notification(wanted: Notification): Leaving | undefined {
+    const { organisation, about } = this.#verdict;
+    const isOwners = typeof organisation === 'string' || !organisation.notifications.includes(wanted);
+    const isAllowed = (address: string): boolean => {
+      const why = this.#whyNotNotified(address, isOwners);
+      this.#notes.push(why === undefined ? 'a notification was queued' : `no notification: ${why}`);
+      return why === undefined;
+    };
+    const notification = { ...wanted, to: wanted.to.filter(isAllowed), cc: wanted.cc.filter(isAllowed) };
+    const recipients = [...notification.to, ...notification.cc];
+    if (recipients.length === 0) return undefined;
+    const purpose = ['notification', isOwners, ...wanted.to, ...wanted.cc].join('\n');
+    const written = this.#written(purpose, (stamp) => printNotification(about, this.#answerer(), notification, stamp));
+    // As a redirect, its external recipients count for whoever submitted the message (mailbox/held-mail.ts).
+    const { submitter } = decodeTrace(this.#surroundings.delivery.trace);
+    const trace = encodeTrace({ received: '', names: new Map(), submitter, redirects: this.#landing.hops + 1 });
+    const held = isOwners ? recipients.filter((address) => !this.#isOurs(address)) : [];
+    return {
+      delivery: { ...written, recipients, trace },
+      originalId: written.deliveryId,
+      ruleOwners: new Map(held.map((address) => [address, this.#landing.mailbox.guid])),
+    };
+  }
+
+  #whyNotNotified(address: string, isOwners: boolean): string | undefined {
+    if (this.#isOurs(address)) return undefined;
+    if (isOwners && this.#isLocked()) return LOCKED;
+    if (isOwners && !this.#surroundings.scripts.redirectsOutside(this.#mailboxId))
+      return `an administrator has forbidden redirects to other domains, such as ${shown(address)}`;
+    return this.#isReachable(address) ? undefined : `no send connector takes mail for ${shown(address)}`;
+  }
+
+  /** Its id follows from the delivery, the purpose and the mailbox, so another attempt finds it in the outbox. */
+  #written(purpose: string, print: (stamp: ReplyStamp) => Buffer): Omit<Delivery, 'recipients' | 'trace'> {
+    const { deliveryId: original, acceptedMs } = this.#surroundings.delivery;
+    const about = Buffer.from(`${purpose}\n${this.#landing.mailbox.guid}`);
     const deliveryId = sha256(original, about).subarray(0, deliveryLimits.idBytes);
     const bytes = print({ id: deliveryId.toString('hex'), nowMs: this.#present.wallMs });
-    const structure = encodeStructure(parseMessage(bytes));
-    const recipients = [referenceOrAddress(sender, decodeTrace(trace).senderGuid)];
-    return {
-      deliveryId,
-      acceptedMs,
-      sender: '',
-      recipients,
-      trace: responseTrace(decodeTrace(trace)),
-      bytes,
-      structure,
-    };
+    return { deliveryId, acceptedMs, sender: '', bytes, structure: encodeStructure(parseMessage(bytes)) };
+  }
+
+  #wasHere(): boolean {
+    const own = new Set(this.#answerer().addresses.map(canonicalAddress));
+    return this.#verdict.about.fields.written('delivered-to').some((each) => own.has(canonicalAddress(each)));
   }
 
   #answerer(): Answerer {
@@ -365,10 +434,11 @@ const LOCKED = 'the account is locked';
 const LOOP = 'it has been here before, or has been redirected too often';
 const NO_ROOM = 'too much mail is waiting to leave';
 
-function storedFlags(names: readonly string[]): Omit<Filed, 'folder'> {
+/** Flags that the user may not set in the folder are left out, as in APPEND (RFC 4314 4). */
+function storedFlags(names: readonly string[], allowed: FlagMask): Pick<Filed, 'flags' | 'keywords'> {
   const parsed = names.flatMap((name) => parseFlag(name) ?? []);
   return {
-    flags: parsed.reduce((bits, flag) => bits | (flag.kind === 'system' ? flag.bit : 0), 0),
-    keywords: parsed.flatMap((flag) => (flag.kind === 'keyword' ? flag.keyword : [])),
+    flags: allowed.flags & parsed.reduce((bits, flag) => bits | (flag.kind === 'system' ? flag.bit : 0), 0),
+    keywords: parsed.flatMap((flag) => (flag.kind === 'keyword' && allowed.keywords ? flag.keyword : [])),
   };
 }

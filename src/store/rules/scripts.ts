@@ -7,7 +7,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseScript } from '../../mail/sieve/parse.ts';
 import type { Script } from '../../mail/sieve/script.ts';
-import { findScript, type NamedScript, type ScriptSet } from '../../mail/sieve/script-set.ts';
+import { checkExtensions, findScript, type NamedScript, type ScriptSet } from '../../mail/sieve/script-set.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { connectorFor, type SendConnector } from '../../mail/transit/send-connector.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -72,7 +72,10 @@ export class StoredScripts implements Scripts {
 
   change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void> {
     return this.#record((present) => {
-      const wanted = next(this.of(ownerId)).toSorted((one, other) => (one.name < other.name ? -1 : 1));
+      const before = this.of(ownerId);
+      const wanted = next(before).toSorted((one, other) => (one.name < other.name ? -1 : 1));
+      for (const { text } of wanted)
+        if (!before.some((each) => each.text === text)) checkExtensions(text, present.formatLevel);
       if (ownerId === ALL_MAILBOXES) return planSetting(present, SCRIPTS_SETTING, Buffer.from(JSON.stringify(wanted)));
       quotaOf(present, ownerId); // Problem('MailboxNotFound')
       return planScripts(present, ownerId, wanted);

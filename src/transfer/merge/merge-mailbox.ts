@@ -144,7 +144,10 @@ export class MailboxMerger<M extends SourceMessage> {
   /** What the mailbox is subscribed to beside stays. */
   async #subscribe(): Promise<void> {
     const [address, { targetFolder }] = [nameInRequests(this.#target), this.#target];
-    const folderNames = this.#source.subscriptions.map((folderName) => folderOf({ folderName }, targetFolder));
+    // A subscription below Other Users means a shared folder, so it keeps its name.
+    const folderNames = this.#source.subscriptions.map((folderName) =>
+      targetFolder === null ? folderName : folderOf({ folderName }, targetFolder),
+    );
     for (let first = 0; first < folderNames.length; first += directoryLimits.maxSubscriptionsPerQuestion) {
       const some = folderNames.slice(first, first + directoryLimits.maxSubscriptionsPerQuestion);
       await call(this.#port, messageMethods.subscribe, { address, folderNames: some });

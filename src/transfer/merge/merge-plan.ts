@@ -3,6 +3,8 @@
  * internal date; flags may have changed since and stay as they are in the mailbox. A message that was moved since the
  * backup is not missing; of one that the backup has in two folders and the mailbox in one of them, the other one is.
  */
+import { privateFolderName } from '../../mail/mailbox-name.ts';
+
 export interface HeldMessage {
   readonly folderName: string;
   readonly sizeBytes: number;
@@ -34,7 +36,7 @@ export function missingMessages<M extends HeldMessage>(
 
 /** The folder of the mailbox that a message of the backup belongs into. */
 export function folderOf({ folderName }: Pick<HeldMessage, 'folderName'>, targetFolder: string | null): string {
-  return targetFolder === null ? folderName : `${targetFolder}/${folderName}`;
+  return privateFolderName(targetFolder === null ? folderName : `${targetFolder}/${folderName}`);
 }
 
 /** Whole seconds: IMAP and files know no others, and whatever was exported is to be known again. */

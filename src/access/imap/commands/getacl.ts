@@ -1,6 +1,7 @@
 /** GETACL, LISTRIGHTS and MYRIGHTS (RFC 4314 3.3 to 3.5). */
-import { hasAny } from '../../../mailbox/account/rights.ts';
+
 import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
+import { hasAny } from '../../../store/sharing/rights.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';

@@ -1,5 +1,5 @@
 /** NAMESPACE (RFC 2342): one's own folders, and those of other users. */
-import { OTHER_USERS } from '../../../mailbox/account/other-users.ts';
+import { OTHER_USERS } from '../../../mail/mailbox-name.ts';
 import { defineCommand, nothing } from '../command.ts';
 import { untagged } from '../wire/print.ts';
 

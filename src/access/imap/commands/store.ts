@@ -5,8 +5,8 @@
 import { ALL_FLAGS } from '../../../mail/flags.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
-import { notPermitted } from '../../../mailbox/account/rights.ts';
 import type { FlagChange, FlagMask, MessageRow } from '../../../store/mail-store.ts';
+import { notPermitted } from '../../../store/sharing/rights.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
 import { refuseReadOnly } from '../read-only.ts';

@@ -1,9 +1,9 @@
 /** An account's folders at one moment, as far as NOTIFY tells of them. What differs between two of these is told. */
 import { crc32, sha256 } from '../../../base/checksum.ts';
+import { isOthers } from '../../../mail/mailbox-name.ts';
 import type { Account } from '../../../mailbox/account/account.ts';
 import { type ListedFolder, listFolders } from '../../../mailbox/account/folder-list.ts';
 import type { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
-import { isOthers } from '../../../mailbox/account/other-users.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { notifyLimits } from '../../limits.ts';
 import { type Events, eventsFor, isWished, type Wishes } from './wishes.ts';

@@ -30,6 +30,7 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Forwarding: ({ mailbox }) => `Set-Mailbox ${mailbox} -ForwardingAddress none`,
   UserForwarding: revoke,
   Redirect: revoke,
+  Notification: revoke,
   AutoReply: revoke,
   Script: revoke,
   OrganizationRedirect: () => 'Set-SieveScript',

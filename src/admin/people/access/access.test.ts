@@ -11,7 +11,7 @@ import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 
 const [ANNA, BO, INFO, BOSS] = ['anna@own.test', 'bo@own.test', 'info@own.test', 'boss@rival.test'];
-const REQUIRE = 'require ["include", "variables", "vacation"];';
+const REQUIRE = 'require ["include", "variables", "vacation", "enotify"];';
 /** The store's ids for the organisation and for the grantee `anyone`. */
 const [ALL_MAILBOXES, ANYONE] = [0, 0];
 const DENIED = { code: 'PermissionDenied' };
@@ -94,6 +94,16 @@ const KEPT = [
   'DelegatedRule spy@far.test',
   'MemberOf team@own.test',
 ];
+
+test('mailbox access: notifications: are listed, warned of and revoked like redirects', async () => {
+  const { script, access, desk, warningsOf } = await story();
+  await script(ANNA, 'mine', `notify "mailto:${BO}?cc=thief%40far.test"; notify "mailto:$\{to}";`, true);
+  const external = ['Notification thief@far.test', `Notification "mailto:$\{to}"`];
+  assert.deepEqual(await access(), external);
+  assert.match(await warningsOf('Set-Mailbox', { Identity: ANNA, Password: 'y' }), /notifications to thief@far.test/);
+  const revoked = brief(await desk('Revoke-MailboxAccess', { Identity: ANNA }));
+  assert.deepEqual([revoked, await access()], [[...external, `Notification ${BO}`, 'Script mine'], []]);
+});
 
 test("mailbox access: a compromised account: everything is listed, and a revocation ends exactly the user's part", async () => {
   const { desk, access, first, mailbox, as } = await compromised();

@@ -25,6 +25,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   Forwarding: (mailbox, names) => `an administrator's forwarding still sends mail for ${mailbox} to ${names}`,
   UserForwarding: (mailbox, names) => `the user's own forwarding still sends mail for ${mailbox} to ${names}`,
   Redirect: (mailbox, names) => `rules of ${mailbox} still redirect mail to ${names}`,
+  Notification: (mailbox, names) => `rules of ${mailbox} still send notifications to ${names}`,
   AutoReply: (mailbox) => `the automatic replies of ${mailbox} stay on`,
   Script: (mailbox, names) => `the rules of ${mailbox} still run (script ${names})`,
   CanOpenFolder: (mailbox) => `the user could share folders of ${mailbox}. Get-MailboxAccess shows who can read them`,
@@ -38,7 +39,7 @@ const suspensions = {
 };
 
 const credentials: readonly AccessType[] = ['AppPassword', 'Passkey'];
-const userForwardings: readonly AccessType[] = ['UserForwarding', 'Redirect'];
+const userForwardings: readonly AccessType[] = ['UserForwarding', 'Redirect', 'Notification'];
 const rules: readonly AccessType[] = [...userForwardings, 'AutoReply'];
 const setByUser: readonly AccessType[] = [
   ...credentials,

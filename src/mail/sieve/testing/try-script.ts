@@ -37,13 +37,17 @@ export function tryScript(
 }
 
 /** A line for each action, in no order that a script could choose. */
-export function actionLines({ keep, filings, redirects, vacation, rejection }: Actions): readonly string[] {
+export function actionLines(actions: Actions): readonly string[] {
+  const { keep, filings, redirects, notifications, vacation, rejection } = actions;
   const stored = (folder: string, flags: readonly string[]): string =>
     ['store', folder, ...flags.map((flag) => flag.toLowerCase()).sort()].join(' ');
   return [
     ...filings.map(({ folder, flags }) => stored(folder, flags)),
     ...(keep === undefined ? [] : [stored('INBOX', keep)]),
     ...redirects.map((address) => `redirect ${address}`),
+    ...notifications.map(({ importance, message, subject, to, cc }) =>
+      ['notify', importance, message ?? subject ?? '-', ...to, ...cc].join(' '),
+    ),
     ...(vacation === undefined ? [] : [`vacation ${vacation.seconds}`]),
     ...(rejection === undefined ? [] : [`reject ${rejection.reason}`]),
   ].sort();

@@ -84,6 +84,14 @@ export const TESTS: readonly (readonly [string, boolean])[] = [
   ['mailboxexists ["INBOX", "None"]', false],
   ['specialuse_exists "\\\\Archive"', false],
   ['duplicate :header "x-none"', false],
+  ['valid_notify_method ["mailto:a@b.test", "MAILTO:a@b.test?subject=a%20b&x-y=z"]', true],
+  ['valid_notify_method ["mailto:a@b.test", "xmpp:a@b.test"]', false],
+  ['valid_notify_method "mailto:a@b.test?subject=a b"', false],
+  ['valid_notify_method "mailto:a%0D%0Ab@b.test"', false],
+  ['notify_method_capability "mailto:a@b.test" "Online" "maybe"', true],
+  ['notify_method_capability "mailto:a@b.test" "online" ["yes", "no"]', false],
+  ['notify_method_capability :matches "tel:1" "online" "*"', false],
+  ['notify_method_capability :count "eq" "mailto:a@b.test" "other" "0"', false],
 ];
 
 /** Each with its actions on MESSAGE. */
@@ -96,12 +104,29 @@ export const SCRIPTS: readonly (readonly [string, ...string[]])[] = [
   ['vacation :days 1 text:\nAway\n..\n.\n;', 'store INBOX', 'vacation 86400'],
   ['vacation :seconds 90 :addresses ["a@b.test"] :handle "h" "Away";', 'store INBOX', 'vacation 90'],
   ['reject "No";', 'reject No'],
+  ['notify "mailto:a@b.test";', 'notify 2 - a@b.test', 'store INBOX'],
+  [
+    'notify :importance "1" :options ["a=b"] :from "me@b.test" :message "Look" "mailto:a@b.test?subject=x"; discard;',
+    'notify 1 Look a@b.test',
+  ],
+  [
+    'notify "mailto:a@b.test%2Cb@b.test?cc=c@b.test&bcc=d@b.test&subject=x%20y"; notify "mailto:e@b.test?to=a@b.test"; discard;',
+    'notify 2 - e@b.test',
+    'notify 2 x y a@b.test b@b.test c@b.test',
+  ],
+  [`set :encodeurl :upper "a" "ü &/=~-_'a"; fileinto "\${a}";`, 'store %C3%BC%20%26%2F%3D~-_%27A'],
   [`if header :matches "subject" "[*] *e *" { fileinto "\${1}-\${2}"; }`, 'store news-Grüß'],
   [`if header :regex "x-score" "([0-9]+)(x)?\\\\.(5|5.)" { fileinto "\${1}-\${2}-\${3}"; }`, 'store 012--5'],
   [`set "A" "b"; set :upperfirst :lower "b" "xY\${a}"; fileinto "\${b}\${none}$\${a}\${a b}";`, `store Xyb$b\${a b}`],
   [`set :length "n" "Grüße"; set :quotewildcard "q" "a?"; fileinto "\${n}\${q}";`, 'store 5a\\?'],
   [`global "a"; set "global.a" "x"; fileinto "\${a}"; return; keep;`, 'store x'],
 ];
+
+/** Scripts in the draft before imap4flags, with their actions. */
+export const OLD_FLAG_SCRIPTS: readonly (readonly [string, ...string[]])[] = [
+  ['addflag "a"; mark; fileinto "x"; unmark; keep;', 'store INBOX a', 'store x \\flagged a'],
+  ['mark; setflag ["\\\\Seen", "b c"]; removeflag "B";', 'store INBOX \\seen c'],
+].map(([script, ...actions]) => [`require ["imapflags", "fileinto"]; ${script}`, ...actions]);
 
 /** Each with the line of its mistake, behind a first line that requires every extension. */
 export const MISTAKES: readonly (readonly [string, number])[] = [
@@ -115,6 +140,13 @@ export const MISTAKES: readonly (readonly [string, number])[] = [
   ['fileinto :quickly "a";', 2],
   ['keep "a";', 2],
   ['redirect "nobody";', 2],
+  ['notify "mailto:nobody";', 2],
+  ['notify "tel:1";', 2],
+  ['notify "mailto:a@b.test?body=%2";', 2],
+  ['notify :importance "4" "mailto:a@b.test";', 2],
+  ['notify :options "a" "mailto:a@b.test";', 2],
+  ['notify :from "nobody" "mailto:a@b.test";', 2],
+  ['mark;', 2],
   ['redirect "a@b.test, c@d.test";', 2],
   ['if header :is :contains "a" "b" { keep; }', 2],
   ['if header :comparator "i;none" "a" "b" { keep; }', 2],

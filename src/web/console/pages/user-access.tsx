@@ -20,6 +20,7 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   Forwarding: "Administrator's forwarding",
   UserForwarding: "User's forwarding",
   Redirect: 'Redirect by a rule',
+  Notification: 'Notification by a rule',
   AutoReply: 'Automatic replies',
   Script: 'Active rules',
   OrganizationRedirect: "Organisation's redirect",

@@ -2,10 +2,9 @@
  * Folders of other mailboxes of the storage group, by name (RFC 2342, "other users"): `Other Users/`, the address, `/`
  * and the folder's own name. A folder of one's own that is called so keeps its name and comes first.
  */
-import { HIERARCHY_SEPARATOR, writtenMailboxName } from '../../mail/mailbox-name.ts';
-import type { Folder, MailStore } from '../../store/mail-store.ts';
+import { HIERARCHY_SEPARATOR, isOthers, OTHER_USERS, writtenMailboxName } from '../../mail/mailbox-name.ts';
+import type { Folder, MailStore } from '../mail-store.ts';
 
-export const OTHER_USERS = 'Other Users';
 const PREFIX = OTHER_USERS + HIERARCHY_SEPARATOR;
 
 export interface FolderPlace {
@@ -15,7 +14,11 @@ export interface FolderPlace {
 }
 
 /** Where a name leads, whether or not a folder is there. Undefined when no folder may be called so, or nobody is. */
-export function placeOfName(store: MailStore, ownId: number, name: string): FolderPlace | undefined {
+export function placeOfName(
+  store: Pick<MailStore, 'folderByName' | 'mailboxByAddress'>,
+  ownId: number,
+  name: string,
+): FolderPlace | undefined {
   const written = writtenMailboxName(name);
   if (written === undefined) return undefined;
   if (!isOthers(written) || store.folderByName(ownId, written) !== undefined)
@@ -28,12 +31,7 @@ export function placeOfName(store: MailStore, ownId: number, name: string): Fold
 }
 
 /** As the owner of `ownId` calls the folder. */
-export function nameOfFolder(store: MailStore, ownId: number, folder: Folder): string {
+export function nameOfFolder(store: Pick<MailStore, 'mailboxById'>, ownId: number, folder: Folder): string {
   const mailbox = folder.mailboxId === ownId ? undefined : store.mailboxById(folder.mailboxId);
   return mailbox === undefined ? folder.name : `${PREFIX}${mailbox.address}${HIERARCHY_SEPARATOR}${folder.name}`;
-}
-
-/** Of a name that may be one. */
-export function isOthers(name: string): boolean {
-  return name === OTHER_USERS || name.startsWith(PREFIX);
 }

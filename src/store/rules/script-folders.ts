@@ -1,0 +1,67 @@
+/**
+ * The folders that a mailbox's scripts can file into: its own, and shared ones under the names that LIST gives them.
+ * The rights are those that an IMAP session of the mailbox has at the time of the delivery.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { areSeparated } from '../../mail/customers.ts';
+import { isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
+import { rightsOf } from '../keeping/folder-rights.ts';
+import type { Folder } from '../mail-store.ts';
+import { ALL_RIGHTS } from '../mailbox-keeping.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { type FolderPlace, placeOfName } from '../sharing/other-users.ts';
+import { hasAll } from '../sharing/rights.ts';
+
+export class ScriptFolders {
+  readonly #present: Present;
+  readonly #site: MailSite;
+  readonly #mailboxId: number;
+
+  constructor(present: Present, site: MailSite, mailboxId: number) {
+    this.#present = present;
+    this.#site = site;
+    this.#mailboxId = mailboxId;
+  }
+
+  /** A folder without the insert right looks like a missing one, so that a script cannot probe for it. */
+  find(name: string): Folder | undefined {
+    const place = this.#placeOf(name);
+    const folder = place && this.#folderAt(place);
+    return folder !== undefined && this.rightsIn(folder).includes('i') ? folder : undefined;
+  }
+
+  /** Where `:create` may create it. In another mailbox that takes the same rights as CREATE and APPEND. */
+  placeForNew(name: string): FolderPlace | undefined {
+    const place = this.#placeOf(name);
+    if (place === undefined || isOthers(place.name) || this.#folderAt(place) !== undefined) return undefined;
+    if (place.mailboxId === this.#mailboxId) return place;
+    const { queries } = this.#present;
+    const parent = parentNames(place.name)
+      .flatMap((each) => this.#folderAt({ ...place, name: each }) ?? [])
+      .at(-1);
+    const isAllowed =
+      parent === undefined
+        ? queries.access.isDelegate(place.mailboxId, queries.mailboxById(this.#mailboxId)?.guid ?? '')
+        : hasAll(this.rightsIn(parent), 'ik');
+    return isAllowed ? place : undefined;
+  }
+
+  rightsIn(folder: Folder): string {
+    if (folder.mailboxId === this.#mailboxId) return ALL_RIGHTS;
+    const addressOf = (id: number): string => this.#present.queries.mailboxById(id)?.address ?? '';
+    const administrators = this.#site.domainAdministrators?.() ?? {};
+    const isAnyone = !areSeparated(administrators, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
+    return rightsOf(this.#present, folder.id, this.#mailboxId, isAnyone);
+  }
+
+  #placeOf(name: string): FolderPlace | undefined {
+    const { queries, formatLevel } = this.#present;
+    const place = placeOfName(queries, this.#mailboxId, name);
+    return place?.mailboxId === this.#mailboxId || formatLevel >= neededLevel.sieveExtensions ? place : undefined;
+  }
+
+  #folderAt({ mailboxId, name }: FolderPlace): Folder | undefined {
+    return this.#present.queries.folderByName(mailboxId, normaliseMailboxName(name) ?? name);
+  }
+}
