@@ -52,6 +52,7 @@ test('tracking: a message to a mailbox and a forwarding: its whole way over the 
   });
   assert.match(String(of('SEND')?.['Detail']), /250/);
   await eventsAre(demo, { MessageId: '1@far.test' }, way);
+  await eventsAre(demo, { MessageSubject: 'grüße', Recipients: [HOME], EventId: 'SEND' }, [`SEND ${HOME}`]);
 
   await client.send({ sender: STRANGER, recipients: ['nobody@example.test'] }, message);
   const [refused] = await eventsAre(demo, { Sender: '@far.test', EventId: 'REJECT' }, ['REJECT nobody@example.test']);

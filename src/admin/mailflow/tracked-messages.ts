@@ -53,7 +53,7 @@ function partsOf({ sender, subject, messageId, recipients, kind, startMs, endMs 
   return [{ ...parts.at(-1), startMs, endMs }, ...parts.slice(0, -1)];
 }
 
-/** Whether the event of an attempt belongs to a domain administrator, only other hosts know. So he searches all kinds. */
+/** Only other hosts know whether an attempt concerns a domain administrator, so his search covers all kinds. */
 function searchOneEvent<E>({ search, confine }: TrackingLogs<E>, query: TrackingQuery): Promise<Found<E>> {
   return search(confine && query.kind !== undefined ? { ...query, kind: undefined, limit: MOST } : query);
 }

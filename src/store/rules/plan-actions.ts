@@ -214,7 +214,7 @@ class ActionPlan {
       reply,
       notifications: this.#notifications(actions, this.#landing.room.replies - (reply === undefined ? 0 : 1)),
       rejection,
-      notes: this.#notes,
+      notes: [...new Set(this.#notes)],
     };
   }
 
