@@ -84,6 +84,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
 /** Without its ports for IMAP the process ends. `onChange`: another port was opened or closed. */
 async function startFronts(parts: RoleParts, dataFolder: string, onChange: () => void) {
   const { config, clients, logger, copies, groups, certificate, loginsBy } = parts;
+  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const shared: Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> = {
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
@@ -91,12 +92,11 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
     network: copies,
     clock: machineClock,
     logger,
+    formatLevel: () => written().level,
     prepare: (server) => parts.proxied.before(server),
   };
-  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const imap = await startFront({
     ...shared,
-    formatLevel: () => written().level,
     protocol: imapProtocol,
     verify: loginsBy('IMAP'),
     listeners: [

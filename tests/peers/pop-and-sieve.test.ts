@@ -92,6 +92,13 @@ async function fetchmail(folder: string, number: number, options: string): Promi
 
 const asDelivered = (text: string): string => text.replaceAll('\r\n', '\n');
 
+test('ManageSieve: before the login, where webmail reads the capabilities: enotify is announced', async () => {
+  const socket = await LineSocket.open(demo.description.address, demo.description.ports.sieve, HANG_LIMIT_MS);
+  const lines = [await socket.readLine(), await socket.readLine(), await socket.readLine()];
+  socket.destroy();
+  assert.match(lines.join('\n'), / enotify .*\n"NOTIFY" "mailto"/s);
+});
+
 test('pop3: curl lists, reads and deletes, by STLS and inside TLS, at the moving address too', {
   skip: skipWithout(['curl']),
 }, async () => {
