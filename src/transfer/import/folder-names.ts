@@ -2,7 +2,13 @@
  * Which folder of a mailbox mail from a file belongs into. Programs call the same folders by many names; what was the
  * trash or the sent mail there is so here too.
  */
-import { decodeModifiedUtf7, INBOX, isAscii, normaliseMailboxName } from '../../mail/mailbox-name.ts';
+import {
+  decodeModifiedUtf7,
+  INBOX,
+  isAscii,
+  normaliseMailboxName,
+  privateFolderName,
+} from '../../mail/mailbox-name.ts';
 import { COMPANIONS, otherFormatOf } from './file-kinds.ts';
 import { specialFolder } from './special-folders.ts';
 
@@ -19,7 +25,7 @@ export function folderNameOf(levels: readonly string[]): string | undefined {
     .filter((level) => level !== '');
   const isOfGmail = GMAIL_LEVEL.test(clean[0] ?? '') && specialFolder(clean[1] ?? '') !== undefined;
   const [first = INBOX, ...rest] = isOfGmail ? clean.slice(1) : clean;
-  return normaliseMailboxName([specialFolder(first) ?? first, ...rest].join('/'));
+  return normaliseMailboxName(privateFolderName([specialFolder(first) ?? first, ...rest].join('/')));
 }
 
 /** Of a directory that is a Maildir or lies in one: `.Work.2019` of Maildir++, or one level as it is called. */
