@@ -130,8 +130,16 @@ groups:
           summary: 'Mail on {{ $labels.server }} has no recent backup'
           description: 'A storage group has neither a working archive nor a backup from the last 8 days.'
           runbook: docs/failures/no-backup.md
+      - alert: HoldfastEtcdSpace
+        expr: 'max by (check) (holdfast_check_failed{check=~"EtcdCompaction|EtcdSize"}) == 1'
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'etcd is filling up: {{ $labels.check }} fails'
+          description: 'When etcd reaches its quota, all mail stops.'
+          runbook: docs/failures/etcd-full.md
       - alert: HoldfastCheckFailed
-        expr: 'max by (server, check) (holdfast_check_failed{check!~"ArchiveLag|ArchiveDrill|Backup"}) == 1'
+        expr: 'max by (server, check) (holdfast_check_failed{check!~"ArchiveLag|ArchiveDrill|Backup|EtcdCompaction|EtcdSize"}) == 1'
         for: 30m
         labels: { severity: warning }
         annotations:

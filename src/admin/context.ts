@@ -8,6 +8,7 @@ import type { TurnTimes } from '../base/turns.ts';
 import type { Method } from '../base/wire/method.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { EtcdSettings } from '../cluster/etcd/etcd.ts';
+import type { EtcdSpaceReport } from '../cluster/etcd/etcd-space.ts';
 import type { LinkStatus } from '../cluster/heartbeat/heartbeats.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
 import type { OverloadReport } from '../cluster/ownership/overload-watch.ts';
@@ -222,6 +223,8 @@ export interface HostCondition {
   readonly configFaults?: readonly string[];
   /** Why this host cannot use etcd, where the register is there. */
   readonly etcdFault?: string;
+  /** Of the nodes that survey etcd. */
+  readonly etcdSpace?: EtcdSpaceReport | undefined;
   /** Of the service. Absent: an earlier version does not say it. */
   readonly turns?: TurnTimes;
   /** Why it does not have an address of a server that it should have, or not alone (Set-ClusteredMailboxServer). */

@@ -157,7 +157,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
   const asked = { links, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
-  const reports = reportsOf(register, cluster, () => admin);
+  const reports = reportsOf(votes, cluster, () => admin);
   const conditions = new HostConditions({ config, dataFolder, ...asked, ...reports, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
@@ -209,10 +209,11 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
 }
 
 /** For the host's condition. */
-function reportsOf(register: HostRegister['register'], cluster: ClusterService, admin: () => AdminService) {
+function reportsOf({ register, etcdSpace }: HostRegister, cluster: ClusterService, admin: () => AdminService) {
   return {
     overload: () => cluster.status().overload,
     etcdFault: () => etcdFault(register, machineClock),
+    etcdSpace,
     internet: () => admin().internet.report,
     description: () => admin().description.report,
     balancing: () => admin().balancing,

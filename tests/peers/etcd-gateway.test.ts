@@ -1,13 +1,18 @@
 /** The client for etcd's JSON gateway, with real members that die, hang, fill up, refuse it and are restored. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { isProblem } from '../../src/base/problem.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import type { Etcd, EtcdSettings, Transaction } from '../../src/cluster/etcd/etcd.ts';
+import { judgeEtcdSpace } from '../../src/cluster/etcd/etcd-space.ts';
 import { transact, WatchRecord } from '../../src/cluster/testing/etcd.port-suite.ts';
 import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
+import { EtcdSurveyor, etcdWarnings } from '../../src/host/peers/etcd/survey-etcd.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -150,18 +155,96 @@ void test('etcd gateway: a login: it is made once, and again when the token is n
   assert.equal(await loginsAt(cluster), logins + 3);
 });
 
-void test('etcd gateway: the quota is exceeded: writes fail with what to do, and reads go on', { skip }, async (t) => {
-  const cluster = await EtcdCluster.start(t, { words: ['--quota-backend-bytes=1000000'] });
+/** The lines of the runbook that are typed into a shell, with the options that `control` has. */
+async function followRunbook(cluster: EtcdCluster): Promise<void> {
+  const page = readFileSync(new URL('../../docs/failures/etcd-full.md', import.meta.url), 'utf8');
+  const lines = page.split('\n').filter((line) => line.startsWith('etcdctl '));
+  assert.equal(lines.length, 4);
+  let revision = '';
+  for (const line of lines) {
+    const output = await cluster.control(line.replace('REVISION', revision).split(' ').slice(1));
+    revision ||= /"Revision" : (\d+)/.exec(output)?.[1] ?? '';
+  }
+}
+
+void test('etcd gateway: etcd fills up: its size is reported, writes fail while reads go on, and the runbook repairs it', {
+  skip,
+}, async (t) => {
+  const cluster = await EtcdCluster.start(t, { hasLogin: true, words: ['--quota-backend-bytes=4194304'] });
   const etcd = open(t, cluster.settings);
-  const fill = () =>
-    transact(etcd, { writes: [['a', 'x'.repeat(400_000)]] }).then(
+  const surveyor = new EtcdSurveyor(cluster.settings);
+  t.after(() => surveyor.close());
+  const sizeFault = async () => judgeEtcdSpace(await surveyor.survey(), 0).sizeFault;
+  const fill = () => transact(etcd, { writes: [['a', 'x'.repeat(200_000)]] });
+  assert.equal(await sizeFault(), undefined);
+  assert.match(await waitFor('etcd is nearly full', () => fill().then(sizeFault)), /uses \d+% of its quota of 4 MiB/);
+  const problem = await waitFor('etcd is full', () =>
+    fill().then(
       () => undefined,
       (error: unknown) => error,
-    );
-  const problem = await waitFor('etcd is full', fill);
+    ),
+  );
   assert.ok(isProblem(problem, 'EtcdFailed'));
   assert.match(problem.message, /its space quota is exceeded\. Run "etcdctl compact"/);
   assert.equal((await transact(etcd, { reads: [{ key: 'a' }] })).found.length, 1);
+  await waitFor('the alarm is reported', async () => (await sizeFault())?.includes('NOSPACE') || undefined);
+
+  await followRunbook(cluster);
+  await fill();
+  assert.equal(await sizeFault(), undefined);
+});
+
+/** Denies these paths as recent versions of etcd do for a user who is not root, and passes all others on. */
+async function denying(t: TestContext, { settings }: EtcdCluster, paths: ReadonlySet<string>): Promise<EtcdSettings> {
+  const server = createServer((incoming, reply) => {
+    const { url = '', method, headers } = incoming;
+    if (paths.has(url)) reply.writeHead(403).end('{"code":7,"message":"etcdserver: permission denied"}');
+    else
+      incoming.pipe(
+        request(settings.endpoints[0] + url, { method, headers }, (answer) =>
+          answer.pipe(reply.writeHead(answer.statusCode ?? 0)),
+        ).on('error', () => reply.destroy()),
+      );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return { ...settings, endpoints: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
+}
+
+void test('etcd survey: it compacts nothing, names each denied right, and finds the size and the history without them', {
+  skip,
+}, async (t) => {
+  const cluster = await EtcdCluster.start(t, { hasLogin: true });
+  const denied = new Set<string>();
+  const settings = await denying(t, cluster, denied);
+  const [etcd, surveyor] = [open(t, settings), new EtcdSurveyor(settings)];
+  t.after(() => surveyor.close());
+  for (let count = 0; count < 20; count++) await transact(etcd, WRITE);
+  await etcdWarnings(settings);
+  assert.equal((await surveyor.survey()).oldestRevision, 1);
+  const root = { ...settings, user: 'root', passwordFile: join(cluster.folder, 'root') };
+  writeFileSync(root.passwordFile, 'root');
+  assert.deepEqual(await etcdWarnings(root), []);
+  assert.match(await cluster.control(['get', '/holdfast/a', '--rev=2']), /holdfast/);
+
+  denied.add('/v3/kv/compaction').add('/v3/maintenance/status');
+  const [compaction, status] = await etcdWarnings(settings);
+  assert.match(compaction ?? '', /^Warning: .*"etcdserver: permission denied".*--auto-compaction-retention/);
+  assert.match(status ?? '', /^Warning: etcd denies this user its status(?!.*estimate)/);
+  await assert.rejects(etcd.compact(2, HANG_LIMIT_MS), /Only root may compact/);
+  const survey = await surveyor.survey();
+  assert.equal(survey.members[0]?.quotaBytes, 2 * 1024 ** 3);
+  assert.match(judgeEtcdSpace(survey, 0).compactionFault ?? '', /nothing else has compacted it yet/);
+
+  denied.add('/metrics');
+  assert.match((await etcdWarnings(settings))[1] ?? '', /can only estimate/);
+  for (const revision of [2, 13, 21]) {
+    await cluster.control(['compact', String(revision)]);
+    const later = await surveyor.survey();
+    assert.deepEqual([later.oldestRevision, judgeEtcdSpace(later, 0).compactionFault], [revision, undefined]);
+  }
+  await cluster.killAll();
+  assert.match(String(await etcdWarnings(cluster.settings)), /^Warning: it is unknown whether .* no connection/);
 });
 
 void test('etcd gateway: raftIndex - revision at rest: it falls only when a snapshot is restored', {

@@ -15,6 +15,7 @@ async function run(cluster: FakeCluster, command: string, parameters: Record<str
 function clusterAtLevel7(): FakeCluster {
   const cluster = new FakeCluster();
   cluster.formatLevel = 7;
+  cluster.answers['etcd-warnings'] = [];
   return cluster;
 }
 
@@ -32,6 +33,13 @@ test('etcd: URLs with spaces, and a prefix without its slash: every host tries t
   assert.equal(cluster.asked.filter(({ method }) => method === 'check-etcd').length, 3);
   assert.deepEqual(etcdFrom(parametersOf(etcd)), etcd);
   assert.equal((await run(cluster, 'Get-ClusterQuorum'))[0]?.['Kind'], 'Etcd');
+});
+
+test('etcd: it denies a right: the register moves there, with a warning', async () => {
+  const cluster = clusterAtLevel7();
+  cluster.answers['etcd-warnings'] = ['Warning: etcd refuses'];
+  await run(cluster, 'Set-ClusterQuorum', { Etcd: URL });
+  assert.deepEqual([cluster.progress[0], cluster.acceptorPlaces?.[0]?.kind], ['Warning: etcd refuses', 'etcd']);
 });
 
 test('etcd: wrong settings, or a host that cannot use them: refused with the cause, and the votes stay', async () => {

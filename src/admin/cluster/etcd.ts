@@ -75,6 +75,8 @@ export async function mustReachEtcd(context: AdminContext, settings: EtcdSetting
       throw new Problem('EtcdNotReached', `Cannot move the register to etcd: ${host} cannot use it. ${error.message}`);
     }
   }
+  for (const warning of await context.askHost(context.hostName, etcdMethods.warnings, settings))
+    context.reportProgress(warning);
 }
 
 /**

@@ -44,6 +44,16 @@ const advice: Readonly<Record<string, Advice>> = {
     'etcd-unavailable',
     'Repair its network or credentials. Until then, it cannot take over.',
   ),
+  EtcdCompaction: failures(
+    'The history of etcd is not compacted',
+    'etcd-full',
+    'Turn on automatic compaction in etcd. Without it, etcd fills up and all mail stops.',
+  ),
+  EtcdSize: failures(
+    'etcd is running out of space',
+    'etcd-full',
+    'Compact and defragment etcd. When it reaches its quota, all mail stops.',
+  ),
   CmsGroup: failures(
     'Mailboxes are unavailable',
     'README',

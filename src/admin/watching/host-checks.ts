@@ -36,6 +36,7 @@ export function hostChecks(
       ...(roles.includes('hub') ? queueChecks(condition) : []),
       ...configurationChecks(condition),
       ...(condition.etcdFault === undefined ? [] : [{ server, check: 'EtcdAccess', error: condition.etcdFault }]),
+      ...etcdSpaceChecks(condition),
       ...internetChecks(condition),
       ...moveChecks(condition),
       ...overloadChecks(condition),
@@ -60,6 +61,14 @@ function configurationChecks({ host: server, configFaults = [] }: HostCondition)
   if (configFaults.length === 0) return [];
   const error = joined(["holdfast.yaml differs from the cluster's settings", ...configFaults]);
   return [{ server, check: 'HostConfiguration', error }];
+}
+
+function etcdSpaceChecks({ host: server, etcdSpace }: HostCondition): readonly CheckResult[] {
+  if (etcdSpace === undefined) return [];
+  return [
+    { server, check: 'EtcdCompaction', error: etcdSpace.compactionFault },
+    { server, check: 'EtcdSize', error: etcdSpace.sizeFault },
+  ];
 }
 
 function internetChecks({ host: server, internet = {} }: HostCondition): readonly CheckResult[] {

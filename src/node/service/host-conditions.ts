@@ -36,6 +36,7 @@ export interface HostConditionsOptions {
   /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
   readonly configFaults: () => readonly string[];
   readonly etcdFault: () => Promise<string | undefined>;
+  readonly etcdSpace: () => HostCondition['etcdSpace'];
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
   readonly overload: () => HostCondition['overload'];
@@ -98,6 +99,7 @@ export class HostConditions {
       doors: frontEnds,
       configFaults: this.#options.configFaults(),
       ...(etcdFault !== undefined && { etcdFault }),
+      etcdSpace: this.#options.etcdSpace(),
       internet: this.#options.internet(),
       description: this.#options.description(),
       ...this.#options.balancing(),

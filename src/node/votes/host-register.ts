@@ -2,15 +2,19 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import type { EtcdSpaceReport } from '../../cluster/etcd/etcd-space.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { RegisterNews } from '../../cluster/register/register-news.ts';
+import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import type { FileAcceptor } from '../../host/disk/file-acceptor.ts';
 import { EtcdGateway } from '../../host/peers/etcd/etcd-gateway.ts';
+import { EtcdSurveyor } from '../../host/peers/etcd/survey-etcd.ts';
 import type { HostLinks } from '../service/host-links.ts';
+import { EtcdSpaceWatch, surveysEtcd } from './etcd-space-watch.ts';
 import { KeptRegister } from './kept-register.ts';
 import { localVote, noticing, openVote } from './open-votes.ts';
 import { ShareVotes } from './share-votes.ts';
@@ -31,6 +35,8 @@ export interface HostRegister {
   readonly register: AcceptorSet;
   readonly keptRegister: RegisterMemory;
   readonly local: FileAcceptor | undefined;
+  /** Undefined: this host does not survey etcd, or has not done so yet. */
+  etcdSpace(): EtcdSpaceReport | undefined;
   /** For each look at the register. */
   seen(document: RegisterDocument): void;
   close(): void;
@@ -60,7 +66,14 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
     random,
     logger,
   });
+  const space = new EtcdSpaceWatch({
+    settings: () => (surveysEtcd(config) ? etcdAmong(register.places)?.etcd : undefined),
+    open: (settings) => new EtcdSurveyor(settings),
+    clock,
+    logger,
+  });
   const close = (): void => {
+    space.stop();
     shares.stop();
     register.close();
   };
@@ -70,5 +83,5 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
   const seen = (document: RegisterDocument): void => {
     if (register.places[0]?.kind === 'disk' && news.isNews(document)) void keptRegister.keep(document);
   };
-  return { register, keptRegister, local, seen, close };
+  return { register, keptRegister, local, etcdSpace: () => space.report(), seen, close };
 }

@@ -4,6 +4,7 @@ import type { AdminContext } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { answering } from '../../base/wire/method.ts';
 import { checkEtcd } from '../../host/peers/etcd/check-etcd.ts';
+import { etcdWarnings } from '../../host/peers/etcd/survey-etcd.ts';
 import type { HostRegister } from './host-register.ts';
 import { reportVotes } from './vote-reports.ts';
 
@@ -26,6 +27,7 @@ export function voteOrders({
 export function etcdAnswers({ register, keptRegister }: VoteOrderOptions) {
   return [
     answering(etcdMethods.check, (settings) => checkEtcd(settings)),
+    answering(etcdMethods.warnings, (settings) => etcdWarnings(settings)),
     answering(etcdMethods.keptRegister, async () => {
       const isInUse = (await register.peek({ timeoutMs: PEEK_TIMEOUT_MS })) !== undefined;
       return { document: keptRegister.document ?? null, isInUse };

@@ -10,6 +10,7 @@ import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { parseConfig } from '../../host/config/config.ts';
 import { PROGRAM_NAME } from '../../host/config/own-name.ts';
 import { lockFolder } from '../../host/disk/folder-lock.ts';
+import { etcdWarnings } from '../../host/peers/etcd/survey-etcd.ts';
 import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
 import { formClusterIn, inspectFolder, networkFindings } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
@@ -37,6 +38,7 @@ export async function runFormCluster(words: readonly string[], print: (line: str
     throw explainSystemError(`form a cluster in ${folder}`, error);
   }
   for (const warning of networkFindings(specification).warnings) print(`Warning: ${warning}`);
+  for (const warning of specification.etcd ? await etcdWarnings(specification.etcd) : []) print(warning);
   for (const line of nextSteps(folder, specification)) print(line);
 }
 

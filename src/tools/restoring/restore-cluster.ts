@@ -9,8 +9,10 @@ import { Problem } from '../../base/problem.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { type ClusterMarker, readMarker } from '../../host/config/cluster-marker.ts';
 import { FOLDER_LOCK_NAME, lockFolder } from '../../host/disk/folder-lock.ts';
+import { etcdWarnings } from '../../host/peers/etcd/survey-etcd.ts';
 import { forgetCluster } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
+import { etcdIn } from '../../node/forming/reach-etcd.ts';
 import { restoredEpoch } from '../../node/restoring/restored-epoch.ts';
 import {
   makeRestoredFolders,
@@ -65,6 +67,8 @@ async function restoreCluster(given: Given, print: Print): Promise<void> {
   const site = await withFreePrefix({ ...restoredSite(description, { folder, plan, isDrill }), authority });
   mustReachVotes(folder, site);
   print(`Restoring ${site.marker.clusterName} as described at ${isoTime(description.takenMs)}, from ${source.origin}`);
+  const etcd = etcdIn(site.configurations[0] ?? {});
+  for (const warning of etcd ? await etcdWarnings(etcd) : []) print(warning);
   const lock = lockFolder(folder);
   try {
     for (const line of await fill({ folder, source, site, isDrill }, print)) print(line);

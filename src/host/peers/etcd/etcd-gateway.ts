@@ -46,15 +46,48 @@ export class EtcdGateway implements Etcd {
   }
 
   async transact(transaction: Transaction, timeoutMs: number): Promise<TransactionResult> {
-    return (await this.#call(transactionCall(this.#prefix, transaction), timeoutMs)).value;
+    return await this.ask(transactionCall(this.#prefix, transaction), timeoutMs);
   }
 
-  status(timeoutMs: number): Promise<MemberStatus | undefined> {
-    return this.#callUnless('denied', statusCall, timeoutMs);
+  async status(timeoutMs: number): Promise<MemberStatus | undefined> {
+    const status = await this.askUnless(['denied'], statusCall, timeoutMs);
+    return status instanceof MemberFailure ? undefined : status;
   }
 
+  /** A denial is no fault of the member, so the calls stay with it. */
   async compact(revision: number, timeoutMs: number): Promise<void> {
-    await this.#callUnless('compacted', compactionCall(revision), timeoutMs);
+    const answer = await this.askUnless(['compacted', 'denied'], compactionCall(revision), timeoutMs);
+    if (!isFailure(answer, 'denied')) return;
+    const next = 'Only root may compact: make sure that etcd runs with --auto-compaction-retention';
+    throw temporaryProblem('EtcdNotAsked', `Cannot compact etcd: it responds "${answer.response}". ${next}.`);
+  }
+
+  async ask<T>(call: GatewayCall<T>, timeoutMs: number): Promise<T> {
+    return (await this.#call(call, timeoutMs)).value;
+  }
+
+  /** A failure of one of the `expected` kinds is returned instead of thrown. */
+  askUnless<T>(expected: readonly FailureKind[], call: GatewayCall<T>, timeoutMs: number): Promise<T | MemberFailure> {
+    return this.#atAnyMember(timeoutMs, async (member, endMs) => {
+      try {
+        return (await this.#ask(member, call, endMs)).value;
+      } catch (error) {
+        if (isFailure(error, ...expected)) return error;
+        throw error;
+      }
+    });
+  }
+
+  /** Asks that member and no other. Every failure is returned. */
+  async askMember<T>(endpoint: string, call: GatewayCall<T>, timeoutMs: number): Promise<T | MemberFailure> {
+    const member = this.#members.find((each) => each.endpoint === endpoint);
+    assert(member !== undefined, 'The endpoint is one of the settings');
+    try {
+      return (await this.#ask(member, call, performance.now() + timeoutMs)).value;
+    } catch (error) {
+      if (error instanceof MemberFailure) return error;
+      throw error;
+    }
   }
 
   /**
@@ -95,18 +128,6 @@ export class EtcdGateway implements Etcd {
     this.#isClosed = true;
     for (const cancel of this.#watches) cancel();
     for (const member of this.#members) member.close();
-  }
-
-  /** undefined: it has failed in the way that is `harmless`. */
-  async #callUnless<T>(harmless: FailureKind, call: GatewayCall<T>, timeoutMs: number): Promise<T | undefined> {
-    return (
-      await this.#atAnyMember(timeoutMs, (member, endMs) =>
-        this.#ask(member, call, endMs).catch((error: unknown) => {
-          if (isFailure(error, harmless)) return undefined;
-          throw error;
-        }),
-      )
-    )?.value;
   }
 
   #call<T>(call: GatewayCall<T>, timeoutMs: number): Promise<Answer<T>> {

@@ -97,13 +97,14 @@ export class GatewayMember {
     const headers = {
       Host: this.#url.host,
       'Content-Type': 'application/json',
-      'Content-Length': Buffer.byteLength(body),
+      'Content-Length': Buffer.byteLength(body ?? ''),
       // A member without a leader then refuses at once and ends its watches, instead of waiting for one.
       'Grpc-Metadata-Hasleader': 'true',
       ...(token !== '' && { Authorization: token }),
     };
     const onError = (error: Error): void => fail(error instanceof MemberFailure ? error : failureOfConnection(error));
-    const request = http.request({ agent: this.#connections, method: 'POST', path, headers }, (reply) => {
+    const method = body === undefined ? 'GET' : 'POST';
+    const request = http.request({ agent: this.#connections, method, path, headers }, (reply) => {
       reply.on('error', onError);
       const status = reply.statusCode ?? 0;
       if (status === 200) onReply(reply);
@@ -154,7 +155,7 @@ function splitLines(
 
 function readReply<T>(call: GatewayCall<T>, bytes: Buffer): T {
   try {
-    return call.read(JSON.parse(bytes.toString()));
+    return call.read(call.body === undefined ? bytes.toString() : JSON.parse(bytes.toString()));
   } catch {
     throw notEtcd();
   }

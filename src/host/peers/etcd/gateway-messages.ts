@@ -12,6 +12,7 @@ import type {
   Transaction,
   TransactionResult,
 } from '../../../cluster/etcd/etcd.ts';
+import type { MemberSpace } from '../../../cluster/etcd/etcd-space.ts';
 import { etcdLimits } from './limits.ts';
 
 const encode = (text: string): string => Buffer.from(text).toString('base64');
@@ -35,7 +36,12 @@ const transactionReply = z.object({
   responses: z.array(response).default([]),
 });
 const statusReply = z.object({ header, raftIndex: count });
-const compactionReply = z.object({ header });
+const headerReply = z.object({ header });
+const spaceReply = z.object({
+  dbSize: count,
+  dbSizeQuota: z.coerce.number().optional(),
+  errors: z.array(z.string()).default([]),
+});
 const loginReply = z.object({ token: z.string().regex(/^[!-~]{1,8192}$/) });
 const errorReply = z.object({ message: z.string(), code: z.number() });
 const watchMessage = z.union([
@@ -53,7 +59,8 @@ const watchMessage = z.union([
 /** A request, and how its reply is read. `read` throws when the reply has another shape. */
 export interface GatewayCall<T> {
   readonly path: string;
-  readonly body: string;
+  /** Undefined: it is a GET, and `read` gets the reply as text. */
+  readonly body: string | undefined;
   read(reply: unknown): T;
 }
 
@@ -132,9 +139,39 @@ export const statusCall: GatewayCall<MemberStatus> = {
   },
 };
 
+export const spaceCall: GatewayCall<Omit<MemberSpace, 'endpoint'>> = {
+  ...statusCall,
+  read(reply) {
+    const { dbSize, dbSizeQuota, errors } = spaceReply.parse(reply);
+    const hasSpaceAlarm = errors.some((error) => error.includes('NOSPACE'));
+    return { sizeBytes: dbSize, quotaBytes: dbSizeQuota || undefined, hasSpaceAlarm };
+  },
+};
+
+/** Prometheus' text format, in which large numbers have an exponent. */
+export const metricsCall: GatewayCall<Record<'sizeBytes' | 'quotaBytes', number | undefined>> = {
+  path: '/metrics',
+  body: undefined,
+  read(reply) {
+    const lines = String(reply).split('\n');
+    const gauge = (name: string): number | undefined =>
+      Number(lines.find((line) => line.startsWith(`${name} `))?.split(' ')[1]) || undefined;
+    return {
+      sizeBytes: gauge('etcd_mvcc_db_total_size_in_bytes'),
+      quotaBytes: gauge('etcd_server_quota_backend_bytes'),
+    };
+  },
+};
+
+/** Gives the current revision, unless `revision` has been compacted. 0 reads at the current one. */
+export function revisionCall(key: string, revision: number): GatewayCall<number> {
+  const body = JSON.stringify({ key: encode(key), revision: String(revision), count_only: true });
+  return { path: '/v3/kv/range', body, read: (reply) => headerReply.parse(reply).header.revision };
+}
+
 export function compactionCall(revision: number): GatewayCall<unknown> {
   const body = JSON.stringify({ revision: String(revision) });
-  return { path: '/v3/kv/compaction', body, read: (reply) => compactionReply.parse(reply) };
+  return { path: '/v3/kv/compaction', body, read: (reply) => headerReply.parse(reply) };
 }
 
 /** Gives the token. */

@@ -13,6 +13,8 @@ export const etcdLimits = {
   loginPauseMs: 5_000,
   /** For the read that comes before a watch, and again for the watch's confirmation. */
   watchOpenTimeoutMs: 5_000,
+  /** Of each request of a survey, with its login. */
+  surveyTimeoutMs: 5_000,
   /** etcd's default for --max-txn-ops. */
   maxOperations: 128,
   /** Of one reply, or one message of a watch. */

@@ -28,10 +28,13 @@ export type FailureKind = keyof typeof isCertain;
 export class MemberFailure extends Error {
   override name = 'MemberFailure';
   readonly kind: FailureKind;
+  /** The member's own words where it has sent any, and otherwise the message. */
+  readonly response: string;
 
-  constructor(kind: FailureKind, message: string) {
+  constructor(kind: FailureKind, message: string, response = message) {
     super(message);
     this.kind = kind;
+    this.response = response;
   }
 
   get isCertain(): boolean {
@@ -92,8 +95,8 @@ const knownErrors: readonly (readonly [RegExp, FailureKind, string])[] = [
 
 export function failureOfError(words: string): MemberFailure {
   const known = knownErrors.find(([pattern]) => pattern.test(words));
-  if (known !== undefined) return new MemberFailure(known[1], known[2]);
-  return new MemberFailure('failed', `it reports "${quoted(words)}". See that member's log`);
+  if (known !== undefined) return new MemberFailure(known[1], known[2], quoted(words));
+  return new MemberFailure('failed', `it reports "${quoted(words)}". See that member's log`, quoted(words));
 }
 
 /** Of a reply whose status is not 200. */
@@ -108,7 +111,8 @@ export function failureOfReply(status: number, reply: string): MemberFailure {
   }
   // A proxy may have passed the request on before it failed.
   const kind = status === 404 ? 'refused' : 'failed';
-  return new MemberFailure(kind, `it answers with HTTP status ${status}, and not as etcd does. ${CHECK_ENDPOINT}`);
+  const response = `HTTP status ${status}`;
+  return new MemberFailure(kind, `it answers with ${response}, and not as etcd does. ${CHECK_ENDPOINT}`, response);
 }
 
 export function notEtcd(): MemberFailure {
