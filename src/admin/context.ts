@@ -21,6 +21,7 @@ import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { LogMarks } from '../replication/upkeep/log-marks.ts';
 import type { RoomFacts } from '../replication/upkeep/room-watch.ts';
+import type { FileAlertSettings } from '../settings/alert-settings.ts';
 import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
 import type { DescriptionReport } from './archive/description-standing.ts';
 import type { InternetProbes } from './internet/internet-probes.ts';
@@ -182,6 +183,8 @@ export interface FrontEndReport {
   readonly turns?: TurnTimes;
   /** Whether it tells people of troubles, if it is its turn. */
   readonly sendsAlerts?: boolean;
+  /** The alert settings in its holdfast.yaml, without secrets. */
+  readonly alertFile?: FileAlertSettings;
   /** Why it cannot ask the directory of people; null: it can. Absent: there is none. */
   readonly directoryFault?: string | null;
   /** What is wrong with single entries there. */

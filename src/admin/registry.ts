@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
+import * as alertCommands from './alerts/commands.ts';
 import * as archiveCommands from './archive/commands.ts';
 import * as balancingCommands from './balancing/commands.ts';
 import * as clusterCommands from './cluster/commands.ts';
@@ -80,6 +81,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(clusterCommands),
   ...Object.values(balancingCommands),
   ...Object.values(securityCommands),
+  ...Object.values(alertCommands),
   getCommand,
   getHelp,
   testReplicationHealth,

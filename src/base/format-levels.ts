@@ -137,6 +137,8 @@ export const neededLevel = {
   connectorOptions: 8,
   /** Sieve's enotify and imapflags, and filing into shared folders. On an earlier copy such a script would fail. */
   sieveExtensions: 8,
+  /** Alert settings in the register. Hosts of an earlier version would not send alerts by them. */
+  alerts: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -1,6 +1,5 @@
 /** The process of the role access: mail programs are authenticated and led to the active copy; the HTTP interface. */
 import { readFileSync } from 'node:fs';
-import { domainToASCII } from 'node:url';
 import { type FrontOptions, startFront } from '../access/front/front.ts';
 import { imapProtocol } from '../access/imap/imap-protocol.ts';
 import { unlessSilent } from '../admin/each-storage-group.ts';
@@ -15,6 +14,7 @@ import { domainCertificates } from '../host/certificates/domain-certificates.ts'
 import { hostFiles } from '../host/config/cluster-files.ts';
 import { FurtherListeners } from '../host/network/further-listeners.ts';
 import { machineClock, machineRandom } from '../host/process/machine.ts';
+import { startAlerts } from '../node/alerts/host-alerts.ts';
 import { HistoryKeeper } from '../node/roles/history-keeper.ts';
 import { endWithService } from '../node/roles/lifeline.ts';
 import { notedAdministrators, notedSettings } from '../node/roles/register-notes.ts';
@@ -44,7 +44,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
   parts.traffic.sessions = () => fronts.reduce((sum, front) => sum + front.connectionCount(), 0);
   const links = new HostLinks({ network: parts.network, clock: machineClock });
   const service = askService(parts, links);
-  const alerts = await startAlerts(parts, dataFolder, service.picture);
+  const alerts = startAlerts({ ...parts, dataFolder, picture: service.picture, clock: machineClock });
   const pictures = openPictures(parts, hostFiles.history(dataFolder), service.picture);
   const { history, live } = pictures;
   const api = await startHttp(parts, dataFolder, { ...service, openPorts, onChange, links }, pictures);
@@ -59,7 +59,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
       watch.stop();
       further.close();
       const closed = [...fronts, api].map((each) => each.close());
-      await Promise.all([alerts?.stop(), history.stop(), ...closed, parts.lastLogins.save()]);
+      await Promise.all([alerts.stop(), history.stop(), ...closed, parts.lastLogins.save()]);
       parts.people.close();
       groups.close();
     },
@@ -69,7 +69,12 @@ export async function runAccess(dataFolder: string): Promise<void> {
       api.isAlsoAt(addresses);
       further.listenAt(addresses);
     },
-    report: () => ({ ...parts.report(), portFaults: [...switched.flatMap(({ faults }) => faults), ...api.faults()] }),
+    report: () => ({
+      ...parts.report(),
+      ...alerts.report(),
+      portFaults: [...switched.flatMap(({ faults }) => faults), ...api.faults()],
+    }),
+    testAlert: () => alerts.test(),
     read: parts.read,
     lastLogins: (addresses) => parts.lastLogins.of(addresses),
     recentLogins: (account) => parts.lastLogins.recent(account),
@@ -201,21 +206,4 @@ function askService(
       return condition !== undefined && isServingMail(condition, config.clusteredMailboxServer.storageGroups);
     },
   };
-}
-
-/** Loaded only where the configuration has a way to send them. */
-async function startAlerts(
-  { config, logger }: RoleParts,
-  dataFolder: string,
-  picture: AdminApiOptions['picture'],
-): Promise<{ stop(): Promise<void> } | undefined> {
-  const { alerts: settings, host, acceptedDomains } = config;
-  if (settings === undefined) return undefined;
-  const [{ AlertTeller }, { alertWays }] = await Promise.all([
-    import('../node/roles/alert-teller.ts'),
-    import('../node/roles/alert-ways.ts'),
-  ]);
-  const common = { settings, clock: machineClock, logger };
-  const ways = alertWays({ ...common, hostName: host, domain: domainToASCII(acceptedDomains[0] ?? host) });
-  return new AlertTeller({ ...common, host, path: hostFiles.alerts(dataFolder), ways, picture });
 }

@@ -112,7 +112,6 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const logins = loginParts(authenticator, hostFiles.lastLogins(dataFolder, role), logger);
   const report = (): RoleReport => ({
     traffic: logins.traffic.report(),
-    sendsAlerts: role === 'access' && config.alerts !== undefined,
     ...(people.fault !== undefined && { directoryFault: people.fault, entryFault: people.entryFault ?? null }),
     lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
   });

@@ -8,6 +8,7 @@ import * as browserKey from '../../src/web/console/archive-key.ts';
 import { searchCommands } from '../../src/web/console/command-search.ts';
 import { changesBetween, settingsIn, settingsSources } from '../../src/web/console/settings.ts';
 import type { Task } from '../../src/web/console/task.ts';
+import * as alerts from '../../src/web/console/tasks/alerts.ts';
 import * as archive from '../../src/web/console/tasks/archive.ts';
 import * as cluster from '../../src/web/console/tasks/cluster.ts';
 import * as domains from '../../src/web/console/tasks/domains.ts';
@@ -48,7 +49,7 @@ test('console: settings: what changes by itself is no news; what was set, has co
 function allTasks(): readonly Task[] {
   // It can stand for a row, for a recipient and for a list of names.
   const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
-  const makers = [archive, cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] =>
+  const makers = [alerts, archive, cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] =>
     Object.values(module),
   );
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));

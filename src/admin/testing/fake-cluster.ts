@@ -254,7 +254,8 @@ export class FakeCluster implements AdminContext {
     this.takeoverMs = takeoverMs;
     this.failoverTests = failoverTests;
     this.joining = joining;
-    const described = /^(accepted.*|networks|internet|pop|manageSieve|selfService|archive|maintenance|domain[A-Z].*)$/;
+    const described =
+      /^(accepted.*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');

@@ -126,6 +126,8 @@ export interface HostPicture {
   readonly software: string | null;
   /** It has somewhere to send them. */
   readonly sendsAlerts: boolean;
+  /** Its holdfast.yaml has alert settings. */
+  readonly hasAlertFile?: boolean;
   /** Of its service. */
   readonly turns: TurnTimes | null;
 }

@@ -175,6 +175,7 @@ function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): Ho
     doors: reachable ? (condition?.doors ?? []) : [],
     certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
     sendsAlerts: condition?.doors.some((frontEnd) => frontEnd.sendsAlerts === true) ?? false,
+    ...(condition?.doors.some(({ alertFile }) => alertFile !== undefined) && { hasAlertFile: true }),
     software: softwareOf(member(cluster?.document.nodes ?? {}, name)).version,
     turns: condition?.turns ?? null,
   };

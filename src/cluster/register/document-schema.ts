@@ -5,6 +5,7 @@
  */
 import * as v from 'valibot';
 import { count, text } from '../../base/wire/schemas.ts';
+import { alertSettingLimits } from '../../settings/alert-settings.ts';
 import { imapSettings } from '../../settings/imap-settings.ts';
 import { internetSettings } from '../../settings/internet-settings.ts';
 import { selfServiceSettings } from '../../settings/self-service-settings.ts';
@@ -267,6 +268,16 @@ const joinRecord = fields({
   claimedBy: optional(fields({ host: name, key: name })),
 });
 
+const alerts = fields({
+  mail: optional(shortList(comment, alertSettingLimits.recipients)),
+  isImplicitTls: optional(truth),
+  ...each(['from', 'relay', 'relayUser'], optional(comment)),
+  ...each(
+    ['sealedRelayPassword', 'webhookOrigin', 'sealedWebhook', 'sealedCommand'],
+    optional(text(alertSettingLimits.sealedCharacters)),
+  ),
+});
+
 const documentSchema = v.pipe(
   fields({
     clusterId: name,
@@ -282,6 +293,7 @@ const documentSchema = v.pipe(
     keys: optional(named(comment, MAX_NODES)),
     transport: optional(transport),
     internet: optional(internet),
+    alerts: optional(alerts),
     organisation: optional(fields({ home: name, version: count, stamp: comment })),
     archive: optional(archive),
     restored: optional(fields({ family: name, epoch, archive: optional(archive) })),

@@ -13,6 +13,7 @@
  */
 
 import { Problem } from '../../base/problem.ts';
+import type { AlertSettings } from '../../settings/alert-settings.ts';
 import type { LimitsByDomain } from '../../settings/domain-limits.ts';
 import type { imapSettings } from '../../settings/imap-settings.ts';
 import type { InternetSettings } from '../../settings/internet-settings.ts';
@@ -304,6 +305,8 @@ export interface RegisterDocument {
   readonly selfService?: NonNullable<SwitchedProtocols['selfService']>;
   /** The same for the public name and what goes with it. From format level 7 on. */
   readonly internet?: Partial<InternetSettings>;
+  /** From format level 8 on. */
+  readonly alerts?: AlertSettings;
   /** Absent: nothing was set yet, or each storage group has its own. From format level 7 on. */
   readonly organisation?: OrganisationRecord;
   /** Absent: none is enabled. From format level 7 on. */

@@ -98,6 +98,8 @@ export const hostFiles = {
   modes: (dataFolder: string) => join(dataFolder, 'modes.json'),
   /** What the console plots. */
   history: (dataFolder: string) => join(dataFolder, 'history.json'),
+  /** The register's alert settings, as last seen. */
+  alertSettings: (dataFolder: string) => join(dataFolder, 'alert-settings.json'),
   /** What people were told by alerts. */
   alerts: (dataFolder: string) => join(dataFolder, 'alerts.json'),
   /** SHA-256 of the token of the HTTP API, as hex. */

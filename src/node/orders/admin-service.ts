@@ -4,6 +4,7 @@
  * host that can carry them out.
  */
 
+import { testAlertMethod } from '../../admin/alerts/alert-methods.ts';
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { Command } from '../../admin/command.ts';
 import type { AdminContext, CopyReport, HostCondition } from '../../admin/context.ts';
@@ -229,7 +230,7 @@ export class AdminService {
         const auditing = this.#auditing({ caller: given.name, source: 'Console', address });
         return audited(auditing, change, () => keepSecurityKey(given, (decide) => this.#changeRegister(decide)));
       }),
-      ...loginAnswers(options.frontEnds),
+      ...frontEndAnswers(options.frontEnds),
       answering(hostMethods.ping, () => ({
         links: options.networks.status(),
         wallMs: clock.wallMs(),
@@ -485,10 +486,11 @@ export class AdminService {
   }
 }
 
-function loginAnswers(frontEnds: AdminServiceOptions['frontEnds']): readonly HostAnswer[] {
+function frontEndAnswers(frontEnds: AdminServiceOptions['frontEnds']): readonly HostAnswer[] {
   return [
     answering(lastLoginsMethod, (addresses) => frontEnds.lastLogins(addresses)),
     answering(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
     answering(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
+    answering(testAlertMethod, () => frontEnds.testAlert()),
   ];
 }

@@ -68,7 +68,7 @@ function begun(group: StorageGroupRecord, log: RestoredLog | undefined, epoch: n
 }
 
 /** Nothing that reaches beyond its own machines: the real cluster may be running. */
-export function forDrill({ internet, transport, ...document }: RegisterDocument): RegisterDocument {
+export function forDrill({ internet, transport, alerts: _alerts, ...document }: RegisterDocument): RegisterDocument {
   return {
     ...document,
     ...(internet && { internet: { ...internet, acme: null, checksDomains: false } }),

@@ -41,7 +41,9 @@ test('restored site: the same addresses: has every host, and what the register k
 
 test('restored site: a drill: names nothing that the real cluster uses, and tells nobody', () => {
   const internet = { acme: { directory: 'https://acme.example', contact: '', thumbprint: '' } };
-  const site = restoredSite(described(SHARED, { internet }), { ...wish, isDrill: true });
+  const site = restoredSite(described(SHARED, { internet, alerts }), { ...wish, isDrill: true });
+  assert.equal(site.document.alerts, undefined);
+  assert.deepEqual(restoredSite(described(SHARED, { alerts }), wish).document.alerts, alerts);
   assert.doesNotMatch(JSON.stringify(site), /\/mnt\/|fenceCommand|127\.0\.0\.10|admin@|acme\.example/);
 });
 

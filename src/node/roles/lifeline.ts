@@ -2,6 +2,7 @@
  * What every role process shares: it ends with the service that started it, and never goes on with an error of ours.
  */
 
+import type { TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
 import type { OpenSession } from '../../admin/people/access/session-methods.ts';
 import type { LastLogin, LoginAccount } from '../../admin/people/login-methods.ts';
@@ -28,7 +29,8 @@ export interface RoleReport {
   readonly traffic: FrontEndTraffic;
   /** Is added to what the role says. */
   readonly turns?: TurnTimes;
-  readonly sendsAlerts: boolean;
+  readonly sendsAlerts?: boolean;
+  readonly alertFile?: NonNullable<FrontEndReport['alertFile']>;
   /** Why the directory of people cannot be asked; null: it can. Absent: there is none. */
   readonly directoryFault?: string | null;
   /** What is wrong with single entries there. */
@@ -61,6 +63,7 @@ export interface RoleQuestions {
   readonly lastLogins: (addresses: readonly string[]) => readonly (LastLogin | null)[];
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
   readonly openSessions: (guid: string) => readonly OpenSession[];
+  readonly testAlert: () => Promise<TestAlertResults>;
   /** What the service has noted (register-notes.ts) holds from the answer on. */
   readonly rereadSettings: () => Promise<void>;
 }
@@ -69,7 +72,7 @@ export interface RoleQuestions {
 export interface RoleDuties
   extends Omit<RoleNotices, 'onClusterNews'>,
     Pick<RoleQuestions, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
-    Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe'>> {
+    Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe' | 'testAlert'>> {
   /** After the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
@@ -112,6 +115,7 @@ function answerService(duties: RoleDuties): void {
       lastLogins,
       recentLogins,
       openSessions: duties.openSessions,
+      testAlert: async () => (await duties.testAlert?.()) ?? [],
       rereadSettings: async () => {
         rereadSettings();
         await duties.onSettings();

@@ -64,7 +64,7 @@ export class RegisterNotes {
     const formatLevel = { level: formatLevelOf(document) };
     const settings = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, archive, domainLimits };
     // In this order a binding holds from the first file on.
-    const notes = { ...settings, domainAdministrators, administrators };
+    const notes = { ...settings, alertSettings: document.alerts ?? {}, domainAdministrators, administrators };
     for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
       const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];
       if (text !== readText(path)) await replaceFileOnPool(path, text);

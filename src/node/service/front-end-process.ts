@@ -102,6 +102,10 @@ export class FrontEndProcess {
     return this.#ask((calls) => calls.question('openSessions', limitMs)(guid));
   }
 
+  testAlert(limitMs: number) {
+    return this.#ask((calls) => calls.question('testAlert', limitMs)());
+  }
+
   /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
   async read(question: ReadQuestion, needsDisk: boolean): Promise<FrontEndProbe> {
     const { storageGroup, limitMs } = question;

@@ -5,6 +5,7 @@
  * domain or storage group for good.
  */
 
+import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndProbe } from '../../admin/context.ts';
 import type { OpenSession } from '../../admin/people/access/session-methods.ts';
 import { LAST_LOGINS_MS, type LastLogin, type LoginAccount, latestLogin } from '../../admin/people/login-methods.ts';
@@ -107,6 +108,14 @@ export class HostFrontEnds {
     const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS)));
     if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
     return answers.flatMap((sessions) => sessions ?? []);
+  }
+
+  /** Problem('TimedOut') */
+  async testAlert(): Promise<TestAlertResults> {
+    const access = this.processes.find(({ role }) => role === 'access');
+    const results = await access?.testAlert(TEST_ALERT_MS + REREAD_LIMIT_MS);
+    if (results !== undefined) return results;
+    throw temporaryProblem('TimedOut', 'Cannot send an alert: the access process does not respond. See host.log.');
   }
 
   /** Whether each of them runs and says something within `limitMs`. */

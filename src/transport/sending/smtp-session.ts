@@ -21,6 +21,8 @@ export interface SessionOptions {
   readonly trust: () => SecureContext;
   /** Those that the SMTP client measures by timers of its own. Absent: as in limits.ts. */
   readonly limits?: Partial<Pick<typeof smtpSenderLimits, 'connectMs' | 'silenceMs'>>;
+  /** TLS begins with the connection on every port, and not only on 465. */
+  readonly isImplicitTls?: boolean;
   readonly clock: Clock;
 }
 
@@ -100,7 +102,7 @@ function needsProof({ target, connector }: Opening): boolean {
   return target.mustProveName === true || (userOf(connector) !== null && !LOOPBACK.test(target.host));
 }
 
-function clientFor(opening: Opening, { hostName, limits, trust }: SessionOptions): SMTPConnection {
+function clientFor(opening: Opening, { hostName, limits, trust, isImplicitTls }: SessionOptions): SMTPConnection {
   const { target, connector, token, isClear = false } = opening;
   const { host, address, port } = target;
   const { connectMs, silenceMs } = { ...smtpSenderLimits, ...limits };
@@ -111,7 +113,7 @@ function clientFor(opening: Opening, { hostName, limits, trust }: SessionOptions
     port,
     servername: /^[\d.]+$|:/.test(host) ? undefined : host,
     name: connector.fqdn ?? hostName,
-    secure: port === SMTPS_PORT,
+    secure: isImplicitTls === true || port === SMTPS_PORT,
     ...(isProven || connector.requiresTls ? { requireTLS: true } : { opportunisticTLS: true, ignoreTLS: isClear }),
     tls: isProven ? { rejectUnauthorized: true, secureContext: trust() } : { rejectUnauthorized: false },
     ...(token !== undefined && { customAuth: { [TOKEN_LOGIN]: logIn } }),

@@ -3,6 +3,7 @@ import type { FunctionComponent } from 'preact';
 import { Menu, type MenuSections } from '../parts/menu.tsx';
 import { AccountPage } from './pages/account.tsx';
 import { AdministratorsPage } from './pages/administrators.tsx';
+import { AlertsPage } from './pages/alerts.tsx';
 import { AuditPage } from './pages/audit.tsx';
 import { BackupPage } from './pages/backup.tsx';
 import { CommandsPage } from './pages/commands.tsx';
@@ -37,6 +38,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   backup: [BackupPage],
   history: [HistoryPage],
   internet: [InternetPage],
+  alerts: [AlertsPage],
   audit: [AuditPage],
   administrators: [AdministratorsPage],
   commands: [CommandsPage],
@@ -64,6 +66,7 @@ const menu: MenuSections = {
     ['internet', 'Host name and TLS', 'lock'],
   ],
   Administration: [
+    ['alerts', 'Alerts', 'bell'],
     ['audit', 'Audit log', 'list'],
     ['administrators', 'Administrators', 'key'],
     ['commands', 'Commands', 'prompt'],

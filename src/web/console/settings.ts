@@ -23,6 +23,10 @@ const connections = ['MaxConnections', 'MaxConnectionFromSingleIP', 'TrustedAddr
 /** A test holds this against the registry. */
 export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-AcceptedDomain': { command: 'Get-AcceptedDomain', chosenBy, columns: ['DomainType'] },
+  'Set-AlertSettings': {
+    command: 'Get-AlertSettings',
+    columns: ['Mail', 'From', 'Relay', 'RelayImplicitTls', 'RelayUser', 'Webhook', 'Command'],
+  },
   'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'Endpoint', 'Region', 'AccessKeyId'] },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },

@@ -2,6 +2,7 @@
 
 const paths = {
   archive: 'M3 4h18v5H3zM5 9v11h14V9M10 13h4',
+  bell: 'M4 17h16l-2-3v-4a6 6 0 0 0-12 0v4zM10 20h4',
   chart: 'M4 4v16h16M8 15l4-5 3 3 5-6',
   check: 'M5 13l4 4L19 7',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',

@@ -133,8 +133,8 @@ function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: Use
     copies?.every((copy) => copy['Identity'] !== identity || copy['LatestFullBackupTime'] === null),
   );
   const hasArchive = useRows('Get-Archive')?.some((row) => row['Status'] !== 'Disabled');
-  const backup = (
-    <a class="button" href="#backup">
+  const open = (page: string) => (
+    <a class="button" href={addressOf(page)}>
       Open
     </a>
   );
@@ -157,7 +157,7 @@ function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: Use
     ['Require password confirmation on the self-service page', isConfirmed, confirm],
     ['Add a second machine with a copy of the mail', isRedundant, null],
     ['Test a failover', isTested, test],
-    ['Enable the archive, or take a backup', hasArchive || (copies && unsaved === undefined), backup],
-    ['Configure alerts in holdfast.yaml', hosts.some(({ sendsAlerts }) => sendsAlerts), null],
+    ['Enable the archive, or take a backup', hasArchive || (copies && unsaved === undefined), open('backup')],
+    ['Configure alerts', hosts.some(({ sendsAlerts }) => sendsAlerts), open('alerts')],
   ];
 }

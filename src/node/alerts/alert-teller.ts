@@ -6,6 +6,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
+import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
+import type { FrontEndReport } from '../../admin/context.ts';
 import {
   type AlertText,
   alertLimits,
@@ -19,7 +21,9 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { withinTime } from '../../cluster/within-time.ts';
 import { WriteBehind } from '../../host/disk/write-behind.ts';
+import { type FileAlertSettings, withoutSecrets } from '../../settings/alert-settings.ts';
 import type { AlertWay } from './alert-ways.ts';
 
 const TRIES = 3;
@@ -35,9 +39,10 @@ export interface AlertTellerOptions {
   readonly host: string;
   /** Where it is kept what was told. */
   readonly path: string;
-  readonly ways: readonly AlertWay[];
+  /** Called for each alert, since the settings change while the process runs. */
+  readonly ways: () => readonly AlertWay[];
   /** The section of holdfast.yaml, as it stands there. */
-  readonly settings: object;
+  readonly file: FileAlertSettings | undefined;
   readonly picture: () => Promise<ClusterPicture>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -52,19 +57,19 @@ export class AlertTeller {
   readonly #work: Periodical;
 
   constructor(options: AlertTellerOptions) {
-    const { path, clock, logger, host, settings } = options;
+    const { path, clock, logger, host, file } = options;
     this.#file = new WriteBehind(path, (error) => {
       this.#written = '';
       logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts could not be written');
     });
     this.#options = options;
-    this.#ways = createHash('sha256').update(JSON.stringify(settings)).digest('hex');
+    this.#ways = file === undefined ? '' : createHash('sha256').update(JSON.stringify(file)).digest('hex');
     const note = readNote(options);
     this.#known = note.told.map((each) => knownBefore(each, clock.monotonicMs()));
     this.#written = JSON.stringify(note);
     if (note.ways !== this.#ways) {
       const text = `${host} sends its alerts here from now on. There is nothing to do.\n`;
-      this.#send({ subject: `Holdfast ${host}: alerts come here`, text });
+      this.#send({ subject: `Holdfast ${host}: alerts come here`, text }, fromFile(options.ways()));
     }
     this.#write();
     const name = 'alerts';
@@ -76,18 +81,51 @@ export class AlertTeller {
     await this.#file.written();
   }
 
+  report(): Pick<FrontEndReport, 'sendsAlerts' | 'alertFile'> {
+    const { ways, file } = this.#options;
+    return { sendsAlerts: ways().length > 0, ...(file && { alertFile: withoutSecrets(file) }) };
+  }
+
+  /** One attempt for each destination, whether or not it is this host's turn to send. */
+  test(): Promise<TestAlertResults> {
+    const { host, ways, clock } = this.#options;
+    const text = {
+      subject: `Holdfast ${host}: test alert`,
+      text: `${host} can send alerts here. There is nothing to do.\n`,
+    };
+    const attempt = async (way: AlertWay) => {
+      const sent = withinTime(clock, clock.monotonicMs() + TEST_ALERT_MS, 'send an alert', way.send(text));
+      return { destination: way.name, error: await sent.then(() => null, messageOf) };
+    };
+    return Promise.all(ways().map(attempt));
+  }
+
   async #look(): Promise<void> {
-    const { host, picture, clock } = this.#options;
-    const seen = await picture();
-    const { known, alerts } = decideAlerts(this.#known, seen, clock.monotonicMs());
-    this.#known = known;
-    if (isSender(host, seen)) for (const alert of alerts) this.#send(alertText(alert, seen));
+    const { ways, picture, clock } = this.#options;
+    // Without a destination nothing counts as told, so that a new one hears of the problems that exist already.
+    if (ways().length === 0) this.#known = [];
+    else {
+      const seen = await picture();
+      const { known, alerts } = decideAlerts(this.#known, seen, clock.monotonicMs());
+      this.#known = known;
+      for (const alert of alerts) this.#send(alertText(alert, seen), this.#ownWays(seen));
+    }
     this.#write();
   }
 
+  /** With the cluster's destinations every host can send, and the first one may lack those of this host's file. */
+  #ownWays({ hosts }: ClusterPicture): readonly AlertWay[] {
+    const { host } = this.#options;
+    const ways = this.#options.ways();
+    if (isSender(host, { hosts })) return ways;
+    const hasClusterWays = ways.some(({ isFromFile }) => !isFromFile);
+    const withFiles = hosts.filter(({ hasAlertFile }) => hasAlertFile);
+    return hasClusterWays && isSender(host, { hosts: withFiles }) ? fromFile(ways) : [];
+  }
+
   /** By every way at once; one that fails is tried again, and the others are not held up by it. */
-  #send(text: AlertText): void {
-    for (const way of this.#options.ways) void this.#sendBy(way, text);
+  #send(text: AlertText, ways: readonly AlertWay[]): void {
+    for (const way of ways) void this.#sendBy(way, text);
   }
 
   async #sendBy(way: AlertWay, text: AlertText): Promise<void> {
@@ -112,6 +150,10 @@ export class AlertTeller {
     this.#file.write(text);
     this.#written = text;
   }
+}
+
+function fromFile(ways: readonly AlertWay[]): readonly AlertWay[] {
+  return ways.filter(({ isFromFile }) => isFromFile);
 }
 
 /** Nothing that cannot be read is worth a process: then somebody is told twice. */
