@@ -12,7 +12,8 @@ import type { Etcd, EtcdSettings, Transaction } from '../../src/cluster/etcd/etc
 import { judgeEtcdSpace } from '../../src/cluster/etcd/etcd-space.ts';
 import { transact, WatchRecord } from '../../src/cluster/testing/etcd.port-suite.ts';
 import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
-import { EtcdSurveyor, etcdWarnings } from '../../src/host/peers/etcd/survey-etcd.ts';
+import { EtcdSurveyor } from '../../src/host/peers/etcd/survey-etcd.ts';
+import { etcdWarnings } from '../../src/node/forming/reach-etcd.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 import { waitFor } from '../support/wait.ts';
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NODES } from '../support/demo.ts';
 import { sharedDemo } from '../support/shared-demo.ts';
+import { alerts } from './failover-features/alerts.ts';
 import { audit } from './failover-features/audit.ts';
 import { commandsUnderWay } from './failover-features/commands-under-way.ts';
 import type { Feature, Phases } from './failover-features/feature.ts';
@@ -11,6 +12,7 @@ import { rules } from './failover-features/rules.ts';
 
 /** They are prepared in this order and verified in reverse, so the busiest feature belongs at the end. */
 const features: Readonly<Record<string, Feature>> = {
+  'alerts: a host that was down during a change of the settings catches up': alerts,
   'audit: changes outlive their host, which is named while it is down and catches up later': audit,
   'outgoing: killed between DATA and the reply: delivered once, and a refusal is reported': outgoing,
   'rules: each message is filed, redirected and answered once': rules,

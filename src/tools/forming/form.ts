@@ -10,11 +10,10 @@ import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { parseConfig } from '../../host/config/config.ts';
 import { PROGRAM_NAME } from '../../host/config/own-name.ts';
 import { lockFolder } from '../../host/disk/folder-lock.ts';
-import { etcdWarnings } from '../../host/peers/etcd/survey-etcd.ts';
 import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
 import { formClusterIn, inspectFolder, networkFindings } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
-import { etcdSteps } from '../../node/forming/reach-etcd.ts';
+import { etcdSteps, etcdWarnings } from '../../node/forming/reach-etcd.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { parseWords } from './words.ts';
 

@@ -9,10 +9,9 @@ import { Problem } from '../../base/problem.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { type ClusterMarker, readMarker } from '../../host/config/cluster-marker.ts';
 import { FOLDER_LOCK_NAME, lockFolder } from '../../host/disk/folder-lock.ts';
-import { etcdWarnings } from '../../host/peers/etcd/survey-etcd.ts';
 import { forgetCluster } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
-import { etcdIn } from '../../node/forming/reach-etcd.ts';
+import { etcdIn, etcdWarnings } from '../../node/forming/reach-etcd.ts';
 import { restoredEpoch } from '../../node/restoring/restored-epoch.ts';
 import {
   makeRestoredFolders,

@@ -7,7 +7,8 @@ export function commandLine(command: string, given: Given): string {
   const words = Object.entries(given).flatMap(([name, value]) => {
     if (value === true) return [`-${name}`];
     if (value === false) return [`-${name}:false`];
-    if (/password|secret/i.test(name)) return [`-${name}`, '…'];
+    // The path of a webhook is its password.
+    if (/password|secret/i.test(name) || (name === 'Webhook' && value !== 'none')) return [`-${name}`, '…'];
     const text = Array.isArray(value) ? value.join(',') : String(value);
     // What begins with a hyphen would be taken for a name.
     return text.startsWith('-') || text === '' ? [quoted(`-${name}:${text}`)] : [`-${name}`, quoted(text)];

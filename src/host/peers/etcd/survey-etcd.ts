@@ -3,9 +3,8 @@
  * nothing, since other applications may use the same etcd. It has connections of its own, so that a member that hangs
  * here cannot disturb the renewal of a lease.
  */
-import { messageOf } from '../../../base/problem.ts';
 import type { EtcdSettings } from '../../../cluster/etcd/etcd.ts';
-import { type EtcdSurvey, type MemberSpace, setupWarnings } from '../../../cluster/etcd/etcd-space.ts';
+import type { EtcdSurvey, MemberSpace } from '../../../cluster/etcd/etcd-space.ts';
 import { EtcdGateway } from './etcd-gateway.ts';
 import { compactionCall, metricsCall, revisionCall, spaceCall } from './gateway-messages.ts';
 import { etcdLimits } from './limits.ts';
@@ -47,7 +46,7 @@ export class EtcdSurveyor {
     this.#etcd.close();
   }
 
-  /** One read while nothing was compacted, and otherwise a binary search. It needs only the right to read the prefix. */
+  /** One read while nothing was compacted, and otherwise a binary search. It needs no further rights. */
   async #findOldestRevision(revision: number): Promise<number> {
     let [low, high] = [this.#oldestRevision <= revision ? this.#oldestRevision : 1, revision];
     if (await this.#isReadable(low)) high = low;
@@ -78,18 +77,5 @@ export class EtcdSurveyor {
     if (sizeBytes === undefined) return { isDenied };
     const hasSpaceAlarm = status?.hasSpaceAlarm ?? false;
     return { isDenied, space: { endpoint, sizeBytes, quotaBytes: metrics?.quotaBytes, hasSpaceAlarm } };
-  }
-}
-
-/** The lines to print when the register is put into this etcd. A failure is a warning too: setup does not depend on it. */
-export async function etcdWarnings(settings: EtcdSettings): Promise<readonly string[]> {
-  const surveyor = new EtcdSurveyor(settings);
-  try {
-    return setupWarnings(await surveyor.survey());
-  } catch (error) {
-    const next = 'Test-ReplicationHealth shows it later, in EtcdCompaction';
-    return [`Warning: it is unknown whether etcd lets Holdfast compact its history. ${messageOf(error)} ${next}`];
-  } finally {
-    surveyor.close();
   }
 }
