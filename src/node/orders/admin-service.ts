@@ -182,6 +182,7 @@ export class AdminService {
       ...this.audit.answers,
       ...trackingAnswers(dataFolder),
       describeHostAnswer(options),
+      ...frontEndAnswers(options.frontEnds),
       ...etcdAnswers(options),
       ...forcedQuorumAnswers(options),
     ];
@@ -230,7 +231,6 @@ export class AdminService {
         const auditing = this.#auditing({ caller: given.name, source: 'Console', address });
         return audited(auditing, change, () => keepSecurityKey(given, (decide) => this.#changeRegister(decide)));
       }),
-      ...frontEndAnswers(options.frontEnds),
       answering(hostMethods.ping, () => ({
         links: options.networks.status(),
         wallMs: clock.wallMs(),
