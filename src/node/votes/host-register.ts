@@ -36,7 +36,7 @@ export interface HostRegister {
   readonly keptRegister: RegisterMemory;
   readonly local: FileAcceptor | undefined;
   /** Undefined: this host does not survey etcd, or has not done so yet. */
-  etcdSpace(): EtcdSpaceReport | undefined;
+  readonly etcdSpace: () => EtcdSpaceReport | undefined;
   /** For each look at the register. */
   seen(document: RegisterDocument): void;
   close(): void;
