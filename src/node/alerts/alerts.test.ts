@@ -142,7 +142,7 @@ test('alerts: a relay with a login: it works by STARTTLS and by implicit TLS, an
 test('alerts: a relay that counts as remote and offers no TLS: it gets neither the login nor the message', async (t) => {
   const sink = new MailSink({ allowInsecureAuth: true });
   // This spelling reaches the loopback interface, but is not recognised as it.
-  const relay = `127.1:${await sink.start()}`;
+  const relay = `[::ffff:127.0.0.1]:${await sink.start()}`;
   t.after(() => sink.stop());
   const cluster = { mail: ['admin@outside.test'], relay, relayUser: 'me', sealedRelayPassword: 'secret' };
   await assert.rejects(async () => waysOf({}, cluster)[0]?.send(alert), /STARTTLS/);
