@@ -17,8 +17,8 @@ export interface HostSpecification {
   readonly name: string;
   readonly roles: readonly HostConfig['hosts'][number]['roles'][number][];
   readonly address: string;
-  /** For hosts that share an address. Absent: the usual one. */
-  readonly clusterPort?: number;
+  /** For hosts that share an address: how far its cluster port lies below the usual one. */
+  readonly portsBelow?: number;
   readonly location?: HostLocation;
   /** Its copies are standby ones. */
   readonly standby?: StandbyLag;
@@ -79,7 +79,7 @@ export interface ClusterSpecification {
 }
 
 /** Offsets from the base port. The copies are reached through the cluster's. */
-export const CLUSTER_PORT = 3343;
+const CLUSTER_PORT = 3343;
 const clientPortOffsets = {
   smtp: 25,
   lmtp: 24,
@@ -105,7 +105,7 @@ export function configurationsOf(
     name: host.name,
     roles: [...host.roles],
     address: host.address,
-    clusterPort: host.clusterPort ?? basePort + CLUSTER_PORT,
+    clusterPort: basePort + CLUSTER_PORT - (host.portsBelow ?? 0),
     copyPorts: Object.fromEntries(
       copies
         .filter(({ copy }) => isOn(copy, host.name))

@@ -47,7 +47,6 @@ import { ageFileOf } from '../../host/config/age-file.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { networkHosts, networksOf } from '../../host/config/config.ts';
 import { FileDirectoryCache } from '../../host/disk/directory-cache.ts';
-import { addressFault } from '../../host/network/address-fitness.ts';
 import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
 import { machineRandom } from '../../host/process/machine.ts';
 import { ArrivalKeeper } from '../../transfer/arrival-keeper.ts';
@@ -120,7 +119,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOpt
   readonly copyMoves: CopyMoves;
   readonly conditions: HostConditions;
   readonly hostList: HostList;
-  readonly addresses: Pick<HostAddresses, 'claim' | 'commandRanElsewhere'>;
+  readonly addresses: Pick<HostAddresses, 'handlers'>;
   readonly notes: RegisterNotes;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
   readonly onChanged: (document: RegisterDocument) => void;
@@ -237,16 +236,12 @@ export class AdminService {
         storageGroups: config.clusteredMailboxServer.storageGroups,
         highestLevel: HIGHEST_LEVEL,
       })),
-      answering(hostMethods.addressClaim, () => options.addresses.claim()),
-      answering(hostMethods.addressCommandRan, (address) => options.addresses.commandRanElsewhere(address)),
+      ...options.addresses.handlers(),
       answering(hostMethods.nudge, () => cluster.nudge()),
       answering(hostMethods.copyReports, () => this.#reports.local()),
       answering(hostMethods.condition, () => options.conditions.own()),
       answering(hostMethods.probe, (storageGroups) => this.#reports.localProbe(storageGroups)),
       answering(hostMethods.runDrill, (wish, { onProgress }: Asked) => runDrill(config, wish, onProgress)),
-      answering(hostMethods.checkAddresses, async (question) => ({
-        fault: (await addressFault({ ...question, host: config.host })) ?? null,
-      })),
       answering(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
         cachedAmong(
           await new FileDirectoryCache(hostFiles.recipients(options.dataFolder)).load(),

@@ -5,12 +5,14 @@
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { type Answering, answering } from '../../base/wire/method.ts';
 import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
 import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import { type AddressClaim, OutageHold } from '../../cluster/addresses/outage-hold.ts';
+import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, networksOf } from '../../host/config/config.ts';
+import { addressFault } from '../../host/network/address-fitness.ts';
 import { runAddressCommand } from '../../host/network/address-program.ts';
 import { HeldAddresses } from '../../host/network/held-addresses.ts';
 import { isConnected } from '../../host/network/network-cards.ts';
@@ -86,12 +88,16 @@ export class HostAddresses implements AddressPort {
     this.#held.hold(addresses.length > 0 ? addresses : this.#outage.addresses);
   }
 
-  claim(): AddressClaim {
-    return this.#outage.claim();
-  }
-
-  commandRanElsewhere(address: string): void {
-    this.#held.commandRanElsewhere(address);
+  /** For the requests of other hosts. */
+  handlers(): readonly Answering<unknown>[] {
+    const { host } = this.#options.config;
+    return [
+      answering(hostMethods.addressClaim, () => this.#outage.claim()),
+      answering(hostMethods.addressCommandRan, (address) => this.#held.commandRanElsewhere(address)),
+      answering(hostMethods.checkAddresses, async (question) => ({
+        fault: (await addressFault({ ...question, host })) ?? null,
+      })),
+    ];
   }
 
   /** A node that misses this repeats its `add` anyway, only later. */

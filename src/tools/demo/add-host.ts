@@ -18,7 +18,7 @@ import {
   demoNodeCalled,
   HUB_NAME,
   MAX_NODES,
-  portOnOneAddress,
+  portsBelowHub,
   SERVER_NAME,
   STORAGE_GROUP,
 } from './specification.ts';
@@ -76,7 +76,7 @@ function knownConfiguration(folder: string, marker: ClusterMarker, host: string)
 function placeNode({ name, address, privateAddress }: DemoNode, known: HostConfig): NewNode {
   if (known.networks !== undefined) return { name, address, addresses: { Private: privateAddress, Public: address } };
   const hub = hostEntry(known, HUB_NAME);
-  return { name, address: hub.address, clusterPort: portOnOneAddress(hub.clusterPort, address), addresses: {} };
+  return { name, address: hub.address, clusterPort: hub.clusterPort - portsBelowHub(address), addresses: {} };
 }
 
 function nextSteps(folder: string, { name, address, addresses, clusterPort }: NewNode): string {

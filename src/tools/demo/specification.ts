@@ -5,7 +5,7 @@
  * network may be lost.
  */
 import { defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
-import { CLUSTER_PORT, type ClusterSpecification } from '../../node/forming/cluster-specification.ts';
+import type { ClusterSpecification } from '../../node/forming/cluster-specification.ts';
 import { demoEtcdSettings, etcdPortFrom } from './demo-etcd.ts';
 
 export const MAIL_DOMAIN = 'example.test';
@@ -80,23 +80,22 @@ export function demoSpecification(basePort: number, shape: DemoShape): ClusterSp
 }
 
 /**
- * The same cluster for a machine whose only loopback address is 127.0.0.1, as on macOS. The hosts differ by their ports,
- * so there is one network, no floating address, and only the hub serves clients.
+ * The same cluster for a machine whose only loopback address is 127.0.0.1, as on macOS. The hosts differ by their
+ * ports, so there is one network, no floating address, and only the hub serves clients.
  */
 export function onOneAddress(specification: ClusterSpecification): ClusterSpecification {
   const { addresses: _addresses, networks: _networks, ...others } = specification;
   const hosts = specification.hosts.map((host) => {
     if (host.name === HUB_NAME) return host;
     const roles = host.roles.filter((role) => role !== 'hub' && role !== 'access');
-    const clusterPort = portOnOneAddress(specification.basePort + CLUSTER_PORT, host.address);
-    return { ...host, roles, address: HUB.address, clusterPort };
+    return { ...host, roles, address: HUB.address, portsBelow: portsBelowHub(host.address) };
   });
   return { ...others, hosts };
 }
 
 /** For the host that would otherwise have `address`. The port just below the hub's belongs to its queue. */
-export function portOnOneAddress(hubPort: number, address: string): number {
-  return hubPort - Number(address.split('.').at(-1));
+export function portsBelowHub(address: string): number {
+  return Number(address.split('.').at(-1));
 }
 
 /** `number`: from 1 on. */
