@@ -167,11 +167,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     void orders.copyMoves.look(document);
     forgetOldTokens(document, register);
   };
-  const orders = {
-    ...mailboxOrders({ ...common, logger }),
-    notes,
-    copyMoves: openCopyMoves(parts, copies, () => admin),
-  };
+  const copyMoves = openCopyMoves(parts, copies, () => admin);
+  const orders = { ...mailboxOrders({ ...common, logger }), notes, copyMoves };
   const served = { ...common, ...orders, keptRegister, frontEnds, onChanged: onSeen, clock: machineClock, logger };
   const admin: AdminService = new AdminService({ ...served, addresses, local });
   const edited = openEdited(parts, hostList, admin);

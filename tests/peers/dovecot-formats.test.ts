@@ -16,6 +16,7 @@ import { MailSearch, readFound } from '../../src/transfer/import/found-mail.ts';
 import { ImapMail } from '../../src/transfer/import/imap-mail.ts';
 import { importMail } from '../../src/transfer/import/import-mail.ts';
 import { ReadBefore } from '../../src/transfer/import/read-before.ts';
+import type { SourceFolder } from '../../src/transfer/import/source-folders.ts';
 import { type PrivateDovecot, startDovecot } from '../support/dovecot.ts';
 
 const ANNA = 'anna@example.test';
@@ -34,7 +35,14 @@ async function fill({ imapPort: port, password: pass }: PrivateDovecot): Promise
     if (folder !== 'INBOX') await client.mailboxCreate(folder);
     await client.append(folder, messageIn(folder), ['\\Flagged', 'work'], new Date(DATE_MS));
   }
+  for (const folder of ['Empty/Ä&Ö', 'Hidden']) await client.mailboxCreate(folder);
+  await client.mailboxUnsubscribe('Hidden');
   await client.logout();
+}
+
+/** Of the empty folders that `fill` creates. */
+function subscriptionsIn(folders: readonly SourceFolder[]): unknown[] {
+  return ['Empty/Ä&Ö', 'Hidden'].map((name) => folders.find(({ folderName }) => folderName === name)?.isSubscribed);
 }
 
 async function bring(
@@ -81,6 +89,10 @@ suite('old mail', { concurrency: true }, () => {
       const { mailbox } = await makeMailbox(store, ANNA);
       assert.deepEqual(await bring(dovecot, root, world), { ...ALL, imported: 3, alreadyThere: 0 });
       assert.deepEqual(await bring(dovecot, root, world), { ...ALL, imported: 0, alreadyThere: 3 });
+      const folders = store
+        .folders(mailbox.id)
+        .map(({ name, subscribed }) => ({ folderName: name, isSubscribed: subscribed }));
+      assert.deepEqual(subscriptionsIn(folders), [true, false]);
       for (const folder of FOLDERS) {
         const rows = store.messages(store.folderByName(mailbox.id, folder)?.id ?? 0, 1, 10, 10);
         assert.deepEqual(
@@ -142,5 +154,9 @@ suite('old mail, from a Maildir of Dovecot', { concurrency: true }, () => {
       assert.ok(readFileSync(found.path).length < message.length / 2, 'it is compressed');
       assert.ok(readFound(found).equals(message));
     }
+    dovecot.administer(['mailbox', 'create', '-s', '-u', ANNA, 'Empty.Ä&Ö'], Buffer.alloc(0));
+    dovecot.administer(['mailbox', 'create', '-u', ANNA, 'Hidden'], Buffer.alloc(0));
+    search.search(join(root, 'dovecot', 'mail', ANNA));
+    assert.deepEqual(subscriptionsIn(search.folders), [true, false]);
   });
 });

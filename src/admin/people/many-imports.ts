@@ -19,6 +19,8 @@ export interface OldAccount {
   readonly password: string | undefined;
   readonly token: string | undefined;
   readonly from: string | undefined;
+  /** From a passwd-file. */
+  readonly home?: string | undefined;
 }
 
 const COLUMNS = {

@@ -91,6 +91,9 @@ test('imported rules: a shared folder: reported, and no private folder takes its
   const { text, remarks, missingFolders } = rewritten('\nfileinto "shared.bo.Work";');
   assert.deepEqual([text, missingFolders], ['\nfileinto "shared.bo.Work";', []]);
   assert.match(remarks.join(), /^line 2: "shared\.bo\.Work" is a shared folder/);
+  const named = rewritten('fileinto "Shared/bo@example.test/Sent Items";');
+  assert.deepEqual([named.text, named.missingFolders], ['fileinto "Other Users/bo@example.test/Sent";', []]);
+  assert.match(named.remarks.join(), /its owner must share it again/);
 });
 
 test('imported rules: any names among any comments: what is written is read back', () => {

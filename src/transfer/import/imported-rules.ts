@@ -11,7 +11,7 @@ import {
 } from '../../mail/sieve/folder-references.ts';
 import { shown } from '../../mail/sieve/script-error.ts';
 import type { Token } from '../../mail/sieve/tokens.ts';
-import { type OldLayout, OldNames } from './old-names.ts';
+import { type OldLayout, OldNames, sharedFolderName } from './old-names.ts';
 
 export interface OldScript {
   readonly name: string;
@@ -60,10 +60,12 @@ function rewritten(text: string, references: readonly FolderReference[], names: 
   const replacements = new Map<Token, string>();
   const remarks = new Set<string>();
   for (const { token, name, isComputed } of references) {
-    const translated = isComputed ? translateAroundVariables(name, names) : names.translate(name);
+    const own = isComputed ? translateAroundVariables(name, names) : names.translate(name);
+    const translated = own ?? sharedFolderName(name);
     const place = `line ${token.line}: ${shown(token.text)}`;
     if (translated === undefined)
       remarks.add(`${place} is a shared folder or an invalid name, and was left as it is: correct this rule`);
+    else if (own === undefined) remarks.add(`${place} is another user's folder: its owner must share it again`);
     else if (isComputed)
       remarks.add(`${place} is computed at delivery: check that it gives a folder's new name, with / between levels`);
     if (translated !== undefined && translated !== name) replacements.set(token, translated);

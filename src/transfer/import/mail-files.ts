@@ -194,6 +194,9 @@ export class MailFiles {
         'the mail of other addresses was not imported: import each directory in it by itself',
       );
     const entries = this.#entriesOf(path);
+    // A copy can lose all files and directories of an empty folder.
+    if (here.isInMaildir && here.depth === 0 && entries.length === 0 && /^\.(?!dovecot|sieve$)/.test(name))
+      return this.#onFolder(maildirLevels(name), path);
     const isOfMaildir = here.isInMaildir || (name.startsWith('.') && maildirParts(path, entries).length > 0);
     const added = isOfMaildir ? maildirLevels(name) : [levelIn(here, name)];
     const isSole =

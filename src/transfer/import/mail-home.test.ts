@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { importWorld } from './testing/import-world.ts';
@@ -92,6 +92,15 @@ test('home: formats that only Dovecot reads: one line names the IMAP route', () 
     const { messages, leftOut } = found(folderWith({ ...files, ...RULES }));
     assert.deepEqual([messages, leftOut.map(({ why }) => why.includes('-From imaps://'))], [[], [true]]);
   }
+});
+
+test('home: a folder that is only an empty directory: it is a folder, and a lock directory is not', () => {
+  const home = folderWith({ 'cur/1:2,': mail('a') });
+  for (const name of ['.Empty', '.dovecot.lda-dupes.locks']) mkdirSync(join(home, name));
+  assert.deepEqual(
+    found(home).folders.map(({ folderName }) => folderName),
+    ['INBOX', 'Empty'],
+  );
 });
 
 test('subscriptions: each form of list: empty folders come, and unsubscribed ones stay unsubscribed', async () => {

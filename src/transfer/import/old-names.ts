@@ -3,7 +3,7 @@
  * folders. The separator and the namespace prefix were settings of that server and are not in the files. So a name is
  * tried in each usual form against the folders that exist, and the forms that match decide how to read the other names.
  */
-import { INBOX } from '../../mail/mailbox-name.ts';
+import { INBOX, OTHER_USERS } from '../../mail/mailbox-name.ts';
 import { folderNameOf, levelOfFile, serverLevel } from './folder-names.ts';
 
 export interface OldLayout {
@@ -22,6 +22,13 @@ interface Match {
 
 /** The usual prefixes of Dovecot's, Courier's and Cyrus's shared namespaces. */
 const SHARED = /^#?(shared|public|other users|shared folders|public folders)[./]./i;
+
+/** Our name for `Shared/OWNER/FOLDER`, as mailcow and iRedMail show a colleague's folder. Undefined for other forms. */
+export function sharedFolderName(name: string): string | undefined {
+  const [, owner, rest] = /^(?:shared|other users)\/([^/@]+@[^/@]+)(?:\/(.+))?$/i.exec(name) ?? [];
+  const folderName = owner === undefined ? undefined : folderNameOf((rest ?? INBOX).split('/'));
+  return folderName === undefined ? undefined : `${OTHER_USERS}/${owner}/${folderName}`;
+}
 
 export class OldNames {
   readonly #folders: ReadonlySet<string>;

@@ -2,8 +2,8 @@
  * Creates the folders of a source, also empty ones, and sets their subscriptions. It runs before the messages are
  * stored, because a folder that a message creates is always subscribed.
  *
- * A repeated import sends only what has changed in the source since the last one. So a folder that the user has deleted,
- * renamed or unsubscribed in the meantime stays that way.
+ * A repeated import sends only what has changed in the source since the last one. So a folder that the user has
+ * deleted, renamed or unsubscribed in the meantime stays that way.
  */
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';

@@ -118,3 +118,42 @@ test('Import-Mailbox: -Mirror and the POP3 settings: reach the host, or are refu
     [{ uidlFormat: '%f', reusesXUidl: true, mirrors: true }],
   );
 });
+
+/** The path or the login of each import, sorted. */
+async function sourcesOf(parameters: Record<string, unknown>, cluster = clusterWithPeople()): Promise<string[]> {
+  const errors = (await run(cluster, parameters)).flatMap((row) => row['Error'] ?? []).map(String);
+  const sources = cluster.asked
+    .filter(({ method }) => method === 'import-mailbox')
+    .map(({ body }) => (body as { from: { path?: string; account?: { user: string } } }).from);
+  return [...sources.map(({ path, account }) => path ?? account?.user ?? '').sort(), ...errors];
+}
+
+test('Import-Mailbox -FromPasswdFile: homes, a path pattern or a master user: each user with a mailbox is imported', async () => {
+  const FromPasswdFile =
+    '# users\r\nroot:x:0:0::/root:\r\nAnna:{SHA}x:1:1::/home/a:\r\nbo@example.test:x::::/srv/bo\r\n';
+  const common = { FromPasswdFile, Domain: 'example.test' };
+  const cluster = clusterWithPeople();
+  assert.deepEqual(await sourcesOf(common, cluster), ['/home/a', '/srv/bo']);
+  assert.match(cluster.progress.join(), /without a mailbox are skipped \(1\): line 2/);
+  const patterns = {
+    '%h/Maildir': ['/home/a/Maildir', '/srv/bo/Maildir'],
+    '/v/%d/%L1n/%n': ['/v/example.test/a/Anna', '/v/example.test/b/bo'],
+    '/v/%{user | domain}/%{user | lower}': ['/v/example.test/anna', '/v/example.test/bo@example.test'],
+  };
+  for (const [From, paths] of Object.entries(patterns)) assert.deepEqual(await sourcesOf({ ...common, From }), paths);
+  const overImap = { ...common, From: 'imaps://old.test', User: '%u*master', Password: 'secret' };
+  assert.deepEqual(await sourcesOf(overImap), ['Anna*master', 'bo@example.test*master']);
+  await assert.rejects(sourcesOf({ FromPasswdFile: 'bo@example.test:x' }), /line 1: it has no home/);
+  await assert.rejects(sourcesOf({ FromPasswdFile: LIST, From: '/v' }), /For a CSV file, use -FromCsv/);
+});
+
+test('Import-Mailbox: variables in a path: filled in for one user or a list, and never a way into another directory', async () => {
+  assert.deepEqual(await sourcesOf({ Identity: 'anna', From: '/100%done/%20/%n.mbox' }), ['/100%done/%20/anna.mbox']);
+  const list = 'Email;OldUser\nanna@example.test;ann@old.test\nbo@example.test;../ann';
+  assert.deepEqual(await sourcesOf({ FromCsv: list, From: '/v/%d/%n' }), [
+    '/v/old.test/ann',
+    'Cannot run Import-Mailbox: %n of ../ann cannot be part of a path.',
+  ]);
+  await assert.rejects(sourcesOf({ Identity: 'anna', From: '/v/%{uid}' }), /%\{uid\} is not a known variable/);
+  await assert.rejects(sourcesOf({ Identity: 'anna', From: '%h' }), /no home directory is known/);
+});

@@ -8,6 +8,8 @@ import { transferMethods } from '../../host-methods.ts';
 import { adminLimits } from '../../limits.ts';
 import { hostNamed } from '../../objects.ts';
 import { fileText, flag, lineOfText, name, password, SECRET_FORMAT } from '../../schemas.ts';
+import { readPasswdAccounts } from '../imports/passwd-accounts.ts';
+import { hasUserVariables, withUser } from '../imports/user-variables.ts';
 import { checkDerivable, type GivenLogin, type IdWishes, idWishes, mailSource } from '../mail-source.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { importAll, readAccounts } from '../many-imports.ts';
@@ -25,13 +27,23 @@ export const importMailbox = declareCommand({
     z.strictObject({
       Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
       From: lineOfText(PATH_CHARACTERS)
-        .regex(/^(\/|imaps?:\/\/)/, 'an absolute path, or imaps:// and a server name, is expected')
-        .describe('The file or the folder, on the host that reads it; or a server, as imaps://old.example.org.')
+        .regex(/^(\/|%h|%\{home\}|imaps?:\/\/)/, 'an absolute path, or imaps:// and a server name, is expected')
+        .describe(
+          'The file, folder or home directory, on the host that reads it; or a server, as imaps://old.example.org. In a path, %u, %n, %d and %h stand for the old user, its local part, its domain and its home.',
+        )
         .optional(),
       FromCsv: fileText(
         'Instead of -Identity: a CSV file of users, with a header row: EmailAddress, OldUser, OldPassword or OAuthToken, From.',
       ).optional(),
-      User: name('The user name on the old server. Default: the mail address of the mailbox.').optional(),
+      FromPasswdFile: fileText(
+        "Instead of -Identity: a Dovecot passwd-file. Without -From, each user's home is imported.",
+      ).optional(),
+      Domain: name(
+        'The domain of names in the passwd-file that have none. Default: the first accepted domain.',
+      ).optional(),
+      User: name(
+        'The user name on the old server, or a pattern such as %u*master. Default: the mail address of the mailbox.',
+      ).optional(),
       Password: password.describe("That user's password.").optional(),
       OAuthToken: z
         .string()
@@ -96,28 +108,40 @@ export const importMailbox = declareCommand({
       line: 'Import-Mailbox -FromCsv people.csv -From imaps://old.example.org',
       what: 'Imports the mail of every user in the list.',
     },
+    {
+      line: 'Import-Mailbox -FromPasswdFile users -From /var/vmail/%d/%n',
+      what: 'Imports the home directory of every Dovecot user, with subscriptions and rules.',
+    },
   ],
   isFailure: (_parameters, rows) => rows.some((row) => row['Error'] !== null),
-  handler: async (context, { Identity: identity, From: place, FromCsv: list, ...given }) => {
+  handler: async (context, { Identity: identity, From: place, FromCsv: list, FromPasswdFile: passwd, ...given }) => {
+    if ([identity, list, passwd].filter((each) => each !== undefined).length > 1)
+      throw incomplete('either -Identity or -FromCsv or -FromPasswdFile');
+    if (given.Domain !== undefined && passwd === undefined) throw incomplete('-Domain only with -FromPasswdFile');
+    const userPattern = given.User !== undefined && hasUserVariables(given.User) ? given.User : undefined;
     const login = {
-      user: given.User,
+      user: userPattern === undefined ? given.User : undefined,
+      userPattern,
       password: given.Password,
       token: given.OAuthToken,
       acceptsAnyCertificate: given.AcceptUntrustedCertificates,
     };
     const ids = await idWishes(context, given);
     const target = { folder: given.TargetFolder ?? null, host: await hostNamed(context, given.Server), ids };
-    if (list === undefined) {
+    const text = list ?? passwd;
+    if (text === undefined) {
       if (identity === undefined || place === undefined) throw incomplete('-Identity and -From');
       return [await importOne(context, { identity, place, ...login }, target)];
     }
-    if (identity !== undefined) throw incomplete('either -Identity or -FromCsv');
-    const accounts = await readAccounts(context, list, { ...login, from: place });
+    const common = { ...login, from: place };
+    const accounts = await (passwd === undefined
+      ? readAccounts(context, text, common)
+      : readPasswdAccounts(context, text, given.Domain ?? context.acceptedDomains[0] ?? '', common));
     return importAll(
       accounts,
-      ({ address, user = given.User, password, token, from }) => {
+      ({ address, user = login.user, password, token, from, home }) => {
         if (from === undefined) throw incomplete('-From, or a column From in the list');
-        return importOne(context, { identity: address, place: from, ...login, user, password, token }, target);
+        return importOne(context, { identity: address, place: from, ...login, user, password, token, home }, target);
       },
       ({ address }, why) => ({
         Identity: address,
@@ -135,16 +159,22 @@ export const importMailbox = declareCommand({
 interface OldMail extends GivenLogin {
   readonly identity: string;
   readonly place: string;
+  /** A -User that has variables. `user` is what they stand for. */
+  readonly userPattern: string | undefined;
+  readonly home?: string | undefined;
 }
 
 async function importOne(
   context: AdminContext,
-  { identity, place, ...login }: OldMail,
+  { identity, place, userPattern, home, ...login }: OldMail,
   target: { readonly folder: string | null; readonly host: string; readonly ids: IdWishes },
 ): Promise<Row> {
   const { group, mailbox } = await findMailbox(context, identity);
   const { address } = mailbox;
-  const from = mailSource(place, address, login);
+  const oldUser = { name: login.user ?? address, address, home };
+  const user = userPattern === undefined ? login.user : withUser(userPattern, oldUser);
+  // In a URL, the percent sign encodes characters.
+  const from = mailSource(/^imaps?:/i.test(place) ? place : withUser(place, oldUser), address, { ...login, user });
   if ('account' in from) checkDerivable(target.ids);
   const order = {
     storageGroup: group.name,

@@ -37,7 +37,7 @@ interface PasswdEntry {
 }
 
 /** Splits the lines into fields, and skips comments. */
-function passwdEntries(text: string): readonly PasswdEntry[] {
+export function passwdEntries(text: string): readonly PasswdEntry[] {
   return text.split(/\r\n|\r|\n/).flatMap((content, index) => {
     const entry = content.trimStart().replace(/^([^:|]*)\|(?=[{$])/, '$1:');
     if (entry === '' || entry.startsWith('#') || entry.startsWith(':')) return [];
