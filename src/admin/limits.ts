@@ -26,8 +26,10 @@ export const adminLimits = {
   /** From the start of an archive until its first base is under way, and until that is complete. */
   baseBeginsMs: 60 * 60_000,
   firstBaseMs: 24 * 60 * 60_000,
-  /** A drill is due every week, and may have to wait for a base. */
-  drillOverdueMs: 9 * 24 * 60 * 60_000,
+  /** Between two drills of the archive. Whether one is due is checked once an hour. */
+  drillInterval: { leastMs: 60 * 60_000, usualMs: 7 * 24 * 60 * 60_000, mostMs: 365 * 24 * 60 * 60_000 },
+  /** A drill that is due may have to wait for a base. */
+  drillGraceMs: 2 * 24 * 60 * 60_000,
   /** A weekly backup may be a day late. */
   backupOverdueMs: 8 * 24 * 60 * 60_000,
   /** Of service, in which a new storage group needs no backup. */

@@ -109,6 +109,10 @@ export const neededLevel = {
   comparedVotes: 8,
   /** Branches in the archive, and checksums and clock readings in its names. */
   archiveBranches: 8,
+  /** Copies tell each other what they have archived, in a frame that an earlier version cannot read. */
+  archiveReceipts: 8,
+  /** The archive's session token and drill interval, in the register. */
+  archiveSettings: 8,
   /** Hubs ask a sender's storage group by GUID whether the account is locked, and count forwarded recipients there. */
   senderAccounts: 8,
   /** The rights of a user on a folder refer to that user's GUID, and move with the folder. */

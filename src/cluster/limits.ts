@@ -44,6 +44,8 @@ export const MAX_BOUND_DOMAINS = 20;
 export const MAX_LIMITED_DOMAINS = 500;
 /** The list of accepted domains as JSON: 500 names of 60 letters. It is written again with every renewal. */
 export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * 1024;
+/** A session token of 8,192 characters, encrypted and in Base64. */
+export const MAX_SEALED_TOKEN_LENGTH = 11 * 1024;
 /** The register's value as text. Checked before it is parsed and before it is written. */
 export const MAX_REGISTER_VALUE_BYTES = 1024 * 1024;
 /** What an acceptor stores: the value, escaped as JSON, and a little around it. */

@@ -15,6 +15,7 @@ import {
 const sourceFrames: SourceFrame[] = [
   { type: 'start', epoch: 3, commonLsn: 3 * 2 ** 32 + 7, chain: 0xdeadbeef, isSetBack: true, canCompare: true },
   { type: 'seed-needed', epoch: 3, reason: 'its log is of another stream', isUndisputed: true, canCompare: true },
+  { type: 'archived', epoch: 4, place: 's3://mail/log/1', sizeBytes: 9 },
   { type: 'file', epoch: 4, header: Buffer.alloc(4096, 7) },
   { type: 'records', epoch: 4, committedLsn: 12, frames: Buffer.from('records') },
   {
@@ -27,6 +28,7 @@ const sourceFrames: SourceFrame[] = [
 const targetFrames: TargetFrame[] = [
   { type: 'acknowledge', epoch: 4, durableLsn: 9, appliedLsn: 8, generation: 2 },
   { type: 'refuse', epoch: 5 },
+  { type: 'archived', epoch: 4, place: 's3://mail/log/1', sizeBytes: 9 },
 ];
 
 test('replication protocol: every frame: comes out as it went in', () => {

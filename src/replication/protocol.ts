@@ -75,6 +75,9 @@ const progress = b.struct({
 /** The cluster is at format level 8 or later: before the target gives up a record, it compares logs (history/). */
 const canCompare = b.added(b.boolean, false);
 
+/** From format level 8 on, in both directions: a copy has stored this batch in the archive (archive/receipts.ts). */
+const archived = { epoch, place: b.string, sizeBytes: b.u32 };
+
 const sourceFrame = b.union(
   'a replication frame',
   { tag: 'type', first: 1 },
@@ -90,6 +93,7 @@ const sourceFrame = b.union(
     /** Whole record frames, one behind the other, as they lie in the log file. */
     records: { epoch, committedLsn: b.u64, frames: b.rest },
     progress: { epoch, progress },
+    archived,
   },
 );
 
@@ -97,7 +101,7 @@ const sourceFrame = b.union(
 const targetFrame = b.union(
   'a replication frame',
   { tag: 'type', first: 6 },
-  { acknowledge: { epoch, durableLsn: b.u64, appliedLsn: b.u64, generation: b.u32 }, refuse: { epoch } },
+  { acknowledge: { epoch, durableLsn: b.u64, appliedLsn: b.u64, generation: b.u32 }, refuse: { epoch }, archived },
 );
 
 export type SourceProgress = b.ValueOf<typeof progress>;

@@ -2,8 +2,10 @@
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { Problem } from '../base/problem.ts';
+import { withCurrentCredentials } from '../host/archive/credentials.ts';
 import { readKeyFile } from '../host/archive/key-file.ts';
-import { type ArchiveAccess, openForRestore } from '../host/archive/open-archive.ts';
+import { type ArchiveAccess, openForDrill, openForRestore } from '../host/archive/open-archive.ts';
+import type { StoreAddress } from '../host/archive/open-store.ts';
 import type { Archive } from '../replication/archive/archive.ts';
 import { chooseHistory, historiesIn, isHistoryId } from '../replication/archive/histories.ts';
 import type { RestorePoint } from '../replication/backup/time-search.ts';
@@ -36,23 +38,44 @@ export async function isArchiveFolder(from: string): Promise<boolean> {
 export async function openNamedArchive(
   values: ArchiveValues & { readonly from: string; readonly key: string },
   until: RestorePoint | undefined,
+  onProgress: (line: string) => void,
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<OpenedArchive> {
   const { from, endpoint, region, history: id } = values;
-  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
-  if (isBucket(from) && !(accessKeyId && secretAccessKey)) {
-    const next = 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment';
-    throw new Problem('archive-address', `Cannot read an archive in a bucket: there are no credentials. ${next}.`);
-  }
-  const credentials = isBucket(from) && { accessKeyId, secretAccessKey };
-  const address = {
+  const place = {
     to: isBucket(from) ? from : resolve(from),
     ...(endpoint !== undefined && { endpoint }),
     ...(region !== undefined && { region }),
-    ...credentials,
   };
-  const access = { address, key: (await readKeyFile(values.key)).toString('hex') };
-  const top = openForRestore(access);
+  const reached = isBucket(from) ? withCredentials(place, environment) : { address: place };
+  const access = { ...reached, key: (await readKeyFile(values.key)).toString('hex') };
+  const top = openForRestore(access, onProgress);
   const untilMs = until !== undefined && 'timeMs' in until ? until.timeMs : undefined;
-  return { access, top, history: chooseHistory(await historiesIn(top), { id, untilMs }, address.to) };
+  const visible = await openForDrill(access, onProgress).folders('', isHistoryId);
+  const isUsed = async (each: string): Promise<boolean> => (await top.below(each).folders('')).length > 0;
+  // An Enable-Archive that failed has deleted its history, which had nothing but its description.
+  const unused = new Set<string>();
+  for (const each of await top.folders('', (name) => isHistoryId(name) && !visible.includes(name)))
+    if (!(await isUsed(each))) unused.add(each);
+  const found = await historiesIn(top, (each) => !unused.has(each));
+  const history = chooseHistory(found, { id, untilMs }, place.to);
+  const other = found.histories.findLast((each) => visible.includes(each.id) && each.id < history);
+  if (id !== undefined || visible.includes(history) || other === undefined) return { access, top, history };
+  // An administrator may have deleted it on purpose, after a trial of restore-cluster.
+  const state = `the history ${history} was deleted, but delete markers only hide it`;
+  const next = `Give --history ${history} to restore it, or --history ${other.id} for the one before`;
+  throw new Problem('BackupAmbiguous', `Cannot restore from ${place.to}: ${state}. ${next}.`);
+}
+
+/** As Amazon's tools take them. Only those in a file can be renewed during a restore. Problem('archive-address') */
+function withCredentials(place: StoreAddress, environment: NodeJS.ProcessEnv): Omit<ArchiveAccess, 'key'> {
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
+  const { AWS_SESSION_TOKEN: sessionToken, AWS_SHARED_CREDENTIALS_FILE: file, AWS_PROFILE: profile } = environment;
+  if (accessKeyId && secretAccessKey) return { address: { ...place, accessKeyId, secretAccessKey, sessionToken } };
+  if (file) {
+    const renewal = { file, profile: profile || 'default' };
+    return { address: withCurrentCredentials(place, renewal), renewal };
+  }
+  const next = 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or AWS_SHARED_CREDENTIALS_FILE';
+  throw new Problem('archive-address', `Cannot read an archive in a bucket: there are no credentials. ${next}.`);
 }

@@ -67,7 +67,7 @@ async function restoreCopy(given: RestoreArguments, onProgress: Print): Promise<
     onProgress(`${storageGroup} as of ${formatLsn(lsn)}, from ${backups.join(' + ')}; digest ${digest.slice(0, 16)}`);
     return signature;
   }
-  const opened = await openNamedArchive({ ...given, key }, until);
+  const opened = await openNamedArchive({ ...given, key }, until, onProgress);
   const history = opened.top.below(opened.history);
   const stream = chooseStream(await streamsIn(history), wanted, until);
   const bodies = mailbox === undefined ? 'all' : { ofMailbox: mailbox };

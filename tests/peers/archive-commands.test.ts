@@ -1,9 +1,13 @@
-/** The archive's commands as they are typed, with a real S3 server and the secret on standard input. */
+/**
+ * The archive's commands as they are typed, with the secret on standard input. A real S3 server is reached over TLS,
+ * through a CONNECT proxy and a proxy that fails one request in ten.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Demo } from '../support/demo.ts';
+import { failingProxy } from '../support/failing-proxy.ts';
 import { appendNumbers, range, signIn } from '../support/numbered-mail.ts';
 import { runHoldfast } from '../support/program.ts';
 import { Seaweed } from '../support/seaweed.ts';
@@ -12,11 +16,14 @@ import { waitFor } from '../support/wait.ts';
 
 const skip = skipWithout(['weed']);
 
-test('archive in a bucket: wrong credentials are refused, right ones restore, and no file has them', {
+test('archive in a bucket that fails one request in ten: wrong credentials are refused, right ones restore, and no file has them', {
   skip,
 }, async (t) => {
-  const { to, endpoint, accessKeyId, secretAccessKey } = (await Seaweed.started(t)).address();
-  const demo = await Demo.start({ users: 1, takeover: 'long' });
+  const server = await Seaweed.started(t);
+  const { to, accessKeyId, secretAccessKey } = server.address();
+  const proxy = await failingProxy(t, server.endpoint, server.folder);
+  const { endpoint } = proxy;
+  const demo = await Demo.start({ users: 1, takeover: 'long', env: proxy.env });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   const client = await signIn(demo);
@@ -50,9 +57,10 @@ test('archive in a bucket: wrong credentials are refused, right ones restore, an
   const mailbox = ['--mailbox', demo.description.users[0]?.address ?? ''];
   const without = await runHoldfast(restore, { env: { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' } });
   assert.match(without.stderr, /AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY/);
-  const env = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
+  const env = { ...proxy.env, AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
   const restored = await runHoldfast([...restore, ...mailbox], { env });
   assert.match(restored.stderr + restored.stdout.toString(), /: 5 messages/);
+  assert.ok(proxy.hasFailedInEveryWay());
 
   await demo.interrupt();
   for (const entry of readdirSync(demo.folder, { recursive: true, withFileTypes: true })) {

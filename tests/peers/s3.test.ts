@@ -3,16 +3,24 @@
  */
 import assert from 'node:assert/strict';
 import { randomBytes, randomUUID } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { messageOf } from '../../src/base/problem.ts';
 import { ManualClock } from '../../src/base/testing/manual-clock.ts';
 import { S3_SILENCE_MS } from '../../src/host/archive/limits.ts';
+import { openForDrill } from '../../src/host/archive/open-archive.ts';
 import { openStore, prepareStore } from '../../src/host/archive/open-store.ts';
 import { S3Bucket, type S3Request } from '../../src/host/archive/s3-bucket.ts';
 import { S3Store } from '../../src/host/archive/s3-store.ts';
 import { placeOf } from '../../src/host/archive/store-address.ts';
 import { machineClock } from '../../src/host/process/machine.ts';
+import type { Archive } from '../../src/replication/archive/archive.ts';
+import { keyFileText } from '../../src/replication/archive/archive-key.ts';
+import { newHistoryId, putHistory, removeHistory } from '../../src/replication/archive/histories.ts';
 import { namesIn, testObjectStore } from '../../src/replication/archive/object-store.port-suite.ts';
+import { openNamedArchive } from '../../src/tools/archive-options.ts';
 import { Seaweed } from '../support/seaweed.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
@@ -102,6 +110,50 @@ test('s3 store: an object is deleted in a bucket with versions: it is read if th
   assert.deepEqual([await told.get('a/1'), await told.get('a/2')], [SMALL, undefined]);
 });
 
+test('s3 store: a bucket with versions and Object Lock: a restore sees what is hidden, and a drill does not', {
+  skip,
+}, async (t) => {
+  await server().makeBucket('locked', { isLocked: true });
+  const address = server().address('archive', 'locked');
+  await prepareStore(address);
+  const access = { address, key: '01'.repeat(32) };
+  const top = openForDrill(access, () => undefined);
+  const [older, newer, unused] = [1, 2, 3].map((ms) => newHistoryId(top, ms)) as [string, string, string];
+  const batches = ['log/0/10-a', 'log/0/11-a', 'log/1/20-a'];
+  for (const [startedMs, id] of [older, newer, unused].entries()) {
+    await putHistory(top, { id, cluster: 'firm', family: 'a', startedMs });
+    if (id !== unused) for (const name of batches) await top.below(id).put(name, SMALL);
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-s3-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const key = join(folder, 'key');
+  writeFileSync(key, keyFileText(Buffer.from(access.key, 'hex')));
+  const warnings: string[] = [];
+  const env = { AWS_ACCESS_KEY_ID: address.accessKeyId, AWS_SECRET_ACCESS_KEY: address.secretAccessKey };
+  const open = (history?: string) =>
+    openNamedArchive(
+      { from: address.to, endpoint: address.endpoint, key, history },
+      undefined,
+      (line) => warnings.push(line),
+      env,
+    );
+  const listed = async (archive: Archive) =>
+    (await Array.fromAsync(archive.below(newer).list('log/', 'log/0/11'))).map(({ name }) => name);
+
+  await removeHistory(top, unused);
+  for (const name of batches.slice(1)) await top.below(newer).remove(name);
+  const restore = await open();
+  assert.deepEqual([restore.history, await listed(restore.top), await listed(top)], [newer, batches.slice(1), []]);
+  assert.deepEqual(await restore.top.below(newer).get('log/1/20-a'), SMALL);
+  assert.match(warnings.join('\n'), /^Warning: objects that delete markers hide are read .*20-a$/);
+
+  for (const name of ['about', ...batches]) await top.below(newer).remove(name);
+  await assert.rejects(open(), { message: new RegExp(`Give --history ${newer} .* or --history ${older}`) });
+  assert.equal((await open(newer)).history, newer);
+  for (const name of ['about', ...batches]) await top.below(older).remove(name);
+  assert.equal((await open()).history, newer);
+});
+
 test('s3 store: the server is suspended: calls end, and work again when it goes on', { skip }, async () => {
   const clock = new ManualClock({ wallMs: Date.now() });
   const store = openStore(newAddress(), clock);
@@ -122,7 +174,7 @@ test('s3 store: the server is suspended: calls end, and work again when it goes 
 test('s3 store: the server is away: calls fail for now, and its objects are there when it is back', {
   skip,
 }, async () => {
-  const store = openStore(newAddress());
+  const store = openStore(newAddress(), machineClock, { attempts: 2 });
   await store.put('a/1', LARGE);
   await server().stop();
   const away = { code: 'archive-unreachable', temporary: true, message: /ECONNREFUSED/ };

@@ -300,3 +300,23 @@ test('archive: the only copy that runs stops serving right after a change, while
     { archive },
   );
 });
+
+test('archive: a busy storage group with three copies: each lists once a minute, and no record is sent twice', async () => {
+  await scenario(
+    async (stage) => {
+      const { store } = archiveOf(stage.cluster);
+      const work = async (seconds: number): Promise<void> => {
+        for (let second = 0; second < seconds; second++) await stage.deliver(1).then(() => stage.sleep(1_000));
+      };
+      await work(15);
+      const [{ lists }, { batches }] = [store, watchOf(stage).ledger.ever];
+      const before = batches.length;
+      await work(55);
+      assert.ok(store.lists - lists <= 3, `${store.lists - lists} lists`);
+      const sent = watchOf(stage).ledger.ever.batches.slice(before - 1);
+      assert.ok(sent.length > 15 && sent.slice(1).every(({ afterLsn }, index) => afterLsn === sent[index]?.lastLsn));
+      await isArchived(stage);
+    },
+    { nodes: ['node1', 'node2', 'node3'], archive },
+  );
+});

@@ -16,6 +16,8 @@ const ADMINISTRATOR = { accessKeyId: 'administrator-key', secretAccessKey: 'secr
 const PARTS = ['s3', 'master', 'volume', 'filer'];
 const PORT_FLAGS = PARTS.flatMap((part) => [`-${part}.port`, `-${part}.port.grpc`]);
 const VERSIONING = '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>';
+const RETENTION = '<DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention>';
+const LOCK = `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>${RETENTION}</Rule></ObjectLockConfiguration>`;
 
 /** For each bucket. It would make seven, slowly. */
 const ONE_VOLUME = { WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' };
@@ -73,26 +75,27 @@ export class Seaweed extends Daemon {
   }
 
   /** Resolves when puts work. A cold server takes the one that makes its volume, and holds the next for 20 seconds. */
-  async makeBucket(name: string, { hasVersions = false } = {}): Promise<void> {
+  async makeBucket(name: string, { hasVersions = false, isLocked = false } = {}): Promise<void> {
     const bucket = new S3Bucket(
       { url: `${this.endpoint}/${name}`, region: 'us-east-1', ...ADMINISTRATOR },
       machineClock,
     );
     const action = `make the bucket ${name}`;
+    const headers = isLocked ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {};
     const store = openStore(this.address('ready', name));
     await waitFor(`SeaweedFS takes objects in ${name}`, async () => {
-      const made = await bucket.send({ action, method: 'PUT' });
+      const made = await bucket.send({ action, method: 'PUT', headers });
       if (made.status !== 200 && made.status !== 409) throw bucket.refused(action, made);
       for (let puts = 0; puts < 2; puts++) await store.put('probe', Buffer.alloc(4_096));
       await store.remove('probe');
       return true;
     });
-    if (!hasVersions) return;
+    if (!hasVersions && !isLocked) return;
     const set = await bucket.send({
       action,
       method: 'PUT',
-      query: { versioning: true },
-      body: Buffer.from(VERSIONING),
+      query: isLocked ? { 'object-lock': true } : { versioning: true },
+      body: Buffer.from(isLocked ? LOCK : VERSIONING),
     });
     if (set.status !== 200) throw bucket.refused(action, set);
   }

@@ -17,6 +17,7 @@ const access = {
   region: v.exactOptional(text),
   accessKeyId: v.exactOptional(text),
   sealedSecret: v.exactOptional(text),
+  sealedToken: v.exactOptional(text),
   sealedKey: text,
 };
 const ofHistory = v.object({ ...access, history: text });

@@ -1,12 +1,14 @@
 /** The settings that Enable-Archive and Set-Archive share, from parameters to the register. */
-import type { z } from 'zod';
+import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { withArchive } from '../../cluster/register/configuration-changes.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { DAY_MS, parseDuration, printDuration } from '../quantities.ts';
-import { lineOfText, password } from '../schemas.ts';
+import { lineOfText, password, SECRET_FORMAT } from '../schemas.ts';
 import { untilSettingsHold } from '../until-obeyed.ts';
 import { mustReachHistory } from './store-trial.ts';
 
@@ -22,8 +24,24 @@ export function settingParameters() {
       .refine((text) => Buffer.byteLength(text) <= adminLimits.sealedPasswordBytes, 'it is too long')
       .describe('The secret of that access key.')
       .optional(),
+    SessionToken: z
+      .string()
+      .max(adminLimits.tokenCharacters, `at most ${adminLimits.tokenCharacters} characters`)
+      .regex(/^\s*[!-~]+\s*$/, 'one line of ASCII characters is expected')
+      .meta({ format: SECRET_FORMAT })
+      .describe('The session token of temporary credentials. A new access key without it removes the token.')
+      .optional(),
+    DrillInterval: lineOfText(40)
+      .refine((text) => isWithin(text, adminLimits.drillInterval), 'a time from 1h to 365d is expected, such as 30d')
+      .describe(
+        'The time between two drills, each of which downloads a base, such as 30d; a number is days. 7d unless set.',
+      )
+      .optional(),
     Keep: lineOfText(40)
-      .refine(isKeepTime, `a time from ${leastMs / DAY_MS}d to ${mostMs / DAY_MS}d is expected, such as 30d`)
+      .refine(
+        (text) => isWithin(text, adminLimits.archiveKeep),
+        `a time from ${leastMs / DAY_MS}d to ${mostMs / DAY_MS}d is expected, such as 30d`,
+      )
       .describe(
         `How far back any second can be restored, such as 90d or 8w; a number is days. ${usualMs / DAY_MS}d unless set.`,
       )
@@ -32,15 +50,24 @@ export function settingParameters() {
 }
 
 export type SettingParameters = z.output<z.ZodObject<ReturnType<typeof settingParameters>>>;
-type Settings = Pick<ArchiveRecord, 'endpoint' | 'region' | 'accessKeyId' | 'sealedSecret' | 'keepMs'>;
+type Settings = Pick<
+  ArchiveRecord,
+  'endpoint' | 'region' | 'accessKeyId' | 'sealedSecret' | 'sealedToken' | 'keepMs' | 'drillIntervalMs'
+>;
 
-function isKeepTime(text: string): boolean {
-  const keepMs = parseDuration(text, DAY_MS) ?? 0;
-  return keepMs >= leastMs && keepMs <= mostMs;
+function isWithin(text: string, bounds: { readonly leastMs: number; readonly mostMs: number }): boolean {
+  const ms = parseDuration(text, DAY_MS) ?? 0;
+  return ms >= bounds.leastMs && ms <= bounds.mostMs;
 }
 
-/** Only those that were given. */
-export function givenSettings(context: AdminContext, parameters: SettingParameters): Partial<Settings> {
+/** Only those that were given. Problem('FormatLevelTooLow') */
+export async function givenSettings(context: AdminContext, parameters: SettingParameters): Promise<Partial<Settings>> {
+  const token = parameters.SessionToken?.trim();
+  const drillIntervalMs = parseDuration(parameters.DrillInterval ?? '', DAY_MS);
+  if ((token ?? drillIntervalMs) !== undefined) {
+    const cannot = `Cannot set the archive's ${token === undefined ? 'drill interval' : 'session token'}`;
+    mustWriteLevel(await context.register(), neededLevel.archiveSettings, cannot);
+  }
   const { Endpoint: endpoint, Region: region, AccessKeyId: accessKeyId, SecretAccessKey: secret } = parameters;
   const keepMs = parseDuration(parameters.Keep ?? '', DAY_MS);
   return {
@@ -48,24 +75,33 @@ export function givenSettings(context: AdminContext, parameters: SettingParamete
     ...(region !== undefined && { region }),
     ...(accessKeyId !== undefined && { accessKeyId }),
     ...(secret !== undefined && { sealedSecret: context.sealSetting(secret) }),
+    ...(token !== undefined && { sealedToken: context.sealSetting(token) }),
     ...(keepMs !== undefined && { keepMs }),
+    ...(drillIntervalMs !== undefined && { drillIntervalMs }),
   };
 }
 
-/** Of an archive that is enabled. The retention alone can be changed while the store is away. */
+/** A session token belongs to one access key. */
+function changed(archive: ArchiveRecord, change: Partial<Settings>): ArchiveRecord {
+  const { sealedToken: _token, ...withoutToken } = archive;
+  const isOtherKey = change.accessKeyId !== undefined && change.accessKeyId !== archive.accessKeyId;
+  return { ...(isOtherKey ? withoutToken : archive), ...change };
+}
+
+/** Of an archive that is enabled. The retention and the drill interval can be changed while the store is away. */
 export async function changeSettings(
   context: AdminContext,
   before: ArchiveRecord,
   change: Partial<Settings>,
 ): Promise<void> {
   const cannot = 'Cannot change the archive';
-  const { keepMs = before.keepMs, ...access } = change;
-  const isRetentionAlone = change.keepMs !== undefined && Object.keys(access).length === 0;
-  if (!isRetentionAlone) await mustReachHistory(context, { ...before, ...change }, cannot);
+  const { keepMs = before.keepMs, drillIntervalMs, ...access } = change;
+  const isScheduleAlone = (change.keepMs ?? drillIntervalMs) !== undefined && Object.keys(access).length === 0;
+  if (!isScheduleAlone) await mustReachHistory(context, changed(before, change), cannot);
   await context.changeRegister((document) => {
     const { archive } = document;
     if (archive?.history !== before.history) throw changedMeanwhile(cannot);
-    return withArchive(document, { ...archive, ...change });
+    return withArchive(document, changed(archive, change));
   });
   if (keepMs < before.keepMs)
     context.reportProgress(`Warning: what is older than ${printDuration(keepMs)} will be removed from the archive`);

@@ -11,7 +11,8 @@ import { archiveMethods } from './archive-methods.ts';
 
 type History = QuestionOf<typeof archiveMethods.reach>;
 
-export function historyOf({ keepMs: _keepMs, sinceMs: _sinceMs, ...history }: ArchiveRecord): History {
+export function historyOf(record: ArchiveRecord): History {
+  const { keepMs: _keepMs, drillIntervalMs: _intervalMs, sinceMs: _sinceMs, ...history } = record;
   return history;
 }
 

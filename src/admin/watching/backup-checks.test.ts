@@ -130,6 +130,13 @@ test('archive checks: a new storage group beside an old archive: owes neither a 
   assert.deepEqual(await failed(cluster), {});
 });
 
+test('archive checks: a drill interval of 30 days: a drill is overdue two days after that', async () => {
+  const after = (days: number) =>
+    failed(new BackedUpCluster().withArchive(drillOf(days), { drillIntervalMs: 30 * DAY_MS }));
+  assert.deepEqual(await after(32), {});
+  assert.match((await after(33))['ArchiveDrill'] ?? '', /due every 30 days/);
+});
+
 test('archive checks: a drill failed: the archive is no backup, and one by hand is', async () => {
   const cluster = new BackedUpCluster().withArchive(drillOf(1, 'an object is missing'));
   const ArchiveDrill = 'the drill of 2026-11-21 failed: an object is missing';

@@ -20,6 +20,7 @@ interface Judged extends BackupFacts {
   readonly described: DescriptionReport | undefined;
   /** For how long there has been both the archive and this storage group. Null without an archive. */
   readonly archivedForMs: number | null;
+  readonly drillIntervalMs: number;
 }
 
 const backupCheck = { check: 'Backup', fault: backupFault };
@@ -44,6 +45,7 @@ export function backupChecks(
     ...known,
     nowMs,
     described,
+    drillIntervalMs: archive?.drillIntervalMs ?? adminLimits.drillInterval.usualMs,
     archivedForMs: archive === undefined ? null : Math.min(nowMs - archive.sinceMs, known.servedMs ?? 0),
   });
   const checks = archive === undefined ? [backupCheck] : [...archiveChecks, backupCheck];
@@ -95,14 +97,15 @@ function baseFault({ base, isSurveyed, activeSeconds, work }: ArchiveFacts, arch
 }
 
 /** A date in the future is as far off as one in the past: a clock was wrong. */
-function drillFault({ archive, archivedForMs, nowMs }: Judged): string | undefined {
+function drillFault({ archive, archivedForMs, drillIntervalMs, nowMs }: Judged): string | undefined {
   if (archive === null || !archive.isSurveyed) return undefined;
   const { drill, work } = archive;
   if (drill !== null && drill.failure !== null) return `the drill of ${dayOf(drill.atMs)} failed: ${drill.failure}`;
   const waitedMs = drill === null ? (archivedForMs ?? 0) : Math.abs(nowMs - drill.atMs);
-  if (waitedMs <= adminLimits.drillOverdueMs || work?.what === 'drill') return undefined;
+  if (waitedMs <= drillIntervalMs + adminLimits.drillGraceMs || work?.what === 'drill') return undefined;
   const last = drill === null ? 'there has been no drill' : `the last drill was on ${dayOf(drill.atMs)}`;
-  return `${last}, and one is due every week. Run Test-Archive`;
+  const interval = drillIntervalMs === adminLimits.drillInterval.usualMs ? 'week' : span(drillIntervalMs);
+  return `${last}, and one is due every ${interval}. Run Test-Archive`;
 }
 
 function backupFault({ archive, archivedForMs, lastBackupMs, servedMs, nowMs }: Judged): string | undefined {

@@ -11,12 +11,16 @@ export interface ArchiveRecord {
   readonly region?: string;
   readonly accessKeyId?: string;
   readonly sealedSecret?: string;
+  /** The session token of temporary credentials. From format level 8 on. */
+  readonly sealedToken?: string;
   /** The archive's key, as hex digits before it was sealed. */
   readonly sealedKey: string;
   /** The folder of the archive that this cluster writes to, and nobody else. */
   readonly history: string;
   /** For how long every point in time can be restored. */
   readonly keepMs: number;
+  /** Between two drills. Absent: a week. From format level 8 on. */
+  readonly drillIntervalMs?: number;
   /** When this history began. */
   readonly sinceMs: number;
   /** The history that this cluster was restored from. */

@@ -26,6 +26,7 @@ import {
   MAX_NETWORK_PRIORITY,
   MAX_NODES,
   MAX_PAST_TAKEOVERS,
+  MAX_SEALED_TOKEN_LENGTH,
   MAX_SECURITY_KEYS,
   MAX_STORAGE_GROUPS,
   MAX_SWITCH_POINTS,
@@ -213,6 +214,8 @@ const archive = fields({
   ...each(['to', 'sealedKey', 'history'], comment),
   ...each(['endpoint', 'region', 'accessKeyId', 'sealedSecret', 'parent'], optional(comment)),
   ...each(['keepMs', 'sinceMs'], count),
+  sealedToken: optional(text(MAX_SEALED_TOKEN_LENGTH)),
+  drillIntervalMs: optional(count),
 });
 
 const securityKey = fields({ ...each(['id', 'publicKey', 'site', 'title'], comment), addedMs: count });

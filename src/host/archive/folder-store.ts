@@ -81,13 +81,13 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  async folders(folder: string): Promise<string[]> {
+  async folders(folder: string, isWanted = (_name: string) => true): Promise<string[]> {
     assertFolder(folder);
     return await this.#call(`list ${folder || 'the folders'} in`, async (goOn) => {
       const found: string[] = [];
       for (const entry of (await this.#entries(folder)).filter(isFolder))
         if (await this.#hasObject(entry, goOn)) found.push(entry.slice(folder.length, -1));
-      return found.sort();
+      return found.filter(isWanted).sort();
     });
   }
 

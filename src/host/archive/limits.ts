@@ -24,6 +24,11 @@ export const MAX_RENAME_ATTEMPTS = 8;
 export const LEFTOVER_AGE_MS = 24 * HOUR_MS;
 
 export const S3_SILENCE_MS = MINUTE_MS;
+/** Of one request that fails temporarily. The pause doubles, and no attempt starts later than the limit. */
+export const REQUEST_ATTEMPTS = 7;
+export const FIRST_RETRY_MS = 40;
+export const REQUEST_RETRY_LIMIT_MS = 10_000;
+export const MAX_CREDENTIALS_FILE_BYTES = MIB;
 export const UPLOAD_PIECE_BYTES = 256 * KIB;
 /** For `100 Continue`, which not every proxy sends. */
 export const CONTINUE_WAIT_MS = 1_000;
@@ -39,6 +44,8 @@ export const FOLDER_LOOKS_AT_ONCE = 8;
 export const KEYS_OF_A_LOOK = 4;
 /** A refusal by a server whose clock differs by more may be for that reason, whatever it is called. */
 export const SUSPECT_SKEW_MS = 4 * MINUTE_MS;
+/** So much is read of an error that is not S3's. */
+export const MAX_ERROR_PAGE_BYTES = 16 * KIB;
 export const MAX_QUOTED_CHARACTERS = 200;
 
 /** For a store that lists an object only a while after it took it. */

@@ -1,8 +1,10 @@
 /** From what an administrator gave to the archive itself. */
 import { Archive } from '../../replication/archive/archive.ts';
 import { retryingStore } from '../../replication/archive/reading/retrying-store.ts';
+import { damagedObject } from '../../replication/archive/sealing.ts';
 import { machineClock, machineRandom } from '../process/machine.ts';
-import { openStore, type StoreAddress } from './open-store.ts';
+import type { CredentialSource } from './credentials.ts';
+import { openStore, type StoreAddress, type StoreOptions } from './open-store.ts';
 import { ThreadSealer } from './thread-sealer.ts';
 
 /** Plain data, so that a thread can be given it. It has secrets. */
@@ -10,16 +12,45 @@ export interface ArchiveAccess {
   readonly address: StoreAddress;
   /** Hex. */
   readonly key: string;
+  /** Absent: the credentials of `address` are never renewed. */
+  readonly renewal?: CredentialSource;
 }
 
-/** The top of it, for a process that serves: each request is tried once. Problem('archive-address') */
-export function openForSending({ address, key }: ArchiveAccess): Archive {
+/** Gets lines of progress and warnings. While it reports an outage, it may throw to end the work. */
+type Progress = (line: string) => void;
+
+/** The top of it, for a process that serves: an outage is reported within seconds. Problem('archive-address') */
+export function openForSending({ address, key, renewal }: ArchiveAccess): Archive {
   const parts = { key: Buffer.from(key, 'hex'), random: machineRandom, sealer: new ThreadSealer() };
-  return new Archive({ ...parts, store: openStore(address) });
+  return new Archive({ ...parts, store: openStore(address, machineClock, { renewal }) });
 }
 
-/** The same for a restore, which outlasts a short outage of the store. */
-export function openForRestore({ address, key }: ArchiveAccess): Archive {
-  const store = retryingStore(openStore(address), machineClock);
+/** The same for a restore. It outlasts an outage, and also finds the objects that delete markers hide. */
+export function openForRestore(access: ArchiveAccess, onProgress: Progress = () => undefined): Archive {
+  let hasWarned = false;
+  const onHidden = (place: string): void => {
+    if (!hasWarned)
+      onProgress(`Warning: objects that delete markers hide are read from their last version, first ${place}`);
+    hasWarned = true;
+  };
+  const onUnlisted = (reason: string): void => {
+    const next = 'Allow s3:ListBucketVersions and s3:GetObjectVersion, and restore again';
+    onProgress(
+      `Warning: objects that delete markers hide cannot be listed, so this may restore less. ${next}. ${reason}`,
+    );
+  };
+  return openPatiently(access, { onHidden, versions: { onUnlisted } }, onProgress);
+}
+
+/** The same without hidden objects. They count as damage, since the bucket's lifecycle rule will remove them. */
+export function openForDrill(access: ArchiveAccess, onProgress: Progress): Archive {
+  const onHidden = (place: string): never => {
+    throw damagedObject(place, 'is hidden by a delete marker. Find out who or which lifecycle rule deletes there');
+  };
+  return openPatiently(access, { onHidden }, onProgress);
+}
+
+function openPatiently({ address, key, renewal }: ArchiveAccess, options: StoreOptions, onWait: Progress): Archive {
+  const store = retryingStore(openStore(address, machineClock, { ...options, renewal }), machineClock, onWait);
   return new Archive({ store, key: Buffer.from(key, 'hex'), random: machineRandom });
 }

@@ -4,19 +4,43 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ObjectStore } from '../../replication/archive/object-store.ts';
 import { machineClock } from '../process/machine.ts';
+import { type CredentialSource, withCurrentCredentials } from './credentials.ts';
 import { FolderStore } from './folder-store.ts';
 import { PROBE_LISTED_MS, PROBE_PAUSE_MS } from './limits.ts';
-import { S3Bucket } from './s3-bucket.ts';
-import { S3Store } from './s3-store.ts';
+import { type BucketAccess, S3Bucket } from './s3-bucket.ts';
+import { S3Store, type S3StoreOptions } from './s3-store.ts';
+import { S3StoreWithVersions, type VersionOptions } from './s3-versions.ts';
 import { placeOf, type StoreAddress } from './store-address.ts';
 
 export type { StoreAddress };
 
+/** A folder has no use for any of them. */
+export interface StoreOptions extends S3StoreOptions {
+  /** Of a request that fails temporarily. */
+  readonly attempts?: number;
+  readonly renewal?: CredentialSource | undefined;
+  /** Given: objects that delete markers hide are listed too. */
+  readonly versions?: VersionOptions;
+}
+
 /** Touches neither disk nor network, and needs no closing. Problem('archive-address') */
-export function openStore(address: StoreAddress, clock: Clock = machineClock): ObjectStore {
+export function openStore(address: StoreAddress, clock: Clock = machineClock, options: StoreOptions = {}): ObjectStore {
   const place = placeOf(address);
   if (place.kind === 'folder') return new FolderStore(place.location, clock);
-  return new S3Store(place.location, new S3Bucket(place.access, clock), place.prefix);
+  const { attempts, renewal, versions } = options;
+  const bucket = new S3Bucket(place.access, clock, { attempts, renew: renewal && (() => renewed(address, renewal)) });
+  if (versions === undefined) return new S3Store(place.location, bucket, place.prefix, options);
+  return new S3StoreWithVersions(place.location, bucket, place.prefix, { ...options, ...versions });
+}
+
+function renewed(address: StoreAddress, source: CredentialSource): BucketAccess | undefined {
+  try {
+    const place = placeOf(withCurrentCredentials(address, source));
+    return place.kind === 's3' ? place.access : undefined;
+  } catch {
+    // The file may be half written. The store's refusal is reported, and the next request reads it again.
+    return undefined;
+  }
 }
 
 /** Once, when an archive is enabled. Makes a folder, but no bucket. Problem('archive-address' | StoreProblemCode) */

@@ -1,14 +1,28 @@
 /**
  * Signed requests to one bucket, and their failures as problems. Only the signer of aws4fetch is used. Redirects are
  * not followed: mail goes to no host but the one that was named.
+ *
+ * Stores fail some requests in normal operation, and expect them again. That is done here, for each single request: a
+ * list of a hundred pages would hardly ever succeed if it were repeated as a whole. All requests are safe to repeat.
  */
+import { randomInt } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { AwsV4Signer } from 'aws4fetch';
-import type { Clock } from '../../base/clock.ts';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import type { StoreProblemCode } from '../../replication/archive/object-store.ts';
-import { MAX_QUOTED_CHARACTERS, MAX_XML_BYTES, SUSPECT_SKEW_MS } from './limits.ts';
+import { connectionFault } from '../http-client/https-agent.ts';
+import {
+  FIRST_RETRY_MS,
+  MAX_QUOTED_CHARACTERS,
+  MAX_XML_BYTES,
+  REQUEST_ATTEMPTS,
+  REQUEST_RETRY_LIMIT_MS,
+  SUSPECT_SKEW_MS,
+} from './limits.ts';
 import { exchange, type HttpReply, type HttpRequest } from './s3-exchange.ts';
-import { judge, refusalOf } from './s3-refusal.ts';
+import { isTemporary, judge, refusalOf } from './s3-refusal.ts';
+import { isCutShort } from './s3-xml.ts';
 
 export interface BucketAccess {
   /** Of the bucket, without `/` at the end. */
@@ -16,6 +30,15 @@ export interface BucketAccess {
   readonly region: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
+  /** Of temporary credentials. */
+  readonly sessionToken?: string;
+}
+
+export interface BucketOptions {
+  /** Of a request that fails temporarily. */
+  readonly attempts?: number | undefined;
+  /** Gives the current credentials, or undefined if they cannot be read now. */
+  readonly renew?: (() => BucketAccess | undefined) | undefined;
 }
 
 export interface S3Request {
@@ -29,23 +52,60 @@ export interface S3Request {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
   readonly maxReplyBytes?: number;
+  /** Of the XML document that a success has. */
+  readonly xmlRoot?: string;
 }
 
 export class S3Bucket {
-  readonly #access: BucketAccess;
+  #access: BucketAccess;
+  readonly #options: BucketOptions;
   readonly #clock: Clock;
   /** The signer's, one for each day. */
   readonly #signingKeys = new Map<string, ArrayBuffer>();
   /** How far the server's clock is ahead. */
   #skewMs = 0;
 
-  constructor(access: BucketAccess, clock: Clock) {
+  constructor(access: BucketAccess, clock: Clock, options: BucketOptions = {}) {
+    this.#options = options;
     this.#access = access;
     this.#clock = clock;
   }
 
-  /** Any reply is returned. A request that was refused for its time is sent once more, with the server's. */
+  /** Returns the last response, whatever its status. Problem('archive-unreachable') if there is none. */
   async send(request: S3Request): Promise<HttpReply> {
+    const { attempts = REQUEST_ATTEMPTS } = this.#options;
+    const endMs = this.#clock.monotonicMs() + REQUEST_RETRY_LIMIT_MS;
+    for (let attempt = 1; ; attempt++) {
+      // At random, so that parallel requests do not come back together.
+      const backoffMs = FIRST_RETRY_MS * 2 ** (attempt - 1);
+      let pauseMs = randomInt(backoffMs / 2, backoffMs);
+      const isLast = (): boolean => attempt >= attempts || this.#clock.monotonicMs() + pauseMs > endMs;
+      try {
+        const reply = await this.#sendRenewing(request);
+        if (!isFailure(reply) || !isTemporary(refusalOf(reply))) return reply;
+        pauseMs = Math.max(pauseMs, Number(reply.headers['retry-after']) * 1000 || 0);
+        if (isLast()) return reply;
+      } catch (error) {
+        if (!isProblem(error, 'archive-unreachable') || isLast()) throw error;
+      }
+      await sleep(this.#clock, pauseMs);
+    }
+  }
+
+  /** A request that was refused is sent once more if the credentials have been renewed. */
+  async #sendRenewing(request: S3Request): Promise<HttpReply> {
+    const used = this.#access;
+    const reply = await this.#sendInTime(request);
+    if (![400, 401, 403].includes(reply.status)) return reply;
+    const current = this.#options.renew?.();
+    if (current === undefined || isDeepStrictEqual(current, used)) return reply;
+    this.#access = current;
+    this.#signingKeys.clear();
+    return await this.#sendInTime(request);
+  }
+
+  /** A request that was refused for its time is sent once more, with the server's. */
+  async #sendInTime(request: S3Request): Promise<HttpReply> {
     const usedSkewMs = this.#skewMs;
     const reply = await this.#sendSigned(request);
     if (reply.status !== 400 && reply.status !== 403) return reply;
@@ -60,7 +120,8 @@ export class S3Bucket {
   /** For a reply that is not the one wanted. */
   refused(action: string, reply: HttpReply): Problem {
     const refusal = refusalOf(reply);
-    const { code, advice } = judge(refusal, this.#access.region);
+    const isRenewable = this.#options.renew !== undefined && this.#access.sessionToken !== undefined;
+    const { code, advice } = judge(refusal, this.#access.region, isRenewable);
     const answer = this.#quoted(`${refusal.status} ${refusal.code}`);
     const reason = refusal.message === '' ? '' : ` (${this.#quoted(refusal.message)})`;
     return this.problem(code, action, `answers ${answer}${reason}. ${advice}`);
@@ -73,7 +134,7 @@ export class S3Bucket {
   }
 
   async #sendSigned(request: S3Request): Promise<HttpReply> {
-    const { action, method, body, maxReplyBytes = MAX_XML_BYTES } = request;
+    const { action, method, body, xmlRoot, maxReplyBytes = MAX_XML_BYTES } = request;
     const { url, headers } = await new AwsV4Signer({
       ...this.#access,
       url: urlOf(this.#access.url, request),
@@ -84,20 +145,34 @@ export class S3Bucket {
       datetime: new Date(this.#clock.wallMs() + this.#skewMs).toISOString().replace(/[:-]|\.\d+/g, ''),
     }).sign();
     try {
-      return await exchange({ method, url, headers: Object.fromEntries(headers), body, maxReplyBytes }, this.#clock);
+      const reply = await exchange(
+        { method, url, headers: Object.fromEntries(headers), body, maxReplyBytes },
+        this.#clock,
+      );
+      if (reply.status === 200 && xmlRoot !== undefined && isCutShort(reply.body, xmlRoot))
+        throw new Error('the list is cut short');
+      return reply;
     } catch (error) {
-      const reason = this.#quoted(messageOf(error));
+      const reason = this.#quoted(connectionFault(error));
       throw this.problem('archive-unreachable', action, `gives no usable reply (${reason}). ${adviceFor(reason)}`);
     }
   }
 
   /** Some servers repeat the credentials in their messages. */
   #quoted(text: string): string {
-    const { accessKeyId, secretAccessKey } = this.#access;
-    const hidden = text.replaceAll(secretAccessKey, '…').replaceAll(accessKeyId, '…');
+    const { accessKeyId, secretAccessKey, sessionToken = secretAccessKey } = this.#access;
+    const hidden = [sessionToken, secretAccessKey, accessKeyId].reduce(
+      (rest, each) => rest.replaceAll(each, '…'),
+      text,
+    );
     const line = hidden.slice(0, MAX_QUOTED_CHARACTERS).replace(/[\s\p{Cc}]+/gu, ' ');
     return line.trim().replace(/\.$/, '');
   }
+}
+
+/** S3 may report an error in the body of a response with status 200. An object always has an ETag. */
+function isFailure({ status, headers, body }: HttpReply): boolean {
+  return status >= 400 || (headers.etag === undefined && body.subarray(0, 100).includes('<Error>'));
 }
 
 function adviceFor(reason: string): string {

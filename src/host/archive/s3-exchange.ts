@@ -8,12 +8,12 @@ import https from 'node:https';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { hold } from '../../base/discard.ts';
 import { errorCode } from '../../base/problem.ts';
-import { trustedAuthorities } from '../certificates/trusted-authorities.ts';
+import { HttpsAgent } from '../http-client/https-agent.ts';
 import { CONTINUE_WAIT_MS, IDLE_CONNECTION_MS, MAX_XML_BYTES, S3_SILENCE_MS, UPLOAD_PIECE_BYTES } from './limits.ts';
 import { ProgressLimit } from './progress-limit.ts';
 
 export interface HttpRequest {
-  readonly method: 'GET' | 'PUT' | 'DELETE';
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'DELETE';
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | undefined;
@@ -29,7 +29,7 @@ export interface HttpReply {
 
 const KEPT = { keepAlive: true, timeout: IDLE_CONNECTION_MS };
 const plainAgent = new http.Agent(KEPT);
-const tlsAgent = new https.Agent(KEPT);
+const tlsAgent = new HttpsAgent(KEPT);
 
 /** The server closed a kept connection just as it was used again. */
 class StaleConnection extends Error {}
@@ -51,16 +51,15 @@ async function attempt(request: HttpRequest, clock: Clock, mayReuse: boolean): P
   let isAnswered = false;
   outgoing.on('error', (error) => {
     const isStale = outgoing.reusedSocket && !isAnswered && ['ECONNRESET', 'EPIPE'].includes(errorCode(error) ?? '');
-    if (isStale) reject(new StaleConnection(error.message));
-    // Of several addresses that refuse, Node makes one error without a message.
-    else reject(error instanceof AggregateError ? error.errors[0] : error);
+    reject(isStale ? new StaleConnection(error.message) : error);
   });
   outgoing.once('response', (incoming) => {
     isAnswered = true;
     limit.onProgress();
     const { statusCode: status = 0, headers } = incoming;
     const maxBytes = status === 200 ? request.maxReplyBytes : MAX_XML_BYTES;
-    receive(incoming, maxBytes, limit).then((body) => resolve({ status, headers, body }), reject);
+    const announcedBytes = request.method === 'HEAD' ? 0 : Number(headers['content-length'] ?? 0);
+    receive(incoming, { announcedBytes, maxBytes }, limit).then((body) => resolve({ status, headers, body }), reject);
   });
   // A server may answer before it has read everything.
   if (request.body !== undefined) outgoing.once('close', hold([request.body]));
@@ -82,8 +81,7 @@ function begin({ method, url, headers, body }: HttpRequest, mayReuse: boolean): 
   const ofBody = body && { 'content-length': body.length, ...(isLarge(body) && { expect: '100-continue' }) };
   const options = { method, headers: { ...headers, ...ofBody } };
   if (url.protocol === 'http:') return http.request(url, { ...options, agent: mayReuse && plainAgent });
-  const tlsOptions = { ...options, agent: mayReuse && tlsAgent, secureContext: trustedAuthorities() };
-  return https.request(url, tlsOptions);
+  return https.request(url, { ...options, agent: mayReuse ? tlsAgent : new HttpsAgent() });
 }
 
 function isLarge(body: Uint8Array): boolean {
@@ -114,9 +112,12 @@ function send(outgoing: http.ClientRequest, body: Uint8Array | undefined, clock:
 }
 
 /** With a known length the chunks go straight to their place, so that no turn has to copy a whole object. */
-async function receive(incoming: http.IncomingMessage, maxBytes: number, limit: ProgressLimit): Promise<Buffer> {
+async function receive(
+  incoming: http.IncomingMessage,
+  { announcedBytes, maxBytes }: { readonly announcedBytes: number; readonly maxBytes: number },
+  limit: ProgressLimit,
+): Promise<Buffer> {
   const tooLarge = (): Error => new Error(`the reply has more than ${maxBytes} bytes`);
-  const announcedBytes = Number(incoming.headers['content-length'] ?? 0);
   if (announcedBytes > maxBytes) throw tooLarge();
   const whole = announcedBytes > 0 ? Buffer.allocUnsafeSlow(announcedBytes) : undefined;
   const chunks: Buffer[] = [];

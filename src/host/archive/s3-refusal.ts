@@ -1,5 +1,6 @@
 /** What a reply of S3 that is no success means for an archive, and what an administrator can do about it. */
 import type { StoreProblemCode } from '../../replication/archive/object-store.ts';
+import { MAX_ERROR_PAGE_BYTES } from './limits.ts';
 import type { HttpReply } from './s3-exchange.ts';
 import { readXml, textOf } from './s3-xml.ts';
 
@@ -12,13 +13,28 @@ export interface Refusal {
   readonly region: string;
 }
 
-const PASSING = new Set(['RequestTimeout', 'BadDigest', 'IncompleteBody', 'OperationAborted', 'SlowDown']);
+/** Whatever status they come with. */
+const TEMPORARY = new Set([
+  'RequestTimeout',
+  'BadDigest',
+  'IncompleteBody',
+  'OperationAborted',
+  'ConditionalRequestConflict',
+  'SlowDown',
+  'InternalError',
+  'ServiceUnavailable',
+]);
+const EXPIRED = new Set(['ExpiredToken', 'TokenRefreshRequired']);
+/** What a store says once it has forgotten the temporary credentials. */
+const UNKNOWN = new Set(['InvalidAccessKeyId', 'InvalidToken', 'InvalidTokenId']);
+const RENEW = 'Renew the temporary credentials: with Set-Archive, or where the restore takes them from.';
 /** There is no standard: these are the words of Ceph, MinIO, Garage and Backblaze. */
 const FULL = /quota|StorageFull|InsufficientStorage|storage cap exceeded/i;
 
 const ADVICE: Readonly<Record<string, string>> = {
   NoSuchBucket: 'Create the bucket, or check its name.',
-  InvalidAccessKeyId: 'Check the access key ID.',
+  InvalidAccessKeyId: 'Check the access key ID. Temporary credentials also need their session token.',
+  InvalidToken: 'Check the session token.',
   SignatureDoesNotMatch: 'Check the secret access key.',
   RequestTimeTooSkewed: "Check this machine's clock and the server's.",
   AccessDenied: 'Check that the key may read, write, list and delete there, also versions if the bucket keeps them.',
@@ -31,18 +47,42 @@ export function refusalOf({ status, headers, body }: HttpReply): Refusal {
   return {
     status,
     code: textOf(error, 'Code'),
-    message: textOf(error, 'Message'),
+    message: error === undefined ? plainText(body) : textOf(error, 'Message'),
     region: /^[\w-]{1,64}$/.test(region) ? region : '',
   };
 }
 
-/** `ownRegion`: the one that the request was signed for. */
-export function judge(refusal: Refusal, ownRegion: string): { code: StoreProblemCode; advice: string } {
+/** Of the error page of a proxy. */
+function plainText(body: Buffer): string {
+  const text = body.toString('utf8', 0, MAX_ERROR_PAGE_BYTES);
+  return text.includes('\uFFFD')
+    ? ''
+    : text
+        .replace(/<[^<>]*>/g, ' ')
+        .replace(/\s+/g, ' ')
+        .trim();
+}
+
+/** Whether the same request may succeed at once. */
+export function isTemporary({ status, code, message }: Refusal): boolean {
+  // Some stores call their rate limit a quota.
+  if (status === 429 || TEMPORARY.has(code)) return true;
+  if (status === 507 || (code !== '' && FULL.test(`${code} ${message}`))) return false;
+  return (status >= 500 && status !== 501) || status === 408;
+}
+
+/** `ownRegion`: the one that the request was signed for. `isRenewable`: work can wait for a new session token. */
+export function judge(
+  refusal: Refusal,
+  ownRegion: string,
+  isRenewable: boolean,
+): { code: StoreProblemCode; advice: string } {
   const { status, code, message, region } = refusal;
-  if (status === 507 || FULL.test(`${code} ${message}`))
+  if (isTemporary(refusal)) return { code: 'archive-unreachable', advice: 'If this lasts, check the server.' };
+  if (status === 507 || (code !== '' && FULL.test(`${code} ${message}`)))
     return { code: 'archive-full', advice: 'Make room there, or raise the quota.' };
-  if ((status >= 500 && status !== 501) || status === 408 || status === 429 || PASSING.has(code))
-    return { code: 'archive-unreachable', advice: 'If this lasts, check the server.' };
+  if (isRenewable && (EXPIRED.has(code) || UNKNOWN.has(code))) return { code: 'archive-unreachable', advice: RENEW };
+  if (EXPIRED.has(code)) return { code: 'archive-refused', advice: RENEW };
   if (region !== '' && region !== ownRegion)
     return {
       code: 'archive-refused',

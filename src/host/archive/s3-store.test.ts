@@ -9,8 +9,15 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { namesIn } from '../../replication/archive/object-store.port-suite.ts';
 import { machineClock, yieldTurn } from '../process/machine.ts';
-import { CONTINUE_WAIT_MS, MAX_CALL_MS, MAX_OBJECT_BYTES, MAX_XML_BYTES, S3_SILENCE_MS } from './limits.ts';
-import { openStore } from './open-store.ts';
+import {
+  CONTINUE_WAIT_MS,
+  MAX_CALL_MS,
+  MAX_OBJECT_BYTES,
+  MAX_XML_BYTES,
+  REQUEST_ATTEMPTS,
+  S3_SILENCE_MS,
+} from './limits.ts';
+import { openStore, type StoreOptions } from './open-store.ts';
 import { ProgressLimit } from './progress-limit.ts';
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => unknown;
@@ -19,8 +26,13 @@ const CREDENTIALS = { accessKeyId: 'the-key-id', secretAccessKey: 'the-secret' }
 const SMALL = Buffer.from('bytes');
 const LARGE = Buffer.alloc(1 << 20, 'large');
 
-/** Each request gets the next answer. */
-async function scripted(t: TestContext, answers: Answer[], clock = machineClock) {
+/** Each request gets the next answer. Without `options`, none is repeated. */
+async function scripted(
+  t: TestContext,
+  answers: Answer[],
+  clock = machineClock,
+  options: StoreOptions = { attempts: 1 },
+) {
   const requests: IncomingMessage[] = [];
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     requests.push(request);
@@ -30,7 +42,7 @@ async function scripted(t: TestContext, answers: Answer[], clock = machineClock)
   await once(server, 'listening');
   t.after(() => server.close().closeAllConnections());
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { store: openStore({ to: 's3://mail/r&d', endpoint, ...CREDENTIALS }, clock), requests, endpoint };
+  return { store: openStore({ to: 's3://mail/r&d', endpoint, ...CREDENTIALS }, clock, options), requests, endpoint };
 }
 
 function reply(status: number, body = '', headers = {}): Answer {
@@ -70,7 +82,9 @@ test('s3 store: a list that is cut off, goes in a circle or is too deep or large
   ];
   for (const answers of scripts) {
     const { store } = await scripted(t, answers);
-    await assert.rejects(namesIn(store, 'a/'), { message: /no reply of S3|does not go on|more than \d+ bytes/ });
+    await assert.rejects(namesIn(store, 'a/'), {
+      message: /no reply of S3|cut short|does not go on|more than \d+ bytes/,
+    });
   }
 });
 
@@ -86,7 +100,9 @@ test('s3 store: replies that are no success: each has its code and its advice, a
     [refusal(507, 'XMinioStorageFull'), 'full', /Make room/],
     [refusal(503, 'SlowDown'), 'unreachable', /503 SlowDown/],
     [refusal(400, 'BadDigest'), 'unreachable', /BadDigest/],
-    [reply(502, 'Bad gateway'), 'unreachable', /answers 502\./],
+    [reply(502, 'Bad gateway'), 'unreachable', /answers 502 \(Bad gateway\)\./],
+    [reply(504, '<html><h1>Upstream</h1>\n<p>timed out</p>'), 'unreachable', /504 \(Upstream timed out\)/],
+    [refusal(429, 'TooManyRequests', '<Message>Rate quota exceeded</Message>'), 'unreachable', /Rate quota/],
   ];
   for (const [answer, kind, message] of cases) {
     const { store, requests } = await scripted(t, [answer, answer, answer, answer]);
@@ -159,7 +175,86 @@ test('s3 store: an object that trickles in: is waited for', async (t) => {
 
 test('s3 store: https to a server without TLS: the message says what to type', async (t) => {
   const endpoint = (await scripted(t, [])).endpoint.replace('http://', '');
-  await assert.rejects(openStore({ to: 's3://mail', endpoint, ...CREDENTIALS }).get('a'), /name it with http:/);
+  await assert.rejects(
+    openStore({ to: 's3://mail', endpoint, ...CREDENTIALS }, machineClock, { attempts: 1 }).get('a'),
+    /name it with http:/,
+  );
+});
+
+/** The pauses between attempts take no time. */
+function withoutPauses(pauses: number[] = []): typeof machineClock {
+  const after = (delayMs: number, fire: () => void) => {
+    if (delayMs < S3_SILENCE_MS) pauses.push(delayMs);
+    return machineClock.after(delayMs < S3_SILENCE_MS ? 0 : 2 ** 30, fire);
+  };
+  return { monotonicMs: () => 0, wallMs: () => Date.now(), after };
+}
+
+test('s3 store: each page of a list fails once, in another way: only that request is repeated', async (t) => {
+  const faults: Answer[] = [
+    refusal(500, 'InternalError'),
+    refusal(200, 'InternalError'),
+    reply(502),
+    refusal(503, 'SlowDown'),
+    reply(429),
+    refusal(400, 'RequestTimeout'),
+    refusal(409, 'ConditionalRequestConflict'),
+    reply(200, '<?xml version="1.0"?><ListBucketResult><Contents>'),
+    (response) => response.writeHead(200, { 'content-length': 99 }).write('<List', () => response.destroy()),
+    (response) => response.destroy(),
+  ];
+  const names = faults.map((_, index) => `a/${index}`);
+  const answers = faults.flatMap((fault, index) => [fault, page([`a/${index}`], `${index}`)]);
+  const { store, requests } = await scripted(t, [...answers, page([])], withoutPauses(), {});
+  assert.deepEqual(await namesIn(store, 'a/'), names);
+  assert.equal(requests.length, 2 * faults.length + 1);
+});
+
+test('s3 store: a failure lasts: Retry-After is obeyed, the attempts end, and a refusal is not repeated', async (t) => {
+  const busy = refusal(503, 'SlowDown', '<Message>Reduce your rate</Message>', { 'retry-after': '3' });
+  const pauses: number[] = [];
+  const answers = [...Array.from({ length: REQUEST_ATTEMPTS }, () => busy), refusal(403, 'AccessDenied'), object];
+  const { store } = await scripted(t, answers, withoutPauses(pauses), {});
+  await assert.rejects(store.put('a', SMALL), /503 SlowDown \(Reduce your rate\)/);
+  await assert.rejects(store.put('a', SMALL), /AccessDenied/);
+  assert.deepEqual(pauses, Array(REQUEST_ATTEMPTS - 1).fill(3_000));
+});
+
+test('s3 store: a list after a position of the log, and a reading of the clock: cost one request each', async (t) => {
+  const date = 'Tue, 01 Jan 2030 10:00:00 GMT';
+  const head = (headers: object) => reply(200, '', { date, 'content-length': 2 * MAX_XML_BYTES, ...headers });
+  const { store, requests } = await scripted(t, [
+    page(['log/0f-1', 'log/10-1']),
+    head({}),
+    head({ age: 1 }),
+    reply(404),
+  ]);
+  assert.deepEqual(await namesIn(store, 'log/', 'log/10'), ['log/10-1']);
+  const times = [await store.timeAt?.('a'), await store.timeAt?.('a'), await store.timeAt?.('a')];
+  assert.deepEqual([times, requests.length], [[Date.parse(date), undefined, undefined], 4]);
+});
+
+test('s3 store: for a restore: a batch of which only the delete marker is left: is listed', async (t) => {
+  const markers = ['h/log/2', 'h/bases/1'].map((name) => `<DeleteMarker><Key>r&amp;d/${name}</Key></DeleteMarker>`);
+  const answers = [page(['h/log/1']), reply(200, `<ListVersionsResult>${markers.join('')}</ListVersionsResult>`)];
+  const { store } = await scripted(t, answers, machineClock, { versions: { onUnlisted: assert.fail } });
+  assert.deepEqual(await namesIn(store, 'h/'), ['h/log/1', 'h/log/2']);
+});
+
+test('s3 store: for a restore: versions may not be listed: one warning, if the bucket has them', async (t) => {
+  const warnings: string[] = [];
+  const folders = reply(
+    200,
+    '<ListBucketResult><CommonPrefixes><Prefix>r&amp;d/a/</Prefix></CommonPrefixes></ListBucketResult>',
+  );
+  const versioned = reply(200, 'bytes', { etag: '"1"', 'x-amz-version-id': '7' });
+  const answers = [folders, page(['a/1']), refusal(403, 'AccessDenied'), page(['a/1']), object, versioned, versioned];
+  const { store } = await scripted(t, answers, machineClock, {
+    versions: { onUnlisted: (line) => warnings.push(line) },
+  });
+  assert.deepEqual(await store.folders('', (name) => name !== 'a'), []);
+  assert.deepEqual([await namesIn(store, 'a/'), await store.get('a/1'), warnings.length], [['a/1'], SMALL, 0]);
+  assert.deepEqual([await store.get('a/1'), await store.get('a/1'), warnings.length], [SMALL, SMALL, 1]);
 });
 
 test('progress limit: progress without an end: the call is ended after an hour', async () => {

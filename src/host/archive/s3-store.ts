@@ -1,6 +1,6 @@
 /**
- * An archive in a bucket of S3, by the four calls that every such store has: PutObject, GetObject, ListObjectsV2 and
- * DeleteObject. A success counts only if it looks like S3's, since a proxy's login page has status 200 as well, and
+ * An archive in a bucket of S3, by the calls that every such store has: PutObject, GetObject, HeadObject, ListObjectsV2
+ * and DeleteObject. A success counts only if it looks like S3's, since a proxy's login page has status 200 as well, and
  * only `NoSuchKey` means that an object is not there.
  *
  * Some stores, SeaweedFS among them, have real folders behind their keys. They list one folder after the other, which
@@ -12,22 +12,28 @@ import { assert } from '../../base/assert.ts';
 import { BYTES_A_TURN, inPieces, inTurns } from '../../base/turns.ts';
 import type { ObjectStore, StoredObject } from '../../replication/archive/object-store.ts';
 import { yieldTurn } from '../process/machine.ts';
-import { FOLDER_LOOKS_AT_ONCE, KEYS_OF_A_LOOK, MAX_EMPTY_PAGES, MAX_OBJECT_BYTES } from './limits.ts';
+import { FOLDER_LOOKS_AT_ONCE, KEYS_OF_A_LOOK, MAX_OBJECT_BYTES } from './limits.ts';
 import { assertFolder, assertName, isObjectName } from './object-names.ts';
-import type { S3Bucket, S3Request } from './s3-bucket.ts';
+import type { S3Bucket } from './s3-bucket.ts';
 import type { HttpReply } from './s3-exchange.ts';
+import { OBJECTS, pagesOf, type Query, VERSIONS } from './s3-pages.ts';
 import { refusalOf } from './s3-refusal.ts';
-import { childrenOf, readXml, textOf, type XmlElement } from './s3-xml.ts';
+import { childrenOf, textOf, type XmlElement } from './s3-xml.ts';
 
-type Query = NonNullable<S3Request['query']>;
+export interface S3StoreOptions {
+  /** Called with an object's address before it is read from behind a delete marker. It may throw. */
+  readonly onHidden?: ((place: string) => void) | undefined;
+}
 
 export class S3Store implements ObjectStore {
   readonly location: string;
   readonly #bucket: S3Bucket;
   readonly #prefix: string;
+  readonly #options: S3StoreOptions;
 
   /** `prefix`: the archive's path in the bucket, empty or with `/` at its end. */
-  constructor(location: string, bucket: S3Bucket, prefix: string) {
+  constructor(location: string, bucket: S3Bucket, prefix: string, options: S3StoreOptions = {}) {
+    this.#options = options;
     this.location = location;
     this.#bucket = bucket;
     this.#prefix = prefix;
@@ -47,9 +53,10 @@ export class S3Store implements ObjectStore {
     const [action, key] = [`read ${name} from ${this.location}`, this.#keyOf(name)];
     const request = { action, method: 'GET', key, maxReplyBytes: MAX_OBJECT_BYTES } as const;
     let reply = await this.#bucket.send(request);
-    if (reply.status === 404 && reply.headers['x-amz-delete-marker'] === 'true') {
+    if (this.mayBeHidden(reply) && isNoSuchObject(reply)) {
       const versionId = await this.#newestVersion(`find the deleted ${name} in ${this.location}`, key);
       if (versionId === undefined) return undefined;
+      this.#options.onHidden?.(`${this.location}/${name}`);
       reply = await this.#bucket.send({ ...request, query: { versionId } });
     }
     if (isNoSuchObject(reply)) return undefined;
@@ -57,25 +64,39 @@ export class S3Store implements ObjectStore {
     throw this.#bucket.refused(action, reply);
   }
 
+  protected mayBeHidden({ headers }: HttpReply): boolean {
+    return headers['x-amz-delete-marker'] === 'true';
+  }
+
+  async timeAt(name: string): Promise<number | undefined> {
+    const action = `read ${name} from ${this.location}`;
+    const reply = await this.#bucket.send({ action, method: 'HEAD', key: this.#keyOf(name) });
+    // A response from a cache has the date of an earlier one.
+    const isFresh = reply.status === 200 && reply.headers.age === undefined;
+    return (isFresh && Date.parse(reply.headers.date ?? '')) || undefined;
+  }
+
   /** The whole list is read before its first object is given: only then is its order certain. */
   async *list(folder: string, after = ''): AsyncIterable<StoredObject> {
     assertFolder(folder);
+    const start = nameBefore(after);
+    const passed = foldersPassedOver(folder, after).filter((each) => start === after || each !== `${after}/`);
     const parts = await Promise.all([
-      Array.fromAsync(this.#objects(folder, { 'start-after': after === '' ? '' : this.#prefix + after })),
-      ...foldersPassedOver(folder, after).map((passed) => Array.fromAsync(this.#objects(passed, {}))),
+      Array.fromAsync(this.objects(folder, start && this.#prefix + start)),
+      ...passed.map((each) => Array.fromAsync(this.objects(each, ''))),
     ]);
     const found = new Map(parts.flat().map((object) => [object.name, object]));
     const wanted = [...found.values()].filter(({ name }) => name > after);
     yield* wanted.sort((one, other) => (one.name < other.name ? -1 : 1));
   }
 
-  async folders(folder: string): Promise<string[]> {
+  async folders(folder: string, isWanted = (_name: string) => true): Promise<string[]> {
     assertFolder(folder);
     const found = new Set<string>();
     for await (const page of this.#pages(folder, { delimiter: '/' }))
       for (const entry of childrenOf(page, 'CommonPrefixes'))
         found.add(textOf(entry, 'Prefix').slice(this.#prefix.length + folder.length, -1));
-    const names = [...found].filter(isObjectName).sort();
+    const names = [...found].filter((name) => isObjectName(name) && isWanted(name)).sort();
     const filled: boolean[] = [];
     for (let at = 0; at < names.length; at += FOLDER_LOOKS_AT_ONCE) {
       const some = names.slice(at, at + FOLDER_LOOKS_AT_ONCE);
@@ -96,6 +117,11 @@ export class S3Store implements ObjectStore {
     return this.#prefix + name;
   }
 
+  /** `startAfter`: a whole key, or empty. */
+  protected objects(folder: string, startAfter: string): AsyncIterable<StoredObject> {
+    return this.#objects(folder, { 'start-after': startAfter });
+  }
+
   async *#objects(folder: string, query: Query): AsyncIterable<StoredObject> {
     for await (const page of this.#pages(folder, query))
       for (const entry of childrenOf(page, 'Contents')) {
@@ -109,46 +135,30 @@ export class S3Store implements ObjectStore {
     return false;
   }
 
-  /** Only `IsTruncated` tells the end: a page before it may be short, or empty. */
-  async *#pages(folder: string, query: Query): AsyncIterable<XmlElement> {
+  #pages(folder: string, query: Query): AsyncIterable<XmlElement> {
     const action = `list ${folder || 'the folders'} in ${this.location}`;
-    const tokens = new Set<string>();
-    for (let token = '', emptyPages = 0; ; ) {
-      const paged = { 'list-type': '2', prefix: this.#prefix + folder, ...query, 'continuation-token': token };
-      const page = await this.#page(action, paged, 'ListBucketResult');
-      yield page;
-      if (textOf(page, 'IsTruncated') !== 'true') return;
-      token = textOf(page, 'NextContinuationToken');
-      const isEmpty = !page.children.some(({ name }) => name === 'Contents' || name === 'CommonPrefixes');
-      emptyPages = isEmpty ? emptyPages + 1 : 0;
-      if (token === '' || tokens.has(token) || emptyPages > MAX_EMPTY_PAGES) throw this.#endless(action);
-      tokens.add(token);
-    }
+    return pagesOf(this.#bucket, OBJECTS, action, { prefix: this.#prefix + folder, ...query });
   }
 
   /** The versions of a key come newest first, and before those of longer keys. */
   async #newestVersion(action: string, key: string): Promise<string | undefined> {
-    let markers: Query = {};
-    for (let pages = 0; pages < MAX_EMPTY_PAGES; pages++) {
-      const page = await this.#page(action, { versions: true, prefix: key, ...markers }, 'ListVersionsResult');
+    for await (const page of pagesOf(this.#bucket, VERSIONS, action, { prefix: key })) {
       const newest = childrenOf(page, 'Version').find((version) => textOf(version, 'Key') === key);
       if (newest !== undefined) return textOf(newest, 'VersionId');
-      if (textOf(page, 'IsTruncated') !== 'true' || textOf(page, 'NextKeyMarker') !== key) return undefined;
-      markers = { 'key-marker': key, 'version-id-marker': textOf(page, 'NextVersionIdMarker') };
+      if (textOf(page, 'NextKeyMarker') !== key) break;
     }
-    throw this.#endless(action);
+    return undefined;
   }
+}
 
-  async #page(action: string, query: Query, rootName: string): Promise<XmlElement> {
-    const reply = await this.#bucket.send({ action, method: 'GET', query });
-    const page = reply.status === 200 ? readXml(reply.body, rootName) : undefined;
-    if (page === undefined) throw this.#bucket.refused(action, reply);
-    return page;
-  }
-
-  #endless(action: string): Error {
-    return this.#bucket.problem('archive-unreachable', action, 'gives a list that does not go on. Check the server.');
-  }
+/**
+ * A name just before `after`. A store with real folders would pass over a folder that is called like the name itself,
+ * and listing that folder separately would double the requests for the log.
+ */
+function nameBefore(after: string): string {
+  const last = after.at(-1) ?? '';
+  if (!/[\da-z]/.test(last)) return after;
+  return `${after.slice(0, -1)}${{ 0: '.', a: '9' }[last] ?? String.fromCharCode(last.charCodeAt(0) - 1)}z`;
 }
 
 /**
@@ -167,6 +177,7 @@ function isAboutObject({ status, headers }: HttpReply): boolean {
 function isNoSuchObject(reply: HttpReply): boolean {
   // What SeaweedFS answers for a folder.
   if (reply.status === 200) return reply.headers.etag === '""' && reply.body.length === 0;
+  if (reply.status === 404 && reply.headers['x-amz-delete-marker'] === 'true') return true;
   return reply.status === 404 && ['NoSuchKey', 'NoSuchVersion'].includes(refusalOf(reply).code);
 }
 

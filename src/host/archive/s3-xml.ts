@@ -2,6 +2,9 @@
 import { Parser } from 'htmlparser2';
 import { MAX_XML_DEPTH } from './limits.ts';
 
+/** Enough for the declaration with the first tag, or for the last tag. */
+const END_BYTES = 256;
+
 export interface XmlElement {
   readonly name: string;
   readonly children: XmlElement[];
@@ -34,6 +37,17 @@ export function readXml(bytes: Buffer, rootName: string): XmlElement | undefined
   parser.write(text);
   const [root] = document.children;
   return open.length === 1 && root?.name === rootName ? root : undefined;
+}
+
+/** Whether the bytes are only the beginning of a document with the element `rootName`. */
+export function isCutShort(bytes: Buffer, rootName: string): boolean {
+  if (bytes.subarray(-END_BYTES).toString().trimEnd().endsWith(`</${rootName}>`)) return false;
+  const start = bytes
+    .subarray(0, END_BYTES)
+    .toString()
+    .replace(/^<\?[^>]*>?\s*/, '');
+  const opening = `<${rootName}`;
+  return (start.startsWith(opening) || opening.startsWith(start)) && readXml(bytes, rootName) === undefined;
 }
 
 export function childrenOf(element: XmlElement, name: string): XmlElement[] {

@@ -14,6 +14,7 @@ export interface StoreAddress {
   readonly region?: string | undefined;
   readonly accessKeyId?: string | undefined;
   readonly secretAccessKey?: string | undefined;
+  readonly sessionToken?: string | undefined;
 }
 
 export type StorePlace =
@@ -32,8 +33,8 @@ export function placeOf(address: StoreAddress): StorePlace {
     throw wrong('it is a web address. Give that as the endpoint, and the archive as s3://BUCKET/PATH.');
   if (!isAbsolute(to))
     throw wrong('it is neither s3://BUCKET/PATH nor a folder that begins with /. Give one of these.');
-  const { endpoint, region, accessKeyId, secretAccessKey } = address;
-  if ([endpoint, region, accessKeyId, secretAccessKey].some((value) => value?.trim()))
+  const { endpoint, region, accessKeyId, secretAccessKey, sessionToken } = address;
+  if ([endpoint, region, accessKeyId, secretAccessKey, sessionToken].some((value) => value?.trim()))
     throw wrong('a folder has no endpoint, region or credentials. Leave them out, or give s3://BUCKET/PATH.');
   return { kind: 'folder', location: resolve(to) };
 }
@@ -53,6 +54,7 @@ function bucketPlace(rest: string, address: StoreAddress): StorePlace {
     region,
     accessKeyId: credential('access key ID', address.accessKeyId),
     secretAccessKey: credential('secret access key', address.secretAccessKey),
+    ...(address.sessionToken?.trim() && { sessionToken: credential('session token', address.sessionToken) }),
   };
   const prefix = parts.map((part) => `${part}/`).join('');
   return { kind: 's3', location: `s3://${[bucket, ...parts].join('/')}`, prefix, access };

@@ -11,7 +11,9 @@ import { Problem } from '../../base/problem.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { keyFileText } from '../../replication/archive/archive-key.ts';
+import { rereadSettings } from '../roles/register-notes.ts';
 import { archiveAnswers } from './archive-answers.ts';
+import { notedArchive } from './noted-archive.ts';
 
 const [KEY, OTHER_KEY] = [keyFileText(Buffer.alloc(32, 1)), keyFileText(Buffer.alloc(32, 2))];
 const DAY_MS = 86_400_000;
@@ -171,4 +173,40 @@ test('set archive: the store is away: only the retention can be changed, and it 
   await site.run('Disable-Archive');
   assert.equal(site.document().archive, undefined);
   assert.match(site.progress.slice(-2).join('\n'), /stays there.*\nNo archive is enabled/);
+});
+
+test('set archive: the drill interval: is bounded, needs its format level but no store, and reaches the copies', async (t) => {
+  const site = new Site(t);
+  await site.enable({ DrillInterval: '30' });
+  assert.equal(site.document().archive?.drillIntervalMs, 30 * DAY_MS);
+  renameSync(site.store, `${site.store}.away`);
+  await site.run('Set-Archive', { DrillInterval: '12h' });
+  writeFileSync(hostFiles.archive(site.root), JSON.stringify(site.document().archive));
+  assert.equal(notedArchive(site.root, site.root)()?.limits?.drillIntervalMs, DAY_MS / 2);
+  for (const DrillInterval of ['0', '366d', 'soon'])
+    await assert.rejects(site.run('Set-Archive', { DrillInterval }), /from 1h to 365d/);
+  site.formatLevel = 7;
+  for (const parameters of [{ DrillInterval: '9d' }, { SessionToken: 'token' }])
+    await assert.rejects(site.run('Set-Archive', parameters), { code: 'FormatLevelTooLow' });
+});
+
+test('set archive: a session token: is sealed, its renewal ends no work, and another key removes it', async (t) => {
+  const site = new Site(t);
+  await site.enable();
+  const { answerHost } = FakeCluster.prototype;
+  t.mock.method(site, 'answerHost', async (...words: Parameters<typeof answerHost>) =>
+    words[1] === 'reach-history' ? {} : await answerHost.apply(site, words),
+  );
+  const noted = notedArchive(site.root, site.root);
+  const setupAfter = async (parameters: object) => {
+    await site.run('Set-Archive', { SecretAccessKey: 'secret', ...parameters });
+    writeFileSync(hostFiles.archive(site.root), JSON.stringify(site.document().archive));
+    rereadSettings();
+    return noted();
+  };
+  const first = await setupAfter({ AccessKeyId: 'first', SessionToken: 'T'.repeat(8_192) });
+  assert.notEqual(site.document().archive?.sealedToken ?? 'T'.repeat(8_192), 'T'.repeat(8_192));
+  assert.equal(await setupAfter({ AccessKeyId: 'second', SessionToken: 'next' }), first);
+  assert.notEqual(await setupAfter({ AccessKeyId: 'lasting' }), first);
+  assert.equal(site.document().archive?.sealedToken, undefined);
 });

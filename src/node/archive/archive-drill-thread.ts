@@ -1,6 +1,6 @@
 /** The thread in which the active copy's process makes a drill of the archive (transfer/restore/archive-drill.ts). */
 import { workerData } from 'node:worker_threads';
-import { type ArchiveAccess, openForRestore } from '../../host/archive/open-archive.ts';
+import { type ArchiveAccess, openForDrill } from '../../host/archive/open-archive.ts';
 import { runThread } from '../../transfer/merge/merge-thread.ts';
 import { type DrillOptions, drillArchive } from '../../transfer/restore/archive-drill.ts';
 
@@ -10,5 +10,5 @@ export interface DrillOrder extends Omit<DrillOptions, 'onProgress'> {
 
 await runThread(async (_port, onProgress) => {
   const { access, ...options } = workerData as DrillOrder;
-  return { lsn: await drillArchive(openForRestore(access), { ...options, onProgress }) };
+  return { lsn: await drillArchive(openForDrill(access, onProgress), { ...options, onProgress }) };
 });

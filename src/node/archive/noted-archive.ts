@@ -7,10 +7,11 @@ import { hostFiles } from '../../host/config/cluster-files.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { startThread, threadLimits } from '../../host/process/threads.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
+import { archiveLimits } from '../../replication/archive/limits.ts';
 import { gatherFromArchive } from '../../replication/archive/reading/seed-from-archive.ts';
 import { resultOf } from '../../transfer/merge/thread-result.ts';
 import { notedSettings } from '../roles/register-notes.ts';
-import { accessOf } from './archive-access.ts';
+import { renewedAccessOf } from './archive-access.ts';
 import type { DrillOrder } from './archive-drill-thread.ts';
 
 /** `root`: the copy's folder. */
@@ -19,12 +20,19 @@ export function notedArchive(dataFolder: string, root: string): () => ArchiveSet
   const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
   let lastDrill: Promise<unknown> = Promise.resolve();
-  const setupOf = ({ history, keepMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
+  const setupOf = ({ history, keepMs, drillIntervalMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
     history,
     keepMs,
+    ...(drillIntervalMs !== undefined && { limits: { ...archiveLimits, drillIntervalMs } }),
     formatLevel: () => written().level,
     open: () => openForSending(access()).below(history),
-    gather: (seed) => gatherFromArchive(openForRestore(access()).below(history), seed),
+    gather: (seed) => {
+      const onProgress = (line: string): void => {
+        seed.checkStopped();
+        seed.onProgress(line);
+      };
+      return gatherFromArchive(openForRestore(access(), onProgress).below(history), seed);
+    },
     // One that began before a takeover or a change of settings may still have the folder.
     drill: (subject, onProgress) => {
       const drill = lastDrill.then(() => runDrill({ ...subject, access: access(), history, root }, onProgress));
@@ -35,10 +43,16 @@ export function notedArchive(dataFolder: string, root: string): () => ArchiveSet
   return () => {
     const settings = noted();
     if (settings.history === undefined) return undefined;
-    const [record, text] = [settings as ArchiveRecord, JSON.stringify(settings)];
-    if (text !== known?.text) known = { text, setup: setupOf(record, () => accessOf(record, dataFolder)) };
+    const [record, text] = [settings as ArchiveRecord, JSON.stringify(withoutTemporaryCredentials(settings))];
+    if (text !== known?.text) known = { text, setup: setupOf(record, () => renewedAccessOf(record, dataFolder)) };
     return known.setup;
   };
+}
+
+/** Another setup ends the base that is under way. A renewal must not: the store reads the new credentials itself. */
+function withoutTemporaryCredentials(settings: Partial<ArchiveRecord>): Partial<ArchiveRecord> {
+  const { accessKeyId: _id, sealedSecret: _secret, sealedToken, ...lasting } = settings;
+  return sealedToken === undefined ? settings : lasting;
 }
 
 async function runDrill(workerData: DrillOrder, onProgress: (line: string) => void): Promise<number> {

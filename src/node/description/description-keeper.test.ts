@@ -208,3 +208,11 @@ test('description: a restored cluster: begins one history when it runs, and the 
   await world.pass(10);
   assert.equal(world.standing?.successor?.history, begun?.id);
 });
+
+test('description: at rest: each node makes one list request a minute', async () => {
+  const world = new World().start(FIRST, SECOND);
+  await world.pass(90);
+  const { lists } = world.store;
+  await world.pass(120);
+  assert.equal(world.store.lists - lists, 4);
+});

@@ -54,6 +54,9 @@ interface Standing {
   lookDueMs: number;
   /** This node's last one: a store may list it late. */
   written?: ListedDescription;
+  /** The last list, unless this node has removed a description since. */
+  listed?: { readonly all: readonly ListedDescription[]; readonly atMs: number } | undefined;
+  /** Undefined until the histories were read once. */
   successor?: DescriptionReport['successor'];
 }
 
@@ -167,22 +170,37 @@ export class DescriptionKeeper {
     const history = top.below(record.history);
     const isUpkeepDue = clock.monotonicMs() >= standing.lookDueMs;
     if (isUpkeepDue) await this.#lookAtHistories(top, document, record, standing);
-    const listed = await listDescriptions(history);
-    await this.#bringUpToDate(history, listed, standing);
+    let listed = await this.#listedAtRest(history, standing);
+    if (listed === undefined) {
+      listed = await listDescriptions(history);
+      standing.listed = { all: listed, atMs: clock.monotonicMs() };
+      await this.#bringUpToDate(history, listed, standing);
+    }
     if (!isUpkeepDue) return;
     await this.#ages.update(listed.map(({ name }) => name));
     const isOld = ({ name }: ListedDescription): boolean => this.#ages.ageMs(name) >= record.keepMs;
     const expired = expiredDescriptions(listed, isOld, limits.alwaysKept);
+    if (expired.length > 0) standing.listed = undefined;
     for (const { name } of expired.slice(0, limits.removedPerLook)) await history.remove(name);
     standing.lookDueMs = clock.monotonicMs() + limits.lookMs;
+  }
+
+  /** The last list, if it is recent, nothing has changed, and its newest description is still intact. */
+  async #listedAtRest(history: Archive, { listed, changedMs, written }: Standing) {
+    if (listed === undefined || changedMs !== undefined) return undefined;
+    const isCurrent = (written?.name ?? '') <= (listed.all.at(-1)?.name ?? '');
+    if (!isCurrent || this.#options.clock.monotonicMs() - listed.atMs >= limits.listMs) return undefined;
+    const { description } = await lastDescription(history, listed.all.slice(-1));
+    return description && listed.all;
   }
 
   async #lookAtHistories(top: Archive, document: RegisterDocument, record: ArchiveRecord, standing: Standing) {
     const { config, logger } = this.#options;
     const { history: id, parent, sinceMs: startedMs } = record;
     const family = familyOf(document);
-    const { histories } = await historiesIn(top);
-    if (parent !== undefined && !histories.some((each) => each.id === id))
+    const checksOwn = parent !== undefined && (standing.successor === undefined || standing.listed === undefined);
+    const { histories } = await historiesIn(top, (each) => each > id || (checksOwn && each === id));
+    if (checksOwn && !histories.some((each) => each.id === id))
       await putHistory(top, { id, cluster: config.cluster.name, family, startedMs, parent });
     const later = histories.findLast((each) => each.family === family && each.id > id);
     const successor = later && { history: later.id, startedMs: later.startedMs };

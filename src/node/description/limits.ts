@@ -11,6 +11,8 @@ export const descriptionLimits = {
   retryMs: 2_000,
   /** At rest, between two looks into the archive: for a successor, a lost description, and what has expired. */
   lookMs: 60_000,
+  /** Most of these looks only read the newest description, because lists are billed. So often they are listed. */
+  listMs: 15 * 60_000,
   registerMs: 3_000,
   /** Descriptions that stay whatever their age, in case the newest are damaged. */
   alwaysKept: 10,

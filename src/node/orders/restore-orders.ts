@@ -11,7 +11,7 @@ import { requireArchive } from '../../cluster/register/archive-record.ts';
 import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
 import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
-import { accessOf } from '../archive/archive-access.ts';
+import { renewedAccessOf } from '../archive/archive-access.ts';
 
 const FOLDER = 'recovery';
 const REGISTER_TIMEOUT_MS = 3_000;
@@ -62,6 +62,6 @@ export class MailboxRestores {
     if (document === undefined)
       throw temporaryProblem('NoQuorum', 'Cannot restore a mailbox: the cluster register cannot be read. Try again.');
     const record = requireArchive(document, 'restore a mailbox without -Path');
-    return { access: accessOf(record, dataFolder), history: record.history };
+    return { access: renewedAccessOf(record, dataFolder), history: record.history };
   }
 }

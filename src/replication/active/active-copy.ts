@@ -18,6 +18,7 @@ import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { Journal } from '../../store/database/journal.ts';
 import type { RecordFormats } from '../../store/record-formats.ts';
+import { type Receipt, Receipts } from '../archive/receipts.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import { checkMayWrite, readsLevel } from '../format-gate.ts';
 import { replicationLimits } from '../limits.ts';
@@ -75,6 +76,7 @@ export class ActiveCopy implements Journal {
   readonly #commitTimes: CommitTimes;
   readonly #recent: RecentItems;
   readonly #subscriptions = new Map<string, Subscription>();
+  readonly receipts = new Receipts((receipt) => this.#relay(receipt));
   readonly #waiters: CommitWaiters;
   readonly #membership: InSyncMembership;
   readonly #holds: LogHolds;
@@ -324,6 +326,10 @@ export class ActiveCopy implements Journal {
       lossy: this.#options.lossy,
       formatLevel,
       onAcknowledged: (follower) => this.#onAcknowledged(follower),
+      onReceipt: (receipt) => {
+        this.receipts.add(receipt);
+        this.#relay(receipt, copy);
+      },
       onHigherEpoch: (epoch) => this.lose(`${copy} has seen epoch ${epoch}`),
       onClosed: (follower, reason) => this.#onSubscriptionClosed(follower, reason),
       clock: this.#options.clock,
@@ -333,6 +339,10 @@ export class ActiveCopy implements Journal {
     this.#membership.connected(copy, hello);
     this.#heldBack.soon();
     void subscription.run();
+  }
+
+  #relay(receipt: Receipt, from?: string): void {
+    for (const [copy, subscription] of this.#subscriptions) if (copy !== from) subscription.sendReceipt(receipt);
   }
 
   #progressFor(host: string): SourceProgress {

@@ -12,6 +12,7 @@ import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import type { LogItem, TransactionLog } from '../../log/transaction-log.ts';
+import type { Receipt } from '../archive/receipts.ts';
 import { lastCommonLsn } from '../common-point.ts';
 import { replicationLimits } from '../limits.ts';
 import {
@@ -43,6 +44,7 @@ export interface SubscriptionOptions {
   /** Of the cluster, as of this epoch. */
   readonly formatLevel: number;
   readonly onAcknowledged: (subscription: Subscription) => void;
+  readonly onReceipt?: (receipt: Receipt) => void;
   /** The other side has seen a higher epoch than ours. */
   readonly onHigherEpoch: (epoch: number) => void;
   readonly onClosed: (subscription: Subscription, reason: string) => void;
@@ -87,6 +89,13 @@ export class Subscription {
   /** New records, a new commit point, a changed in-sync set: there may be something to send. */
   poke(): void {
     this.#more.raise();
+  }
+
+  /** Dropped until the copy follows: the channel's first frame must be `start`. */
+  sendReceipt(receipt: Receipt): void {
+    const { channel, epoch } = this.#options;
+    if (this.#closed || this.#sentProgress === undefined) return;
+    channel.send(encodeSourceFrame({ ...receipt, type: 'archived', epoch }));
   }
 
   close(reason: string): void {
@@ -266,6 +275,7 @@ export class Subscription {
       const frame = decodeTargetFrame(bytes);
       if (frame.type === 'refuse') return this.#options.onHigherEpoch(frame.epoch);
       if (frame.epoch !== this.#options.epoch) return;
+      if (frame.type === 'archived') return this.#options.onReceipt?.(frame);
       this.#acknowledge(frame.durableLsn, frame.appliedLsn, frame.generation);
     } catch (error) {
       this.close(messageOf(error));

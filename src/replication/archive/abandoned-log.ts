@@ -11,7 +11,7 @@ import { factIfKnown } from '../../store/facts.ts';
 import { listTails, noteTail, QUARANTINE } from '../divergent-tails.ts';
 import { overlapped } from '../overlapped.ts';
 import type { Archive } from './archive.ts';
-import { checkActive, type Sending, withLog } from './archived-copy.ts';
+import { checkActive, type Sending, whileActive, withLog } from './archived-copy.ts';
 import { branchOf, type Fork, listForks, putMerged, unmergedOf } from './branches.ts';
 import { type Step, stepsAcrossGaps } from './lineage.ts';
 import { addRecord, itemsUpTo, type WholeFile } from './reading/fetch-log.ts';
@@ -121,7 +121,7 @@ async function writeFiles(
   const { disk } = storage;
   await disk.makeFolder(folder);
   try {
-    for await (const { file, bytes } of readableFiles(sending, steps)) {
+    for await (const { file, bytes } of readableFiles(sending, steps, epoch)) {
       checkActive(sending, epoch);
       if (((await storage.freeBytes?.()) ?? Number.POSITIVE_INFINITY) < bytes.length + limits.spareBytes) {
         const action = `Cannot fetch the abandoned log of ${storageGroup} from the archive`;
@@ -136,8 +136,16 @@ async function writeFiles(
 }
 
 /** Unlike a restore, this continues after a gap or a damaged batch, with the next file: all mail is worth having. */
-async function* readableFiles({ limits, logger }: Sending, steps: readonly BranchStep[]): AsyncGenerator<WholeFile> {
-  const fetch = async (step: BranchStep) => ({ step, items: await itemsUnlessDamaged(step.stream, step.batch) });
+async function* readableFiles(
+  sending: Sending,
+  steps: readonly BranchStep[],
+  epoch: number,
+): AsyncGenerator<WholeFile> {
+  const { limits, logger } = sending;
+  const fetch = async (step: BranchStep) => ({
+    step,
+    items: await whileActive(sending, { epoch }, () => itemsUnlessDamaged(step.stream, step.batch)),
+  });
   let open: WholeFile | undefined;
   for await (const { step, items = [] } of overlapped(steps, limits.objectsAtOnce, fetch)) {
     for (const item of itemsUpTo(step, items)) {

@@ -15,6 +15,7 @@ import { BaseAges, countExpired, removeAbandoned, removeExpired } from './retent
 import type { Base } from './stream.ts';
 import {
   baseIntervalMs,
+  type DrillRecord,
   isBaseDue,
   isDrillDue,
   isKnownDamaged,
@@ -43,6 +44,10 @@ export class ArchiveKeeper {
   #quietSinceMs: number;
   #ownBase: Base | undefined;
   #needsTidying = true;
+  /** The chunks that were sent again since a drill failed. */
+  readonly #resent = new Set<string>();
+  /** The result of a drill, until the store has taken it. */
+  #unsavedDrill: DrillRecord | undefined;
   readonly #ages = new BaseAges();
   readonly #turns = new Turnstile({ maxInside: 1, maxInsideBytes: 0 });
 
@@ -74,6 +79,9 @@ export class ArchiveKeeper {
       await this.#inTurn(() => this.#doWhatIsDue());
       [pauseMs, this.#failures] = [limits.upkeepMs, 0];
       return true;
+    } catch (error) {
+      if (isProblem(error, 'archive-unreachable')) pauseMs = Math.min(pauseMs, limits.outageRetryMs);
+      throw error;
     } finally {
       this.#dueMs = Math.min(this.#dueMs, clock.monotonicMs() + pauseMs);
     }
@@ -101,6 +109,7 @@ export class ArchiveKeeper {
 
   async #survey(): Promise<Survey> {
     const { stream, clock, limits } = this.#sending;
+    await this.#saveDrill();
     const isNew = clock.monotonicMs() - this.#quietSinceMs < limits.upkeepMs;
     const known = { batches: this.#sender.recentBatches, base: isNew ? this.#ownBase : undefined };
     const survey = await surveyStream(stream, this.#sender.archivedLsn ?? 0, known);
@@ -117,13 +126,15 @@ export class ArchiveKeeper {
 
   async #takeBase(survey: Survey): Promise<void> {
     const { clock, logger } = this.#sending;
-    const order = { sendsAll: isKnownDamaged(survey), sender: this.#sender, checkWanted: () => this.#checkActive() };
+    const resent = isKnownDamaged(survey) ? this.#resent : undefined;
+    const order = { epoch: this.epoch, resent, sender: this.#sender, checkWanted: () => this.#checkActive() };
     try {
       this.#ownBase = await this.#working('base', (onProgress) => takeBase(this.#sending, { ...order, onProgress }));
     } finally {
       this.#quietSinceMs = clock.monotonicMs();
       this.#needsTidying = true;
     }
+    this.#resent.clear();
     const { lsn, takenMs, sizeBytes } = this.#ownBase;
     this.#facts = { ...this.#facts, base: { takenMs, lsn }, earliestMs: this.#facts.earliestMs ?? takenMs };
     logger.info({ lsn: formatLsn(lsn), sizeBytes }, 'a base was sent to the archive');
@@ -152,7 +163,7 @@ export class ArchiveKeeper {
   }
 
   async #drill({ bases }: Survey, onProgress: Progress): Promise<DrillResult> {
-    const { stream, clock, logger, storageGroup } = this.#sending;
+    const { clock, logger, storageGroup } = this.#sending;
     const newestBase = bases.at(-1)?.name;
     if (newestBase === undefined)
       throw temporaryProblem(
@@ -166,9 +177,20 @@ export class ArchiveKeeper {
     this.#facts = { ...this.#facts, drill: result };
     if (result.failure === null) logger.info({ lsn: formatLsn(result.lsn), seconds }, 'a drill of the archive passed');
     else logger.error({ reason: result.failure }, 'a drill of the archive failed');
-    await putDrill(stream, { ...result, newestBase });
+    this.#resent.clear();
+    this.#unsavedDrill = { ...result, newestBase };
+    await this.#saveDrill().catch((error: unknown) => {
+      // The result stands. The next step stores it, or reports why it cannot.
+      if (!isProblem(error) || !error.temporary) throw error;
+      this.hurry();
+    });
     if (result.failure !== null) this.hurry();
     return result;
+  }
+
+  async #saveDrill(): Promise<void> {
+    if (this.#unsavedDrill !== undefined) await putDrill(this.#sending.stream, this.#unsavedDrill);
+    this.#unsavedDrill = undefined;
   }
 
   async #restoreAndCompare(listeners: readonly Progress[]): Promise<Pick<DrillResult, 'lsn' | 'failure'>> {

@@ -9,7 +9,9 @@
 
 import { asBuffer } from '../../base/bytes.ts';
 import { discard } from '../../base/discard.ts';
+import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { archiveLimits } from './limits.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
 import { damagedObject, keyedHash, SALT_BYTES, type Sealer, seal, unseal } from './sealing.ts';
 
@@ -65,11 +67,20 @@ export class Archive {
   /** Undefined if it is not there. Problem('ArchiveDamaged' | 'ArchiveKeyWrong' | 'ArchiveFormat'), or of the store */
   async find(name: string): Promise<Buffer | undefined> {
     const whole = this.#prefix + name;
-    const sealed = await this.#parts.store.get(whole);
-    if (sealed === undefined) return undefined;
-    const plain = unseal(this.#parts.key, whole, asBuffer(sealed), this.placeOf(name));
-    discard(sealed);
-    return plain;
+    for (let [attempt, lastLength] = [1, -1]; ; attempt++) {
+      const sealed = await this.#parts.store.get(whole);
+      if (sealed === undefined) return undefined;
+      try {
+        const plain = unseal(this.#parts.key, whole, asBuffer(sealed), this.placeOf(name));
+        discard(sealed);
+        return plain;
+      } catch (error) {
+        // A proxy can cut a response short in a way that HTTP does not show. Real damage reads the same again.
+        const isFinal = sealed.length === lastLength || attempt === archiveLimits.readAttempts;
+        if (isFinal || !isProblem(error, 'ArchiveDamaged')) throw error;
+        lastLength = sealed.length;
+      }
+    }
   }
 
   /** As `find`, of an object that must be there. */
@@ -86,8 +97,12 @@ export class Archive {
       yield { name: name.slice(prefix.length), sizeBytes };
   }
 
-  folders(folder: string): Promise<string[]> {
-    return this.#parts.store.folders(this.#prefix + folder);
+  folders(folder: string, isWanted?: (name: string) => boolean): Promise<string[]> {
+    return this.#parts.store.folders(this.#prefix + folder, isWanted);
+  }
+
+  async timeAt(name: string): Promise<number | undefined> {
+    return await this.#parts.store.timeAt?.(this.#prefix + name);
   }
 
   remove(name: string): Promise<void> {

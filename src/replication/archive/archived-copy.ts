@@ -9,6 +9,8 @@ import type { CopyStorage } from '../copy-storage.ts';
 import type { Archive } from './archive.ts';
 import type { Fork } from './branches.ts';
 import type { ArchiveLimits } from './limits.ts';
+import { patiently } from './patience.ts';
+import type { Receipts } from './receipts.ts';
 
 export interface CopyRole {
   /** Of an active copy; undefined on a passive one. */
@@ -27,6 +29,7 @@ export interface CopyRole {
   readonly confirmedMs?: number | undefined;
   /** This copy is or was active but does not hold its lease, so another copy may have taken over. */
   readonly mayBeReplaced?: boolean;
+  readonly receipts?: Receipts;
 }
 
 export interface ArchivedCopy {
@@ -57,6 +60,8 @@ export interface Sending extends ArchivedCopy {
   readonly stream: Archive;
   /** Whether the cluster's format level allows branches, and checksums and clock readings in names. */
   readonly hasBranches: () => boolean;
+  /** Whether it allows receipts. */
+  readonly hasReceipts: () => boolean;
   readonly limits: ArchiveLimits;
 }
 
@@ -72,6 +77,27 @@ export function checkMayRemove(sending: Sending, epoch: number): void {
   if (sending.role()?.mayBeReplaced !== true) return;
   const action = `Cannot remove what has expired from the archive of ${sending.storageGroup}`;
   throw temporaryProblem('NotActive', `${action}: this copy does not hold its lease. It tries again later.`);
+}
+
+/**
+ * Repeats a call of the active copy's long work while the store is unreachable. Only the holder of the lease waits: a
+ * successor removes the chunks of a base that nobody seems to work on. Problem('NotActive'), and those of `call`
+ */
+export function whileActive<T>(
+  sending: Sending,
+  { epoch, onWait }: { readonly epoch: number; readonly onWait?: (line: string) => void },
+  call: () => Promise<T>,
+): Promise<T> {
+  const { clock, limits, role, storageGroup } = sending;
+  let isRepeated = false;
+  return patiently({ clock, limitMs: limits.upkeepPatienceMs, onWait }, () => {
+    if (isRepeated && (role()?.epoch !== epoch || role()?.mayBeReplaced === true)) {
+      const state = 'this copy is no longer active, or does not hold its lease';
+      throw temporaryProblem('NotActive', `Cannot work on the archive of ${storageGroup}: ${state}.`);
+    }
+    isRepeated = true;
+    return call();
+  });
 }
 
 /** The log is not cut, closed or replaced meanwhile. Problem('CopyNotOpen') */

@@ -217,6 +217,7 @@ export class CopyArchiving {
       fork,
       stream: branchOf(root, fork?.number ?? 0),
       hasBranches: () => setup.formatLevel() >= neededLevel.archiveBranches,
+      hasReceipts: () => setup.formatLevel() >= neededLevel.archiveReceipts,
       limits: setup.limits ?? archiveLimits,
     };
     const onFork = (newer: Fork): void => {

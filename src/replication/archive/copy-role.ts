@@ -9,8 +9,10 @@ import { LAST_TURN } from './log-sender.ts';
 export interface CopyLife {
   readonly files: CopyFiles;
   readonly copies: CopyHosts;
-  readonly active: Pick<ActiveCopy, 'epoch' | 'hasEnded' | 'committedLsn' | 'logNeeds' | 'standing'> | undefined;
-  readonly follower: Pick<Follower, 'state' | 'committedLsn' | 'sourceEpoch'> | undefined;
+  readonly active:
+    | Pick<ActiveCopy, 'epoch' | 'hasEnded' | 'committedLsn' | 'logNeeds' | 'standing' | 'receipts'>
+    | undefined;
+  readonly follower: Pick<Follower, 'state' | 'committedLsn' | 'sourceEpoch' | 'receipts'> | undefined;
 }
 
 /** Of a copy that is open and complete. */
@@ -20,13 +22,14 @@ export function roleOf({ files, copies, active, follower }: CopyLife): CopyRole 
     // Right after a takeover the commit point is not known yet, but the database never holds more than it.
     const committedLsn = Math.max(active.committedLsn, files.committedLsn);
     const turn = isFollowed ? LAST_TURN : 1;
-    const { epoch, standing } = active;
-    return { epoch, turn, committedLsn, activeLsn: committedLsn, activeEpoch: epoch, ...standing };
+    const { epoch, standing, receipts } = active;
+    return { epoch, turn, committedLsn, activeLsn: committedLsn, activeEpoch: epoch, receipts, ...standing };
   }
   if (follower === undefined || copies.isStandby(copies.self)) return undefined;
   const { source, following } = follower.state;
   const first = copies.all.find((copy) => copy !== source && !copies.isStandby(copy));
   const activeLsn = following ? follower.committedLsn : undefined;
   const turn = first === copies.self ? 1 : 2;
-  return { epoch: undefined, turn, committedLsn: files.appliedLsn, activeLsn, activeEpoch: follower.sourceEpoch };
+  const { sourceEpoch: activeEpoch, receipts } = follower;
+  return { epoch: undefined, turn, committedLsn: files.appliedLsn, activeLsn, activeEpoch, receipts };
 }

@@ -56,11 +56,11 @@ export interface FoundHistories {
   readonly unreadable: ReadonlyMap<string, Problem>;
 }
 
-/** Problems of the store. */
-export async function historiesIn(top: Archive): Promise<FoundHistories> {
+/** `isWanted`: by id. Problems of the store. */
+export async function historiesIn(top: Archive, isWanted = (_id: string) => true): Promise<FoundHistories> {
   const histories: History[] = [];
   const unreadable = new Map<string, Problem>();
-  for (const id of (await top.folders('')).filter(isHistoryId)) {
+  for (const id of await top.folders('', (name) => isHistoryId(name) && isWanted(name))) {
     try {
       histories.push({ ...(JSON.parse((await top.below(id).get(ABOUT)).toString()) as HistoryAbout), id });
     } catch (error) {

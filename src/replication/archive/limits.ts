@@ -9,6 +9,12 @@ export const archiveLimits = {
   tickMs: 500,
   /** How long a committed record waits for the first sender. The second waits twice as long, the last three times. */
   turnMs: 2_000,
+  /** Between two lists of a copy that has nothing unusual to look for, while the log grows. */
+  listIntervalMs: MINUTE_MS,
+  /** A revert that sets a running machine back by more than this is detected before its next batch. */
+  unnoticedRevertMs: 4_000,
+  /** Receipts of other copies that wait to be checked. */
+  keptReceipts: 100,
   /** Between two attempts to send the log while the store fails. */
   retryMs: 2_000,
   /** How long the stop of an active copy waits for its last records to be sent. On shared storage a move waits too. */
@@ -34,6 +40,8 @@ export const archiveLimits = {
   upkeepMs: HOUR_MS,
   /** After one of these has failed; doubled each time, up to `upkeepMs`. */
   upkeepRetryMs: 2_000,
+  /** The longest of these pauses while the store is unreachable. */
+  outageRetryMs: MINUTE_MS,
   /** From the first base to the first drill, between two drills, and after one that failed. */
   firstDrillMs: HOUR_MS,
   drillIntervalMs: WEEK_MS,
@@ -48,9 +56,16 @@ export const archiveLimits = {
   spareBytes: 512 * MIB,
   /** After an attempt to fetch that log has failed. */
   mergeRetryMs: 30_000,
-  /** A restore tries an object so often while the store is unreachable, with a pause that doubles. */
-  fetchAttempts: 6,
-  fetchRetryMs: 500,
+  /** While long work waits for the store, the pause between two attempts doubles within these bounds. */
+  firstPauseMs: 500,
+  longestPauseMs: 8_000,
+  /** How long a restore or a drill waits for the store's first response, and for each later one. */
+  firstContactMs: 16_000,
+  restorePatienceMs: HOUR_MS,
+  /** How long the active copy's work waits. A base holds a snapshot meanwhile. Its next attempt keeps the chunks. */
+  upkeepPatienceMs: 10 * MINUTE_MS,
+  /** Of an object that fails its check with another length each time: the responses were cut short. */
+  readAttempts: 5,
 };
 
 export type ArchiveLimits = typeof archiveLimits;

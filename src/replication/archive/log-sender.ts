@@ -1,8 +1,12 @@
 /**
- * Sends the committed log to the archive. The copies do not talk about it. Each looks into the archive when a record
- * has waited, and sends it if it is still missing when its turn comes: a passive copy first, the active one last. So
- * nothing is handed over at a takeover, a move or a reseed, and a sender that hangs holds up nobody. If two send the
- * same records, the archive has them twice under different names.
+ * Sends the committed log to the archive. No sender is elected. Each copy sends a record that is still missing when its
+ * turn comes: a passive copy first, the active one last. So nothing is handed over at a takeover, a move or a reseed,
+ * and a sender that hangs holds up nobody. If two send the same records, the archive has them twice under different
+ * names.
+ *
+ * A copy learns what is missing from a list, whenever a record has waited. Lists are billed, so in steady operation it
+ * lists once a minute. In between it relies on receipts (receipts.ts), and on the store's clock to show a revert
+ * (store-clock.ts).
  *
  * Nobody sends while the archive ends with records that the own log lacks, until the active copy has judged them. A
  * recorded loss explains them, and the log continues in the same folder. Otherwise they prove a fork (branches.ts).
@@ -17,7 +21,8 @@ import { readBatch } from './batch.ts';
 import { type Fork, listForks, putFork } from './branches.ts';
 import { sharedEnd } from './lineage.ts';
 import { type Comparison, compareWithLog } from './shared-log.ts';
-import { type Batch, inOrder, listBases, listBatches, newBatch } from './stream.ts';
+import { StoreClock } from './store-clock.ts';
+import { type Batch, batchOf, inOrder, listBases, listBatches, newBatch } from './stream.ts';
 
 /** That of an active copy with a follower. */
 export const LAST_TURN = 3;
@@ -45,12 +50,18 @@ export class LogSender {
   #isHeldBack = false;
   #lookDueMs = 0;
   #noted: ClockReading | undefined;
+  /** The last list, unless something has failed since. `epoch`: of the active copy at that time. */
+  #listed: { readonly atMs: number; readonly epoch: number | undefined } | undefined;
+  /** When a receipt last advanced `#archivedLsn`. */
+  #receiptMs = Number.NEGATIVE_INFINITY;
+  readonly #storeClock: StoreClock;
 
   /** `before`: the sender to the abandoned branch, which knows when the waiting records were committed. */
   constructor(sending: Sending, events: SenderEvents, before?: LogSender) {
     this.#sending = sending;
     this.#backlog = before === undefined ? new Backlog(sending.clock, sending.limits.keptTimes) : before.#backlog;
     this.#events = events;
+    this.#storeClock = new StoreClock(sending.clock);
     this.#id = Number.parseInt(sending.stream.uniqueSuffix(), 16);
   }
 
@@ -88,13 +99,65 @@ export class LogSender {
   /** One at a time. False if it was not time to ask the store. Problems of the store and of the log. */
   async step(): Promise<boolean> {
     const { clock, limits, role } = this.#sending;
-    const isUnknown = this.#archivedLsn === undefined || this.#suspicion !== undefined || this.#hasOtherLog;
-    const isWaiting = isUnknown || this.behindMs >= limits.turnMs;
+    await this.#acceptReceipts();
+    const isWaiting = this.#isUnknown || (this.behindMs >= limits.turnMs && !this.#isSteady);
     if (!(this.#isDue(role()) && !this.#isHeldBack) && !(isWaiting && clock.monotonicMs() >= this.#lookDueMs))
       return false;
     this.#lookDueMs = clock.monotonicMs() + limits.turnMs;
-    for (let hasSent = true; hasSent; ) hasSent = (await this.#lookAndSend()) && this.#isDue(role());
+    try {
+      while (await this.#lookAndSend()) {
+        await this.#acceptReceipts();
+        if (!this.#isDue(role())) break;
+      }
+    } catch (error) {
+      this.#listed = undefined;
+      throw error;
+    }
     return true;
+  }
+
+  get #isUnknown(): boolean {
+    return this.#archivedLsn === undefined || this.#suspicion !== undefined || this.#hasOtherLog;
+  }
+
+  /** A recent list has shown nothing unusual, and the same active copy has served since. */
+  get #isSteady(): boolean {
+    const { clock, limits, files, role, hasReceipts } = this.#sending;
+    const { activeLsn, activeEpoch, mayBeReplaced = false } = role() ?? {};
+    const listed = this.#listed;
+    if (listed === undefined || !hasReceipts() || this.#isUnknown || this.#isHeldBack) return false;
+    if (activeLsn === undefined || mayBeReplaced || listed.epoch !== activeEpoch) return false;
+    const hasLog = files.isOpen && files.log.firstReadableLsn <= (this.#archivedLsn ?? 0);
+    return hasLog && clock.monotonicMs() - listed.atMs < limits.listIntervalMs;
+  }
+
+  /** A receipt counts if its batch continues what is known to be archived, and has the checksum of this copy's log. */
+  async #acceptReceipts(): Promise<void> {
+    const { stream, clock, role } = this.#sending;
+    const folder = stream.placeOf('');
+    for (;;) {
+      const { receipts, committedLsn = 0 } = role() ?? {};
+      const [receipt, known] = [receipts?.next, this.#archivedLsn];
+      if (receipt === undefined || known === undefined || !this.#isSteady) return;
+      const isOurs = receipt.place.startsWith(`${folder}log/`);
+      const batch = isOurs ? batchOf({ ...receipt, name: receipt.place.slice(folder.length) }) : undefined;
+      if (batch !== undefined && batch.lastLsn > committedLsn) return;
+      receipts?.remove(receipt);
+      if (batch !== undefined && batch.lastLsn <= known) continue;
+      const isNext = batch?.chain !== undefined && batch.afterLsn <= known;
+      if (isNext && (await compareWithLog(this.#sending, [batch], known)).sharedLsn === batch.lastLsn) {
+        this.#remember([batch]);
+        this.#advance(batch);
+        this.#receiptMs = clock.monotonicMs();
+      } else this.#listed = undefined;
+    }
+  }
+
+  /** Before a batch is sent. The clock is read first, so that a list always follows a jump. */
+  async #needsList(): Promise<boolean> {
+    const last = this.#recent.at(-1)?.batch;
+    if (!this.#isSteady || last === undefined) return true;
+    return !(await this.#storeClock.isContinuous(this.#sending.stream, last.name)) || !this.#isSteady;
   }
 
   /**
@@ -123,20 +186,24 @@ export class LogSender {
   }
 
   async #lookAndSend(): Promise<boolean> {
-    const hasOtherSent = await (this.#sending.hasBranches() ? this.#look() : this.#lookByLsn());
+    const { clock, limits, hasBranches } = this.#sending;
+    let hasOtherSent = clock.monotonicMs() - this.#receiptMs < limits.turnMs;
+    if (await this.#needsList())
+      hasOtherSent = (await (hasBranches() ? this.#look() : this.#lookByLsn())) || hasOtherSent;
     if (this.#isHeldBack) return false;
     if (this.#archivedLsn === undefined && this.#sending.role()?.epoch !== undefined) return this.#beginAgain();
     const role = this.#sending.role();
     if (!this.#isDue(role) || this.#archivedLsn === undefined) return false;
     // After an outage it is everybody's turn, and one link to the store is shared by all.
-    const isBacklog = this.behindMs >= LAST_TURN * this.#sending.limits.turnMs;
+    const isBacklog = this.behindMs >= LAST_TURN * limits.turnMs;
     if (hasOtherSent && isBacklog && role.epoch === undefined) return false;
     return this.#advance(await this.#send(this.#archivedLsn, role.committedLsn));
   }
 
   /** True if the archive has come further since the last look. */
   async #look(): Promise<boolean> {
-    const { stream } = this.#sending;
+    const { stream, clock, role } = this.#sending;
+    const began = { atMs: clock.monotonicMs(), epoch: role()?.activeEpoch };
     const log = await withLog(this.#sending, (open) => open);
     const known = log === this.#comparedLog ? this.#archivedLsn : undefined;
     const fromLsn = known === undefined ? await this.#newestBaseLsn() : known + 1;
@@ -152,6 +219,7 @@ export class LogSender {
     [this.#archivedLsn, this.#comparedLog] = [isCutOff ? undefined : sharedLsn, log];
     if (sharedLsn !== undefined) this.#backlog.forgetUpTo(sharedLsn);
     this.#isHeldBack = await this.#judge(comparison);
+    this.#listed = foreign.length === 0 ? began : undefined;
     return known !== undefined && (sharedLsn ?? 0) > known;
   }
 
@@ -263,6 +331,8 @@ export class LogSender {
     const batch = newBatch(stream, { afterLsn, lastLsn, sentMs: now.wallMs, sizeBytes: bytes.length, ...proof });
     await stream.put(batch.name, bytes);
     this.#remember([batch]);
+    const receipt = { place: stream.placeOf(batch.name), sizeBytes: batch.sizeBytes };
+    if (this.#sending.hasReceipts()) this.#sending.role()?.receipts?.announce(receipt);
     return batch;
   }
 

@@ -71,6 +71,7 @@ const stories: Record<string, (store: ObjectStore) => Promise<void>> = {
     await fill(store, ['top', 'a/x', 'a/b/1', 'a/b/2', 'a/b-1/c/d', 'a/C/1', 'z/1']);
     assert.deepEqual(await store.folders(''), ['a', 'z']);
     assert.deepEqual(await store.folders('a/'), ['C', 'b', 'b-1']);
+    assert.deepEqual(await store.folders('a/', (name) => name > 'b'), ['b-1']);
     assert.deepEqual(await store.folders('a/b/'), []);
     assert.equal(await store.get('a/b'), undefined);
     assert.equal(await store.get('top/x'), undefined);

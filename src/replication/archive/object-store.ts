@@ -3,8 +3,8 @@
  * Some ignore conditional writes, and some list an object only a while after they took it. So a name is never given to
  * two different contents, and nothing is concluded from one name that a list lacks.
  *
- * Every call ends within a bound, and is tried once: the caller knows whether another attempt is worth it. A failure is
- * a `Problem` with one of `StoreProblemCode`, whose message names the store and what it answered.
+ * Every call ends within a bound, and is safe to repeat. The caller decides how long an outage is worth waiting for. A
+ * failure is a `Problem` with one of `StoreProblemCode`, whose message names the store and quotes it.
  */
 
 export type StoreProblemCode =
@@ -35,9 +35,14 @@ export interface ObjectStore {
   list(folder: string, after?: string): AsyncIterable<StoredObject>;
   /**
    * The names of the folders directly below `folder` that have an object in them, sorted, without `/`. `folder` is
-   * empty or ends with `/`.
+   * empty or ends with `/`. With `isWanted`, only the names that it accepts: each may cost a request.
    */
-  folders(folder: string): Promise<string[]>;
+  folders(folder: string, isWanted?: (name: string) => boolean): Promise<string[]>;
+  /**
+   * The store's own time, rounded down to a second, from a request about an object. Undefined if the object is missing
+   * or the store does not say. Only a store that bills lists has this method (store-clock.ts).
+   */
+  timeAt?(name: string): Promise<number | undefined>;
   /** An object that is not there counts as removed. */
   remove(name: string): Promise<void>;
 }

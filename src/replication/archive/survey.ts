@@ -78,5 +78,6 @@ export function isBaseDue(survey: Survey, schedule: Schedule): boolean {
 
 export function isDrillDue({ bases, drill }: Survey, { nowMs, limits }: Schedule): boolean {
   if (drill === undefined) return Math.abs(nowMs - (bases[0]?.takenMs ?? nowMs)) >= limits.firstDrillMs;
-  return Math.abs(nowMs - drill.atMs) >= (drill.failure === null ? limits.drillIntervalMs : limits.drillRetryMs);
+  const retryMs = drill.failure === null ? Number.POSITIVE_INFINITY : limits.drillRetryMs;
+  return Math.abs(nowMs - drill.atMs) >= Math.min(limits.drillIntervalMs, retryMs);
 }

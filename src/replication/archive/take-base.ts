@@ -10,14 +10,18 @@ import { rethrowUnlessHarmless } from '../backup/harmless-damage.ts';
 import { PackCheck } from '../backup/pack-check.ts';
 import { overlapped } from '../overlapped.ts';
 import type { SeedFile, SeedSnapshot } from '../seeding/seed-manifest.ts';
-import { fileStartOf, type Sending, withLog } from './archived-copy.ts';
+import { fileStartOf, type Sending, whileActive, withLog } from './archived-copy.ts';
 import { type BaseFile, putManifest } from './base-manifest.ts';
 import type { LogSender } from './log-sender.ts';
 import { type Base, chunkName, listChunks, newBase, putAbout } from './stream.ts';
 
 export interface BaseOrder {
-  /** Some chunk in the archive is damaged: all are sent. */
-  readonly sendsAll: boolean;
+  readonly epoch: number;
+  /**
+   * Given if some chunk in the archive is damaged. Then all chunks are sent, except those in this set, which earlier
+   * attempts have sent again. It gets the name of each chunk that is stored.
+   */
+  readonly resent: Set<string> | undefined;
   readonly sender: Pick<LogSender, 'sendAgain'>;
   /** Throws when this copy is to stop. */
   readonly checkWanted: () => void;
@@ -28,8 +32,13 @@ export interface BaseOrder {
 export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base> {
   const { stream, files, clock, storageGroup, signature, limits } = sending;
   await putAbout(sending.root, { storageGroup, signature, startedMs: clock.wallMs() });
-  const present = new Set<string>();
-  if (!order.sendsAll) for await (const { name } of listChunks(stream)) present.add(name);
+  const present = new Set(order.resent);
+  if (order.resent === undefined) for await (const { name } of listChunks(stream)) present.add(name);
+  const waiting = { epoch: order.epoch, onWait: order.onProgress };
+  const put = async (name: string, chunk: Buffer): Promise<void> => {
+    await whileActive(sending, waiting, () => stream.put(name, chunk));
+    order.resent?.add(name);
+  };
   order.checkWanted();
   const releaseLog = files.backups.hold(files.committedLsn - 1);
   const takenMs = Math.floor(clock.wallMs());
@@ -45,10 +54,11 @@ export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base
     const progress = new ByteProgress(clock, sizeBytes, order.onProgress);
     const sent: BaseFile[] = [];
     for (const file of snapshot.manifest.files)
-      sent.push(await sendFile(sending, file, { ...order, snapshot, present, progress }));
+      sent.push(await sendFile(sending, file, { ...order, snapshot, present, progress, put }));
     const base = newBase(stream, { lsn, takenMs, logFromLsn, sizeBytes, ...(servedMs !== null && { servedMs }) });
     order.checkWanted();
-    await putManifest(stream, base, { generation, chunkBytes: limits.chunkBytes, files: sent });
+    const manifest = { generation, chunkBytes: limits.chunkBytes, files: sent };
+    await whileActive(sending, waiting, () => putManifest(stream, base, manifest));
     return base;
   } finally {
     releaseLog();
@@ -61,6 +71,7 @@ interface Upload extends Pick<BaseOrder, 'checkWanted'> {
   readonly check?: PackCheck | undefined;
   /** Names of chunks. */
   readonly present: Set<string>;
+  readonly put: (name: string, chunk: Buffer) => Promise<void>;
   readonly progress: Pick<ByteProgress, 'add'>;
 }
 
@@ -89,7 +100,7 @@ async function sendChunks(sending: Sending, file: SeedFile, upload: Upload): Pro
     const name = chunkName(hash);
     if (!upload.present.has(name)) {
       upload.present.add(name);
-      await stream.put(name, chunk).catch((error: unknown) => {
+      await upload.put(name, chunk).catch((error: unknown) => {
         upload.present.delete(name);
         throw error;
       });

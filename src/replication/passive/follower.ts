@@ -15,6 +15,7 @@ import { Pace } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import { type Channel, isSilenceReason, type Network } from '../../base/wire/network.ts';
+import { Receipts } from '../archive/receipts.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyHistory } from '../history/copy-history.ts';
 import { replicationLimits } from '../limits.ts';
@@ -125,6 +126,10 @@ export class Follower {
   #applying: Promise<void> | undefined;
   /** The log is being compared, perhaps cut. */
   #beginning: Promise<void> = Promise.resolve();
+  readonly receipts = new Receipts((receipt) => {
+    if (!this.#state.following || this.#stopped) return;
+    this.#channel?.send(encodeTargetFrame({ ...receipt, type: 'archived', epoch: this.#channelEpoch }));
+  });
 
   constructor(options: FollowerOptions) {
     this.#options = options;
@@ -259,6 +264,8 @@ export class Follower {
       case 'seed-needed':
         if (frame.canCompare) await this.#whileBeginning(this.#examine(host, frame.epoch));
         throw this.#needSeed({ source: host, reason: frame.reason, isUndisputed: frame.isUndisputed });
+      case 'archived':
+        return this.receipts.add(frame);
       case 'file':
         return copy.startFile(frame.header);
       case 'records': {

@@ -107,7 +107,8 @@ export class SimulatedArchive {
       async *list(folder, after) {
         yield* await ask(() => Array.fromAsync(store.list(folder, after)));
       },
-      folders: (folder) => ask(() => store.folders(folder)),
+      folders: (folder, isWanted) => ask(() => store.folders(folder, isWanted)),
+      timeAt: (name) => ask(() => store.timeAt(name)),
       remove: (name) => ask(() => store.remove(name).then(() => this.watcher?.removed(name))),
     };
   }

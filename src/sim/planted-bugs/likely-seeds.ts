@@ -53,10 +53,10 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'copy that no front end reaches stays': 2,
   'front end asks once': 2,
   'pulse stands for the disk': 5,
-  'uncommitted records archived': 2,
   'archive goes on from a lost record': 5,
   'expired base takes its chunks along': 16,
+  'refused batch counts as archived': 2,
   'batch dated by the wall clock alone': 3,
-  'bases expire by their dates': 4,
-  'archive compared by LSN alone': 4,
+  'bases expire by their dates': 3,
+  'archive compared by LSN alone': 5,
 };

@@ -4,9 +4,11 @@
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ArchiveAccess } from '../../host/archive/open-archive.ts';
 import { openStore } from '../../host/archive/open-store.ts';
 import { replaceFile } from '../../host/disk/synced-files.ts';
@@ -36,6 +38,9 @@ import {
 /** Of a storage group that a history cannot give, or not all of it. */
 const LACKING = ['ArchiveEmpty', 'ArchiveIncomplete', 'ArchiveDamaged', 'RestorePointPassed'];
 
+const TEMPORARY =
+  'The archive continues with the temporary credentials of this restore. Run Set-Archive with new ones after the start.';
+
 interface Line extends SourceWish {
   readonly top: Archive;
   /** The chosen history, then the one that it comes from, and so on. */
@@ -57,13 +62,15 @@ export async function archiveSource(opened: OpenedArchive, wish: SourceWish): Pr
   }
   const record = (latest.get(history) ?? description).register.archive;
   const sinceMs = Math.max(record?.sinceMs ?? 0, ...family.map(({ startedMs }) => startedMs));
+  const archive = record && { ...whereItIsNow(record, access, description), history, sinceMs };
+  const isTemporary = access.address.sessionToken && archive?.accessKeyId === access.address.accessKeyId;
   return {
     origin: `the history ${history} of ${access.address.to}`,
     description,
-    warnings,
+    warnings: isTemporary ? [...warnings, TEMPORARY] : warnings,
     registers: [...latest.values()].map(({ register }) => register),
     unknownEpochs: unknownEpochs.archive,
-    archive: record && { ...whereItIsNow(record, access, description), history, sinceMs },
+    archive,
     fetch: (storageGroup, to, onProgress) => fetchGroup(line, { storageGroup, to, onProgress }),
   };
 }
@@ -92,16 +99,26 @@ async function descriptionInForce(line: Line): Promise<Pick<RestoreSource, 'desc
   throw new Problem('DescriptionMissing', `Cannot restore the cluster: ${faults.join(' ')} ${next}`);
 }
 
-/** The cluster goes on where its archive was found. There its own credentials count, unless that is another place. */
+/**
+ * The cluster goes on where its archive was found. There its own credentials count, unless that is another place, or
+ * they were temporary and have probably expired.
+ */
 function whereItIsNow(record: ArchiveRecord, { address }: ArchiveAccess, described: ClusterDescription): ArchiveRecord {
-  const { endpoint = '', region, accessKeyId, secretAccessKey: secret } = address;
+  const { endpoint = '', accessKeyId, secretAccessKey: secret, sessionToken } = address;
   const to = openStore(address).location;
-  if (to === record.to && endpoint === (record.endpoint ?? '')) return record;
+  const isSamePlace = to === record.to && endpoint === (record.endpoint ?? '');
+  if (isSamePlace && record.sealedToken === undefined) return record;
+  const { region = isSamePlace ? record.region : undefined } = address;
   const place = { to, ...(endpoint && { endpoint }), ...(region && { region }), ...(accessKeyId && { accessKeyId }) };
   const heartbeatKey = Buffer.from(writerOf(described).heartbeatKey ?? '', 'hex');
-  const { sealedKey, history, keepMs, sinceMs } = record;
-  const sealed = secret === undefined ? {} : { sealedSecret: sealWithKey(heartbeatKey, secret) };
-  return { ...place, ...sealed, sealedKey, history, keepMs, sinceMs };
+  const { sealedKey, history, keepMs, drillIntervalMs, sinceMs } = record;
+  const hasSettings = formatLevelOf(described.register) >= neededLevel.archiveSettings;
+  const token = hasSettings && sessionToken?.trim();
+  const sealed = {
+    ...(secret !== undefined && { sealedSecret: sealWithKey(heartbeatKey, secret) }),
+    ...(token && { sealedToken: sealWithKey(heartbeatKey, token) }),
+  };
+  return { ...place, ...sealed, sealedKey, history, keepMs, sinceMs, ...(drillIntervalMs && { drillIntervalMs }) };
 }
 
 interface GroupOrder {

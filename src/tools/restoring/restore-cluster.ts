@@ -60,7 +60,7 @@ async function restoreCluster(given: Given, print: Print): Promise<void> {
   const wish = { untilMs: timeOf(given.until), isPartial: given.partial === true };
   const plan = given.plan === undefined ? undefined : readPlan(given.plan);
   leftoverIn(folder);
-  const source = await openSource(given, wish);
+  const source = await openSource(given, wish, print);
   const { description } = source;
   const authority = given.authority === undefined ? undefined : oldAuthority(resolve(given.authority), description);
   const site = await withFreePrefix({ ...restoredSite(description, { folder, plan, isDrill }), authority });
@@ -95,11 +95,11 @@ function timeOf(until: string | undefined): number | undefined {
   throw invalid('--until is a time such as 2026-11-22T14:30:00Z, since each storage group has LSNs of its own', usage);
 }
 
-async function openSource(given: Given, wish: SourceWish): Promise<RestoreSource> {
+async function openSource(given: Given, wish: SourceWish, print: Print): Promise<RestoreSource> {
   const { key, from } = given;
   if (key === undefined) return await backupSource(resolve(from), wish);
   const until = wish.untilMs === undefined ? undefined : { timeMs: wish.untilMs };
-  return await archiveSource(await openNamedArchive({ ...given, key }, until), wish);
+  return await archiveSource(await openNamedArchive({ ...given, key }, until, print), wish);
 }
 
 /** The mark of an attempt that was interrupted while it made the hosts. Problem('ClusterFormed' | 'FolderNotEmpty') */

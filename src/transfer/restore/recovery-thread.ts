@@ -73,7 +73,7 @@ async function fromArchive(
   ofMailbox: string,
 ) {
   const { until } = order;
-  const top = openForRestore(archive.access);
+  const top = openForRestore(archive.access, order.onProgress);
   const isTime = until !== undefined && 'timeMs' in until;
   const history = top.below(
     isTime ? historyAtTime(await historiesIn(top), archive.history, until.timeMs) : archive.history,

@@ -28,7 +28,18 @@ const CHUNK_BYTES = 8 * 1024;
 export class CopyWithArchive extends LoneCopy {
   mayBeReplaced = false;
   monotonicMs = 0;
-  readonly #clock = { ...this.clock, monotonicMs: () => this.monotonicMs };
+  /** Each pause of the archive's work ends at once, and counts as passed. */
+  skipsPauses = false;
+  readonly #clock = {
+    ...this.clock,
+    monotonicMs: () => this.monotonicMs,
+    after: (delayMs: number, fire: () => void) => {
+      if (!this.skipsPauses) return this.clock.after(delayMs, fire);
+      this.monotonicMs += delayMs;
+      queueMicrotask(fire);
+      return () => undefined;
+    },
+  };
   readonly bucket = new MemoryStore(this.#clock);
   readonly top = new Archive({ store: this.bucket, key: Buffer.alloc(32, 1), random: new SeededRandom(1) });
   readonly history = this.top.below(HISTORY.id);
@@ -64,6 +75,7 @@ export class CopyWithArchive extends LoneCopy {
       servedMs: () => this.monotonicMs,
       onPutAside: () => undefined,
       hasBranches: () => this.archiveLevel >= neededLevel.archiveBranches,
+      hasReceipts: () => this.archiveLevel >= neededLevel.archiveReceipts,
     };
     const stream = await streamOf(history, signature);
     const parts = { ...sending, ...PIECE_SIZES, signature, limits, root: stream, fork: undefined, stream };

@@ -27,7 +27,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     command: 'Get-AlertSettings',
     columns: ['Mail', 'From', 'Relay', 'RelayImplicitTls', 'RelayUser', 'Webhook', 'Command'],
   },
-  'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'Endpoint', 'Region', 'AccessKeyId'] },
+  'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'DrillInterval', 'Endpoint', 'Region', 'AccessKeyId'] },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
   'Set-ClusterNode': { command: 'Get-ClusterNode', chosenBy, columns: ['Site', 'Rack'] },

@@ -49,7 +49,7 @@ export const enableArchive = declareCommand({
     const { archive } = document;
     const question = { fileText, sealedKey: archive?.sealedKey ?? null };
     const { sealedKey, isSame } = await context.askHost(context.hostName, archiveMethods.sealKey, question);
-    const settings = givenSettings(context, parameters);
+    const settings = await givenSettings(context, parameters);
     if (archive === undefined)
       return begin(context, { to, sealedKey, keepMs: adminLimits.archiveKeep.usualMs, ...settings });
     if (spelling(to) !== spelling(archive.to)) throw enabledAlready(`to ${archive.to}`, 'place');
@@ -61,7 +61,7 @@ export const enableArchive = declareCommand({
 
 async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' | 'sinceMs'>): Promise<void> {
   const node = await anyNode(context, CANNOT);
-  const { keepMs: _, ...access } = wish;
+  const { keepMs: _keepMs, drillIntervalMs: _intervalMs, ...access } = wish;
   const family = familyOf(await context.register());
   const begun = await context.askHost(node, archiveMethods.begin, { ...access, family });
   const archive = { ...wish, to: begun.to, history: begun.history, sinceMs: begun.sinceMs };

@@ -15,7 +15,7 @@ export const getArchive = declareCommand({
   name: 'Get-Archive',
   synopsis: "Shows the archive's settings, and how far each storage group is archived.",
   description:
-    'Returns one object for each storage group, as its active copy reports it. The key and the secret access key are never shown.',
+    'Returns one object for each storage group, as its active copy reports it. The key, the secret access key and the session token are never shown.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
@@ -51,6 +51,7 @@ export const getArchive = declareCommand({
     { name: 'Region', type: 'text', description: 'The region of the bucket, if set.' },
     { name: 'AccessKeyId', type: 'text', description: 'The ID of the access key.' },
     { name: 'Keep', type: 'text', description: 'How far back any second can be restored.' },
+    { name: 'DrillInterval', type: 'text', description: 'The time between two drills.' },
     { name: 'History', type: 'text', description: 'The folder in the archive that this cluster writes to.' },
     { name: 'Since', type: 'time', description: 'When it began to write there.' },
   ],
@@ -106,13 +107,16 @@ function standingOf(told: Partial<ArchiveFacts> = {}): Row {
   };
 }
 
-function settingsOf({ to, endpoint, region, accessKeyId, keepMs, history, sinceMs }: Partial<ArchiveRecord> = {}): Row {
+function settingsOf(archive: Partial<ArchiveRecord> = {}): Row {
+  const { to, endpoint, region, accessKeyId, keepMs, history, sinceMs } = archive;
+  const { drillIntervalMs = adminLimits.drillInterval.usualMs } = archive;
   return {
     To: to ?? null,
     Endpoint: endpoint || null,
     Region: region || null,
     AccessKeyId: accessKeyId || null,
     Keep: keepMs === undefined ? null : printDuration(keepMs),
+    DrillInterval: to === undefined ? null : printDuration(drillIntervalMs),
     History: history ?? null,
     Since: isoTime(sinceMs ?? null),
   };

@@ -6,14 +6,15 @@ import { changeSettings, givenSettings, settingParameters } from '../archive-set
 
 export const setArchive = declareCommand({
   name: 'Set-Archive',
-  synopsis: "Changes the archive's credentials, endpoint or retention.",
+  synopsis: "Changes the archive's credentials, endpoint, retention or drill interval.",
   description:
-    'Every node tries the store with the new settings first, and nothing is changed if one fails; without parameters, that trial is all that happens. -Keep alone can be changed while the store is unreachable. An empty -Endpoint or -Region removes it. For another place or key, use Disable-Archive and Enable-Archive.',
+    'Every node tries the store with the new settings first, and nothing is changed if one fails; without parameters, that trial is all that happens. -Keep and -DrillInterval alone can be changed while the store is unreachable. An empty -Endpoint or -Region removes it. For another place or key, use Disable-Archive and Enable-Archive.',
   parameters: () => z.strictObject(settingParameters()),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the settings of the archive' },
   examples: [
     { line: 'Set-Archive -Keep 90d', what: 'Keeps 90 days from now on.' },
+    { line: 'Set-Archive -DrillInterval 30d', what: 'Runs the drill every 30 days.' },
     {
       line: 'Set-Archive -AccessKeyId AKIAEXAMPLE -SecretAccessKey',
       what: 'Changes to another access key, and prompts for its secret.',
@@ -21,6 +22,6 @@ export const setArchive = declareCommand({
   ],
   handler: async (context, parameters) => {
     const archive = requireArchive(await context.register(), 'change the archive');
-    await changeSettings(context, archive, givenSettings(context, parameters));
+    await changeSettings(context, archive, await givenSettings(context, parameters));
   },
 });

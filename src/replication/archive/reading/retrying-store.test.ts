@@ -6,18 +6,23 @@ import { namesIn } from '../object-store.port-suite.ts';
 import { MemoryStore } from '../testing/memory-store.ts';
 import { retryingStore } from './retrying-store.ts';
 
-test('retrying store: away for seconds: is outlasted; for longer, or refusing: is told', async () => {
+test('retrying store: away after its first response: is outlasted for an hour; before it, or refusing: is told soon', async () => {
   const [clock, store] = [new ManualClock(), new MemoryStore()];
-  const retrying = retryingStore(store, clock);
-  await store.put('a', Buffer.from('one'));
+  const lines = new Set<string>();
+  const retrying = retryingStore(store, clock, (line) => lines.add(line));
+  store.away = true;
+  await Promise.all([assert.rejects(retrying.get('a'), { code: 'archive-unreachable' }), clock.advance(20_000)]);
+  assert.match([...lines].join(), /^waiting for the store.*does not answer/);
+  store.away = false;
+  await retrying.put('a', Buffer.from('one'));
   store.away = true;
   const outlasted = retrying.get('a');
-  await clock.advance(10_000);
+  await clock.advance(59 * 60_000);
   store.away = false;
   await clock.advance(10_000);
   assert.deepEqual(await outlasted, Buffer.from('one'));
   store.away = true;
-  await Promise.all([assert.rejects(retrying.get('a'), { code: 'archive-unreachable' }), clock.advance(20_000)]);
+  await Promise.all([assert.rejects(retrying.get('a'), { code: 'archive-unreachable' }), clock.advance(60 * 60_000)]);
   Object.assign(store, { away: false, refused: true });
   await assert.rejects(retrying.get('a'), { code: 'archive-refused' });
 });

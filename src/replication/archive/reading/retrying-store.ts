@@ -1,34 +1,32 @@
-/** A store for a restore: one request that fails must not cost the hours before it. Senders retry in their own way. */
-import { type Clock, sleep } from '../../../base/clock.ts';
-import { isProblem } from '../../../base/problem.ts';
+/**
+ * A store for a restore or a drill: an outage must not cost the hours before it. Until the store has responded once
+ * there is nothing to lose, and a wrong address should be reported soon.
+ */
+import type { Clock } from '../../../base/clock.ts';
 import { archiveLimits } from '../limits.ts';
 import type { ObjectStore, StoredObject } from '../object-store.ts';
+import { type Patience, patiently } from '../patience.ts';
 
-export function retryingStore(store: ObjectStore, clock: Clock): ObjectStore {
-  const pauseOrThrow = async (error: unknown, failures: number): Promise<void> => {
-    if (!isProblem(error, 'archive-unreachable') || failures >= archiveLimits.fetchAttempts) throw error;
-    await sleep(clock, archiveLimits.fetchRetryMs * 2 ** (failures - 1));
-  };
+export function retryingStore(store: ObjectStore, clock: Clock, onWait?: Patience['onWait']): ObjectStore {
+  let limitMs = archiveLimits.firstContactMs;
   const retried = async <T>(call: () => Promise<T>): Promise<T> => {
-    for (let failures = 1; ; failures++) {
-      try {
-        return await call();
-      } catch (error) {
-        await pauseOrThrow(error, failures);
-      }
-    }
+    const result = await patiently({ clock, limitMs, onWait }, call);
+    limitMs = archiveLimits.restorePatienceMs;
+    return result;
   };
   async function* list(folder: string, after?: string): AsyncGenerator<StoredObject> {
-    for (let [failures, last] = [1, after]; ; failures++) {
-      try {
-        for await (const object of store.list(folder, last)) {
-          [failures, last] = [1, object.name];
-          yield object;
-        }
-        return;
-      } catch (error) {
-        await pauseOrThrow(error, failures);
-      }
+    let last = after;
+    let open: AsyncIterator<StoredObject> | undefined;
+    const next = (): Promise<IteratorResult<StoredObject>> => {
+      open ??= store.list(folder, last)[Symbol.asyncIterator]();
+      return open.next().catch((error: unknown) => {
+        open = undefined;
+        throw error;
+      });
+    };
+    for (let step = await retried(next); step.done !== true; step = await retried(next)) {
+      last = step.value.name;
+      yield step.value;
     }
   }
   return {
@@ -36,7 +34,7 @@ export function retryingStore(store: ObjectStore, clock: Clock): ObjectStore {
     put: (name, bytes) => retried(() => store.put(name, bytes)),
     get: (name) => retried(() => store.get(name)),
     list,
-    folders: (folder) => retried(() => store.folders(folder)),
+    folders: (folder, isWanted) => retried(() => store.folders(folder, isWanted)),
     remove: (name) => retried(() => store.remove(name)),
   };
 }

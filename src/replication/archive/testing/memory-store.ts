@@ -22,9 +22,12 @@ export class MemoryStore implements ObjectStore {
   listsLateMs = 0;
   /** This many of the next puts take effect and then fail with 'archive-unreachable'. Counts down. */
   putAnswersToLose = 0;
+  /** What `timeAt` adds to the clock's monotonic time. */
+  aheadMs = 0;
   /** Of calls that took effect. */
   puts = 0;
   gets = 0;
+  lists = 0;
   fetchedBytes = 0;
   readonly #clock: Clock | undefined;
   readonly #listedFromMs = new Map<string, number>();
@@ -56,13 +59,21 @@ export class MemoryStore implements ObjectStore {
 
   async *list(folder: string, after = ''): AsyncIterable<StoredObject> {
     await this.#reach(`list ${folder} in`);
+    this.lists++;
     yield* this.#listed(folder).filter(({ name }) => name > after);
   }
 
-  async folders(folder: string): Promise<string[]> {
+  async folders(folder: string, isWanted = (_name: string) => true): Promise<string[]> {
     await this.#reach(`list ${folder} in`);
+    this.lists++;
     const paths = this.#listed(folder).map(({ name }) => name.slice(folder.length).split('/'));
-    return [...new Set(paths.flatMap((parts) => (parts.length > 1 ? parts.slice(0, 1) : [])))].sort();
+    return [...new Set(paths.flatMap((parts) => (parts.length > 1 ? parts.slice(0, 1) : [])))].filter(isWanted).sort();
+  }
+
+  async timeAt(name: string): Promise<number | undefined> {
+    await this.#reach(`read ${name} from`);
+    if (this.#clock === undefined || !this.objects.has(name)) return undefined;
+    return Math.floor((this.#clock.monotonicMs() + this.aheadMs) / 1000) * 1000;
   }
 
   async remove(name: string): Promise<void> {

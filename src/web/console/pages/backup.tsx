@@ -57,7 +57,7 @@ function NoArchive() {
         <h3>No archive is enabled</h3>
         <p>
           An archive is a continuous, encrypted backup in an S3 bucket or on a network share. It stays within seconds of
-          the cluster, can be restored to any second of the retention period, and is tested every week.
+          the cluster, can be restored to any second of the retention period, and is tested regularly.
         </p>
         <div class="actions">
           <TaskButton task={tasks.archiveToBucket()} kind="primary" />

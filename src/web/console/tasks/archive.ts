@@ -4,11 +4,16 @@ import { textOf } from '../labels.ts';
 import { type FieldSpec, onObject, type Task } from '../task.ts';
 
 const keep: FieldSpec = { name: 'Keep', help: 'How far back any second can be restored, such as 30d or 8w.' };
+const drillInterval: FieldSpec = {
+  name: 'DrillInterval',
+  help: 'How often the archive is restored as a test, such as 7d or 30d. Each drill downloads a base.',
+};
 const bucketFields: readonly FieldSpec[] = [
   { name: 'Endpoint', help: "For an S3 store other than Amazon's: https://s3.example.com.", cleared: '' },
   { name: 'Region', cleared: '' },
   { name: 'AccessKeyId' },
   { name: 'SecretAccessKey' },
+  { name: 'SessionToken', help: 'Only for temporary credentials.' },
 ];
 
 const enable = (label: string, place: Omit<FieldSpec, 'name'>, fields: readonly FieldSpec[]): Task => ({
@@ -19,6 +24,7 @@ const enable = (label: string, place: Omit<FieldSpec, 'name'>, fields: readonly 
     ...fields,
     { name: 'KeyFile', help: 'Nothing can be restored without this file. Keep a copy away from the cluster.' },
     keep,
+    drillInterval,
   ],
   initial: { Keep: '30d' },
   submit: 'Enable',
@@ -40,7 +46,7 @@ export const editArchive = (archive: Row): Task => ({
   title: 'Edit archive settings',
   subject: textOf(archive['To']),
   command: 'Set-Archive',
-  fields: [keep, ...(textOf(archive['To']).startsWith('s3:') ? bucketFields : [])],
+  fields: [keep, drillInterval, ...(textOf(archive['To']).startsWith('s3:') ? bucketFields : [])],
   current: archive,
   done: 'Settings saved.',
 });

@@ -1,0 +1,29 @@
+/** Long work waits for a store that is unreachable, and then continues with the request that failed. */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { isProblem } from '../../base/problem.ts';
+import { archiveLimits } from './limits.ts';
+
+export interface Patience {
+  readonly clock: Clock;
+  /** For how long one call is repeated after its first failure. */
+  readonly limitMs: number;
+  /** Gets a line of progress before each pause. It may throw to end the work. */
+  readonly onWait?: ((line: string) => void) | undefined;
+}
+
+/** `call` must be safe to repeat, also if it took effect. Throws its last error. */
+export async function patiently<T>(patience: Patience, call: () => Promise<T>): Promise<T> {
+  const { firstPauseMs, longestPauseMs } = archiveLimits;
+  let failedMs: number | undefined;
+  for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+    try {
+      return await call();
+    } catch (error) {
+      const nowMs = patience.clock.monotonicMs();
+      failedMs ??= nowMs;
+      if (!isProblem(error, 'archive-unreachable') || nowMs + pauseMs > failedMs + patience.limitMs) throw error;
+      patience.onWait?.(`waiting for the store. ${error.message}`);
+      await sleep(patience.clock, pauseMs);
+    }
+  }
+}
