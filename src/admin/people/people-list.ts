@@ -3,6 +3,7 @@
  * has things in it that mean nothing here, and nobody should have to edit them out: they are left out and told of.
  */
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { columnHolds, type FieldSource } from '../../mail/passwords/password-field.ts';
 import { adminLimits } from '../limits.ts';
 import { quoted } from '../objects.ts';
 import { lineOfText, mailAddress, plainAddress } from '../schemas.ts';
@@ -117,6 +118,7 @@ export function readPeopleList(
   const isOfDirectory = /^"?#TYPE /.test(text) || titles.some((title) => DIRECTORY_COLUMNS.has(columnName(title)));
   const endsWithAddresses = (COLUMNS.others as readonly string[]).includes(columnName(titles.at(-1) ?? ''));
   const accepted = new Set(acceptedDomains.map(canonicalDomain));
+  const holds = columnHolds(rows.map((row) => row.exact('password')));
   const faults: string[] = [];
   const notes: string[] = [];
   const people = rows.flatMap((row) => {
@@ -129,7 +131,7 @@ export function readPeopleList(
       return [];
     }
     const { limits, fault: quotaFault } = limitsOf(row, note);
-    const password = passwordOf(row, address, defaultScheme, note);
+    const password = passwordOf(row, address, { holds, defaultScheme }, note);
     const person = { line: row.line, address, others, ...detailsOf(row), ...password, ...(limits && { limits }) };
     const fault = faultOf(person) ?? (goesOn ? undefined : row.fault) ?? quotaFault;
     if (fault !== undefined) faults.push(`line ${row.line}: ${fault}`);
@@ -176,10 +178,10 @@ function addressesOf(
   return { address, others: [...others.values()].filter((each) => !isOfProvider(each)) };
 }
 
-function passwordOf(row: Row, address: string, defaultScheme: string | undefined, note: Note): ListedPassword {
+function passwordOf(row: Row, address: string, { holds, defaultScheme }: FieldSource, note: Note): ListedPassword {
   // A column called `Password (hash)` is found under both names.
   const column = row.exact('password') === '' || row.exact('password') === row.exact('hash') ? 'hash' : 'password';
-  const source = column === 'hash' ? 'hashes' : 'passwords';
+  const source = column === 'hash' ? 'hashes' : holds;
   return listedPassword(
     address,
     row.exact(column),

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { SeededRandom } from '../../base/random.ts';
 import { parseImportedHash } from './imported-hash.ts';
-import { type FieldSource, isDefaultScheme, readPasswordField } from './password-field.ts';
+import { columnHolds, type FieldSource, isDefaultScheme, isEvidentHash, readPasswordField } from './password-field.ts';
 
 const PASSWORDS: FieldSource = { holds: 'passwords' };
 const BCRYPT = '$2b$04$nkfk/qis5RfLhPu/mwpIF.pUwksuNavAWSLQiKdMdO40fT2HrJoIO';
@@ -21,7 +22,6 @@ test('password field: an unsupported, damaged or too costly hash: it is reported
     ['sha1$3MPelAaLoz9c$678c9a234e4504f046865afab422fae4a7cdbb19', /sha1 is not/],
     [`scrypt:32768:8:1$salt$${'ab'.repeat(32)}`, /scrypt is not/],
     ['*6360A63FAD2BA51A81D9FB7EB62016DE2188665F', /MYSQL41 is not/],
-    ['jrwKsEyuR7JFZByd9AujQUcdXzi6AIU4VelSohi26Q5s4w0P', /-DefaultScheme/],
     [BCRYPT.slice(0, 40), /not a valid \$2b\$ hash/],
     ['{SSHA}5ySAAZEFmgUNyIPIQwaa/wryUrg=', /not a valid SSHA hash/],
     ['{SHA1.ROT13}5ySAAZEFmgUNyIPIQwaa/wryUrg=', /not a valid SHA1 hash/],
@@ -45,10 +45,57 @@ test('password field: an unsupported, damaged or too costly hash: it is reported
 });
 
 test('password field: ordinary passwords: they stay as they are, whatever they begin with', () => {
-  const passwords = ['$ecret', '$5 bill', '$money$2024', '{curly}brace', '{', '!secret', '*star*', 'x', ' a b '];
+  const passwords = [
+    '$ecret',
+    '$5 bill',
+    '$money$2024',
+    '{curly}brace',
+    '{',
+    '!secret',
+    '!{a}b',
+    '*star*',
+    'x',
+    ' a b ',
+  ];
   for (const password of [...passwords, 'Sommerregen12', 'ab$Xk29fLq0ZpT7vRw3NcY8dHs', 'Xk29fLq0ZpT7vRw3NcY8dHs5'])
     assert.deepEqual(readPasswordField(password, PASSWORDS), { kind: 'plain', password });
   assert.equal(readPasswordField('secret', { holds: 'hashes' }).kind, 'unusable');
+});
+
+test('password field: generated passwords: they stay passwords, alone or in a list', () => {
+  const random = new SeededRandom(1);
+  const generators = [
+    ...[8, 16, 20, 24, 32, 64].map((size) => () => random.bytes(size).toString('hex')),
+    ...[12, 16, 18, 20, 24, 30, 32, 48, 64].map((size) => () => random.bytes(size).toString('base64')),
+    ...[13, 32, 48, 64].map((length) => () => random.bytes(99).toString('base64').replace(/\W/g, '').slice(0, length)),
+  ];
+  for (const generate of generators) {
+    const column = Array.from({ length: 100 }, generate);
+    for (const password of column)
+      for (const holds of [columnHolds([password, '', '****']), columnHolds(column)]) {
+        const field = readPasswordField(password, { holds });
+        assert.equal(field.kind === 'plain' && field.password, password);
+        assert.equal(isEvidentHash(password), false);
+      }
+  }
+});
+
+test('password field: a bare digest: it is a hash where its form or its column shows that', () => {
+  const schemeOf = (text: string, ...others: string[]) => {
+    const field = readPasswordField(text, { holds: columnHolds([text, ...others]) });
+    return field.kind === 'hash' ? field.guessedScheme : field.kind;
+  };
+  const des = ['oNLosXNJXXkQ2', 'aB3dE5fG7hI9k', 'Zq8Wx7Ec6Rv5A', 'p0Oi9Uy8Tr7Ew', 'M1nB2vC3xZ4lQ'] as const;
+  assert.deepEqual([schemeOf(...des), schemeOf(...des, 'secret')], ['DES-CRYPT', 'plain']);
+  assert.deepEqual([schemeOf('oNLos.NJXXkQ2'), schemeOf('Anna.Berg2026')], ['DES-CRYPT', 'plain']);
+  assert.equal(schemeOf(Buffer.alloc(68, 'digest').toString('base64')), 'SSHA512');
+  for (const other of [BCRYPT, `!${BCRYPT}`, `{CRAM-MD5}${'7f'.repeat(32)}`]) {
+    const texts = ['7f'.repeat(16), 'jrwKsEyuR7JFZByd9AujQUcdXzi6AIU4VelSohi26Q5s4w0P', '7f'.repeat(28), 'secret'];
+    assert.deepEqual(
+      texts.map((text) => schemeOf(text, other)),
+      ['PLAIN-MD5', 'SSHA256', 'unusable', 'plain'],
+    );
+  }
 });
 
 test('password field: a lock mark before a hash: the hash is kept and the account is locked', () => {

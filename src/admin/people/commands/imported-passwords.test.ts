@@ -105,7 +105,9 @@ test('New-Mailbox -FromPasswdFile: a wrong line or parameter: nothing is created
     [{ FromPasswdFile: '# nobody' }, /nobody is in it/],
     [{ FromPasswdFile: 'anna:x', DefaultScheme: 'ROT13' }, /not a supported scheme/],
     [{ FromPasswdFile: 'anna:x', FromCsv: 'Email\nbo@own.test' }, /either -FromCsv or -FromPasswdFile/],
-    [{ Identity: 'anna@own.test', Password: MD5 }, /it is a password hash/],
+    ...[MD5, `!${MD5}`, `{CRAM-MD5}${'7f'.repeat(32)}`, `$y$j9T$salt$${'h'.repeat(43)}`].map(
+      (Password) => [{ Identity: 'anna@own.test', Password }, /it is a password hash/] as const,
+    ),
   ];
   for (const [parameters, message] of refused)
     await assert.rejects(
@@ -114,6 +116,19 @@ test('New-Mailbox -FromPasswdFile: a wrong line or parameter: nothing is created
       String(message),
     );
   assert.deepEqual(await hoster('Get-Mailbox'), []);
+});
+
+test('New-Mailbox -FromCsv: only hex digits: they are passwords, and the warning leads to hashes', async () => {
+  const { customer, credentialOf, told } = await story();
+  const hex = '7f'.repeat(16);
+  const FromCsv = `Email;Password\nanna@own.test;${hex}`;
+  await customer('New-Mailbox', { FromCsv });
+  await customer('New-Mailbox', { Identity: 'bo@own.test', Password: hex });
+  assert.deepEqual(['anna', 'bo'].map(credentialOf), [`$hash$${hex}`, `$hash$${hex}`]);
+  assert.match(told(), /line 2: .* -RemovePassword, then this command with -DefaultScheme PLAIN-MD5 -UpdatePasswords/);
+  await customer('Set-Mailbox', { Identity: 'anna@own.test', RemovePassword: true });
+  await customer('New-Mailbox', { FromCsv, DefaultScheme: 'PLAIN-MD5', UpdatePasswords: true });
+  assert.equal(credentialOf('anna'), `imported {PLAIN-MD5}${hex}`);
 });
 
 test('New-Mailbox -FromCsv: hashes in either column: they are imported from format level 8 on', async () => {

@@ -13,7 +13,7 @@ export interface ListedPassword {
   readonly isLocked?: boolean;
 }
 
-/** Each warning names the user, so that warnings with the same cause are not merged. */
+/** A warning about a user who may be unable to log in names that user, so that it is not merged with others. */
 export function listedPassword(
   address: string,
   text: string,
@@ -23,8 +23,12 @@ export function listedPassword(
   const field = readPasswordField(text, source);
   const lock = field.isLocked === true && { isLocked: true };
   if (field.kind === 'unusable') note(`${address} gets no password: ${field.reason}. Set one with Set-Mailbox`);
+  if (field.kind === 'plain' && field.resembles !== undefined)
+    note(
+      `the value is used as the password, but has the form of a ${field.resembles} hash. If it is one, run Set-Mailbox -RemovePassword, then this command with -DefaultScheme ${field.resembles} -UpdatePasswords`,
+    );
   if (field.kind !== 'hash') return { password: field.kind === 'plain' ? field.password : undefined, ...lock };
-  if (field.guessedScheme !== undefined && (source.holds === 'passwords' || field.guessedScheme !== 'DES-CRYPT'))
+  if (field.guessedScheme !== undefined && (source.holds !== 'hashes' || field.guessedScheme !== 'DES-CRYPT'))
     note(`the password of ${address} is read as a ${field.guessedScheme} hash. If it is none, write {PLAIN} before it`);
   return { password: { kind: 'hash', text: field.text }, ...lock };
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { pbkdf2Sync } from 'node:crypto';
 import { test } from 'node:test';
 import { importedHashLimits } from '../../../mail/passwords/imported-hash.ts';
-import { readPasswordField } from '../../../mail/passwords/password-field.ts';
+import { columnHolds, readPasswordField } from '../../../mail/passwords/password-field.ts';
 import { checkInThread } from './check-in-thread.ts';
 import { matchesHash } from './matches-hash.ts';
 
@@ -26,6 +26,7 @@ $bcrypt-sha256$2b,4$WEwc72UHBdICH7ChWNiOVu$tT1xR.JBA3EGTNhcS3sYwGxm.P2dVXy
 {MD5}GEwhIWah/recYfLQHMr6/A==
 {SHA256}774f49d6b529c733dbb7dc7a0b748a4478153b87ec96831b4dfaefa6e93c221d
 {SSHA}VdWwpztefvzAiKrZoZCPE2qHoeXP3cBK
+VdWwpztefvzAiKrZoZCPE2qHoeXP3cBK
 $1$UiDp9un63EXG5xxR$5000$cb19cfec166f4e2535a4cbd2499ca6c54bcecbde
 $pbkdf2$1000$UyrlnLM2ZkyJ0dp7r/Ve6w$IaCRA8jWlJMnzRvjQ1843RUnw1o
 $pbkdf2-sha256$1000$cI5xrtW6N0YoBaDU.l.rdQ$X1Pe0zxs9MkE5FMQSwp2gLVaVVxm1tCJQ.BfQHyiQr8
@@ -39,7 +40,7 @@ $argon2i$v=19$m=32768,t=4,p=1$p+wO15MXTcitqeRh1dUxuQ$qj9+emsD1h1IC3019UH0nKjqgeb
 
 test('imported hashes: in a column of passwords: each matches its password, and not another or its own text', () => {
   for (const hash of HASHES) {
-    const field = readPasswordField(hash, { holds: 'passwords' });
+    const field = readPasswordField(hash, { holds: columnHolds(HASHES) });
     assert.equal(field.kind, 'hash', hash);
     const results = [PASSWORD, 'Old sécret', hash, `${PASSWORD}\0`, ''].map((each) => matchesHash(each, field.text));
     assert.deepEqual(results, [true, false, false, false, false], hash);
