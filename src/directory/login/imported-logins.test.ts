@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { silentLogger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ownerMethods } from '../../copy-api/owner-methods.ts';
@@ -9,6 +10,7 @@ import { splitCredential } from '../login-keys.ts';
 import { OwnMailbox } from '../own-mailbox.ts';
 import { loginWorld, moveMailbox } from '../testing/login-world.ts';
 import { importedCredential, splitImported } from './imported-credential.ts';
+import { ImportedLogins } from './imported-logins.ts';
 import { hashPassword, verifyPassword } from './password-hash.ts';
 
 const ANNA = 'anna@example.test';
@@ -73,6 +75,23 @@ test('imported hash: the check fails, or the account is locked: nobody gets in, 
   await store.people.change(anna.id, { isLocked: true });
   assert.equal(await opens(ANNA, 'old'), 'wrong');
   assert.equal(stored().phc, imported);
+});
+
+test('imported hash: many addresses guess at a costly one: a login in another domain does not wait for all', async () => {
+  const started: string[] = [];
+  const checkImported = async (password: string) => {
+    started.push(password);
+    return false;
+  };
+  const limits = { maxConcurrentHashes: 2, maxFirstHashes: 1, maxWaitingHashes: 4, maxWaitingPerAddress: 4 };
+  const logins = new ImportedLogins({ checkImported, finders: [], logger: silentLogger }, limits);
+  const phc = importedCredential('{TEST}old', new SeededRandom(5));
+  const check = (password: string, address: string, host: number) =>
+    logins.check(password, { address, storageGroup: '', phc }, `192.0.2.${host}`);
+  const guesses = [1, 2, 3, 4, 5, 6].map((host) => check('guess', 'costly@rival.test', host));
+  assert.equal(await check('typo', ANNA, 7), false);
+  await Promise.all(guesses);
+  assert.equal(started.indexOf('typo'), 1);
 });
 
 test('imported hash: the mailbox moves before the first login: it is replaced in the new storage group', async () => {

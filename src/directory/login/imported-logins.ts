@@ -4,6 +4,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import { type HashTurnLimits, HashTurns } from './hash-turns.ts';
 import { splitImported } from './imported-credential.ts';
 import { hashWithSalt } from './password-hash.ts';
@@ -23,11 +24,18 @@ interface ImportedLogin {
 
 export class ImportedLogins {
   readonly #options: ImportedLoginsOptions;
-  /** Separate from those of other logins, which a costly hash must not delay. */
+  readonly #limits: HashTurnLimits;
+  /**
+   * Separate from those of other logins, which a costly hash must not delay. Here the users' domains take turns, because
+   * a customer chooses the cost of her hashes and must not keep other customers from their first login.
+   */
   readonly #turns: HashTurns;
+  /** Within each domain that has imported hashes, the clients' addresses take turns. */
+  readonly #turnsInDomain = new Map<string, HashTurns>();
 
   constructor(options: ImportedLoginsOptions, limits: HashTurnLimits) {
     this.#options = options;
+    this.#limits = limits;
     this.#turns = new HashTurns(limits);
   }
 
@@ -35,7 +43,7 @@ export class ImportedLogins {
   async check(password: string, login: ImportedLogin, remoteAddress: string): Promise<string | false | undefined> {
     const { finders, logger } = this.#options;
     try {
-      const phc = await this.#turns.run(remoteAddress, () => this.#rehash(password, login.phc));
+      const phc = await this.#inTurn(domainOf(login.address), remoteAddress, () => this.#rehash(password, login.phc));
       const finder = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
       // If this request fails, the login succeeds all the same and the next one repeats it.
       if (phc && finder) await tryActive(finder, mailMethods.rehash, { address: login.address, phc });
@@ -45,6 +53,12 @@ export class ImportedLogins {
       logger.error({ user: login.address, reason: error.message }, 'login: an imported hash could not be checked');
       return undefined;
     }
+  }
+
+  #inTurn<T>(domain: string, remoteAddress: string, check: () => Promise<T>): Promise<T | undefined> {
+    const turns = this.#turnsInDomain.get(domain) ?? new HashTurns(this.#limits);
+    this.#turnsInDomain.set(domain, turns);
+    return turns.run(remoteAddress, () => this.#turns.run(domain, check));
   }
 
   /** The new hash is also computed for a wrong password, so a cheap scheme fails no sooner than an unknown user. */
