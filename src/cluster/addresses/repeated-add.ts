@@ -21,7 +21,7 @@ export class RepeatedAdd {
     this.#doubtUntilMs = nowMs + REPEAT_ADD_MS;
   }
 
-  /** Another host has run its program. */
+  /** Another host has run its program, or this host's `add` has failed. */
   notify(): void {
     this.#isNotified = true;
   }

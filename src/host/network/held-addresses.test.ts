@@ -12,10 +12,11 @@ const ADDRESS = [{ address: '192.0.2.20', command: '/usr/local/bin/move-address'
 function twoHosts() {
   const clock = new ManualClock();
   const cloud = { assignedTo: '', calls: [] as string[], isCut: false, refusesTwice: false, addsToRefuse: 0 };
+  const listening = new Map<string, readonly string[]>();
   const host = (name: string, other: () => HeldAddresses) =>
     new HeldAddresses({
       neighbours: () => [],
-      listenAt: () => undefined,
+      listenAt: (addresses) => void listening.set(name, addresses),
       runCommand: async (_program, verb) => {
         cloud.calls.push(`${name} ${verb}`);
         const isRefused =
@@ -42,7 +43,7 @@ function twoHosts() {
     old.hold([]);
     await pass(2_000);
   };
-  return { cloud, next, pass, move };
+  return { cloud, next, pass, move, listening };
 }
 
 test('cloud address: a late remove is followed by another add, and then the program is left alone', async () => {
@@ -76,6 +77,17 @@ test('cloud address: a program that refuses a second add gets a remove first, an
   await pass(2 * REPEAT_ADD_MS);
   assert.deepEqual(cloud.calls.slice(-3), ['next add', 'next remove', 'next add']);
   assert.deepEqual([cloud.assignedTo, next.fault], ['next', undefined]);
+});
+
+test('cloud address: the program fails while the address is held: it is still served, and removed in the end', async () => {
+  const { cloud, next, pass, move, listening } = twoHosts();
+  await move(500);
+  cloud.addsToRefuse = Number.POSITIVE_INFINITY;
+  await pass(REPEAT_ADD_MS + 10_000);
+  assert.deepEqual(listening.get('next'), ['192.0.2.20']);
+  next.hold([]);
+  await pass(2_000);
+  assert.equal(cloud.calls.at(-1), 'next remove');
 });
 
 test('cloud address: the cloud refuses the repeated add for a while: it is reported and retried', async () => {

@@ -173,7 +173,7 @@ export class HeldAddresses {
       logger.info({ address: held.text, card: held.card ?? null }, 'this host has the address of the server');
       for (const delayMs of FIRST_ANNOUNCEMENTS_MS) clock.after(delayMs, () => this.#announceAgain(wanted.address));
     } else if (held.card !== undefined) await lendAddress(held.text, held.card);
-    else if (held.command !== undefined) await this.#repeatAdd(held, held.command);
+    else if (held.command !== undefined) await this.#repeatAdd(held.text, held.command);
     await (isV6(held.text) ? this.#defendV6(held, nowMs) : this.#announce(held, nowMs));
   }
 
@@ -200,10 +200,10 @@ export class HeldAddresses {
     await runCommand(command, 'remove', text).finally(() => notifyNodes(text));
   }
 
-  async #repeatAdd(held: Held, command: string): Promise<void> {
+  async #repeatAdd(text: string, command: string): Promise<void> {
     const { runCommand, isNodeUnreachable, clock, logger } = this.#options;
-    const { address, text } = held;
-    if (this.#repeats.get(text)?.takeDue(clock.monotonicMs(), isNodeUnreachable()) !== true) return;
+    const repeat = this.#repeats.get(text);
+    if (repeat?.takeDue(clock.monotonicMs(), isNodeUnreachable()) !== true) return;
     try {
       await runCommand(command, 'add', text);
     } catch (error) {
@@ -211,8 +211,8 @@ export class HeldAddresses {
       logger.warn({ address: text, reason: messageOf(error) }, 'the address is removed and added again');
       await runCommand(command, 'remove', text).catch(() => undefined);
       await runCommand(command, 'add', text).catch((again: unknown) => {
-        // The next round acquires it anew.
-        this.#held.delete(address);
+        // The next round tries again. If only the cloud's API is down, the address still works and must stay served.
+        repeat.notify();
         throw again;
       });
     }
