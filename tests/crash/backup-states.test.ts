@@ -126,15 +126,16 @@ test('backup: the share fails for a while, at any call: only the current file is
         calls += 1;
         if (calls >= first && calls < first + failures) throw new Problem('DiskFailed', 'Cannot write: EIO.');
         if (args[1] === 0 && args[2] instanceof Uint8Array) starts.push(String(args[0]));
-        return await call.apply(share, args);
+        return await call(...args);
       };
     Object.assign(share, {
-      write: failing(share.write),
-      sync: failing(share.sync),
-      syncFolder: failing(share.syncFolder),
+      write: failing(share.write.bind(share)),
+      sync: failing(share.sync.bind(share)),
+      syncFolder: failing(share.syncFolder.bind(share)),
     });
     const source = sourceOf(storage, 0);
-    const onProgress = (line: string) => line.includes('Retrying') && setImmediate(() => source.clock.advance(30_000));
+    const onProgress = (line: string) =>
+      line.includes('Retrying') && setImmediate(() => void source.clock.advance(30_000));
     const { id, files } = await takeBackup({ ...source, onProgress }, backupsOn(share), 'Full');
     for (const file of files) await backupsOn(share).check(id, file);
     assert(starts.length <= new Set(starts).size + 1, starts.join());

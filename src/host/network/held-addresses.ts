@@ -197,7 +197,11 @@ export class HeldAddresses {
     if (command === undefined) return;
     const { runCommand, notifyNodes } = this.#options;
     this.#repeats.delete(text);
-    await runCommand(command, 'remove', text).finally(() => notifyNodes(text));
+    try {
+      await runCommand(command, 'remove', text);
+    } finally {
+      await notifyNodes(text);
+    }
   }
 
   async #repeatAdd(text: string, command: string): Promise<void> {

@@ -36,11 +36,15 @@ const KNOWN_IDS = /^\$([1-7PH]|2[abxy]|g?y|apr1|argon2\w*|(bcrypt|pbkdf2|scrypt)
 /** The modular crypt format, and those of Django and Werkzeug. */
 const ANY_ID = /^(\$[\w-]{1,32}[$,]|[a-z][\w-]{1,31}(:[\w:]*)?\$[^$\s]*\$)\S*[\w./+=-]{20}/;
 const HEX_SCHEMES: Readonly<Record<number, string>> = { 32: 'PLAIN-MD5', 40: 'SHA1', 64: 'SHA256', 128: 'SHA512' };
-/** By the number of bytes. Servers append a salt of 4, 8 or 16 bytes to the digest. */
-const BASE64_SCHEMES: Readonly<Record<number, string>> = {
-  ...{ 16: 'LDAP-MD5', 20: 'SHA1', 32: 'SHA256', 64: 'SHA512' },
-  ...{ 24: 'SSHA', 28: 'SSHA', 36: 'SSHA256', 40: 'SSHA256', 48: 'SSHA256' },
-  ...{ 68: 'SSHA512', 72: 'SSHA512', 80: 'SSHA512' },
+/** In bytes. Servers append a salt of 4, 8 or 16 bytes to the digest. */
+const BASE64_SIZES: Readonly<Record<string, readonly number[]>> = {
+  'LDAP-MD5': [16],
+  SHA1: [20],
+  SHA256: [32],
+  SHA512: [64],
+  SSHA: [24, 28],
+  SSHA256: [36, 40, 48],
+  SSHA512: [68, 72, 80],
 };
 /** Of these sizes, those that people also ask a password generator for. */
 const GENERATED_BYTES = [16, 20, 24, 32, 48, 64];
@@ -132,7 +136,8 @@ function guessScheme(text: string, holds: FieldSource['holds']) {
   const isRandom = holds === 'hashes' || [/[a-z]/, /[A-Z].*[A-Z]/, /[\d+/=]/].every((kind) => kind.test(text));
   if (bytes.toString('base64') !== text || !isRandom) return undefined;
   const isUnmistakable = !GENERATED_BYTES.includes(bytes.length) && /[+/=]/.test(text);
-  return { scheme: BASE64_SCHEMES[bytes.length], isUnmistakable };
+  const [scheme] = Object.entries(BASE64_SIZES).find(([, sizes]) => sizes.includes(bytes.length)) ?? [];
+  return { scheme, isUnmistakable };
 }
 
 function plain(value: string, encoding: string): PasswordField {

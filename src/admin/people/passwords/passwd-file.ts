@@ -77,7 +77,10 @@ function readEntry(
   const address = user?.includes('@') ? user : `${user}@${domain}`;
   if (user === undefined || addressFault(address) !== undefined)
     return 'it does not begin with a user name and a colon. For a CSV file, use -FromCsv';
-  if (isShadow && /^[!*]*$/.test(secret)) return void note('left out: a system account without a password');
+  if (isShadow && /^[!*]*$/.test(secret)) {
+    note('left out: a system account without a password');
+    return undefined;
+  }
   const extra = new Map(entry.extra);
   const limits = limitsOf(extra);
   if (typeof limits === 'string') return limits;
