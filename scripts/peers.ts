@@ -46,6 +46,7 @@ const peers: readonly Peer[] = [
   { command: 'curl', debianPackages: ['curl'] },
   { command: 'mutt', debianPackages: ['mutt'] },
   { command: 'mbsync', debianPackages: ['isync'] },
+  { command: 'rsync', debianPackages: ['rsync'] },
   { command: 'sshfs', debianPackages: ['sshfs', 'openssh-sftp-server'] },
   { command: 'swaks', debianPackages: ['swaks', 'libnet-ssleay-perl'], perlModule: 'Net::SSLeay' },
   { command: 'slapd', debianPackages: ['slapd', 'ldap-utils'] },

@@ -39,12 +39,16 @@ export interface MaildirFacts {
   readonly dateMs: number;
 }
 
-/** Undefined where it is not installed, or we are not root. `settings`: further lines of its configuration. */
+/**
+ * Undefined where it is not installed, or we are not root. `settings`: further lines of its configuration.
+ * `accounts`: its passdb and userdb. By default every name logs in with one password.
+ */
 export async function startDovecot(
   parent: string,
   filled: readonly FilledFolder[] = [],
   format: 'maildir' | 'mdbox' | 'sdbox' = 'maildir',
   settings = '',
+  accounts = anyAccount(join(parent, 'dovecot')),
 ): Promise<PrivateDovecot | undefined> {
   if (!existsSync(DOVECOT) || process.getuid?.() !== 0) return undefined;
   const folder = join(parent, 'dovecot');
@@ -55,7 +59,7 @@ export async function startDovecot(
   spawnSync('chmod', ['a+x', parent, folder]);
   const [imapPort, lmtpPort] = [await freePort(), await freePort()];
   const file = join(folder, 'dovecot.conf');
-  writeFileSync(file, configuration(folder, format, imapPort, lmtpPort) + settings);
+  writeFileSync(file, [configuration(folder, format, imapPort, lmtpPort), accounts, settings].join('\n'));
   const server = spawn(DOVECOT, ['-F', '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
   await untilAnswers(file);
   if (format !== 'maildir') for (const user of new Set(filled.map((each) => each.user))) convert(file, maildirs, user);
@@ -86,6 +90,18 @@ function convert(file: string, maildirs: string, user: string): void {
   spawnSync('sync', ['--file-system', maildirs]);
 }
 
+function anyAccount(folder: string): string {
+  return `
+passdb {
+  driver = static
+  args = password=${PASSWORD}
+}
+userdb {
+  driver = static
+  args = uid=mail gid=mail home=${folder}/mail/%u allow_all_users=yes
+}`;
+}
+
 function configuration(folder: string, format: string, imapPort: number, lmtpPort: number): string {
   return `
 protocols = imap lmtp
@@ -103,14 +119,6 @@ first_valid_uid = 1
 mail_max_userip_connections = 1000
 default_process_limit = 300
 default_client_limit = 4000
-passdb {
-  driver = static
-  args = password=${PASSWORD}
-}
-userdb {
-  driver = static
-  args = uid=mail gid=mail home=${folder}/mail/%u allow_all_users=yes
-}
 service imap-login {
   service_count = 0
   process_min_avail = 2
