@@ -155,6 +155,15 @@ export const outgoingSenderLimits = {
   maxReplyCharacters: 500,
 };
 
+/** How often the results of one attempt are stored. */
+export const resultBatchLimits = {
+  /** An attempt for so many recipients stores every result at once. */
+  maxUnbatchedRecipients: 1_000,
+  /** A larger one stores them in so many batches, and also when a result has waited this long. */
+  batches: 20,
+  waitMsPerRecipient: 3,
+};
+
 export const smtpSenderLimits = {
   /** Addresses that one attempt asks: a domain may name thousands. There is room for all smarthosts of a connector. */
   maxTargets: 20,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { Problem } from '../../base/problem.ts';
@@ -281,4 +281,54 @@ test('outgoing sender: large messages: no more at once than there is room for', 
   assert.equal(world.attempts.length, 3);
   world.answerAll();
   await hub.close();
+});
+
+/** A hub has begun an attempt for `count` recipients, each in a domain of its own. */
+async function largeAttempt(t: TestContext, count: number, smartHosts: readonly object[]) {
+  const world = await new World().start(smartHosts);
+  const hub = world.hub('hub1');
+  await world.clock.advance(OUTGOING_LEASE_MS);
+  await world.submit(Array.from({ length: count }, (_, index) => `bo@d${index}.test`));
+  await world.clock.advance(2 * SECOND_MS);
+  const changes = t.mock.method(world.store.outbox, 'change').mock;
+  const transaction = async (index: number): Promise<void> => {
+    const job = world.attempts[0]?.job;
+    const batch = job?.recipients.slice(index * 50, (index + 1) * 50) ?? [];
+    const told = job?.onSettled?.(batch.map((address) => ({ address, outcome: 'delivered', reply: '250 ok' })));
+    await world.clock.advance(10);
+    await told;
+  };
+  const stored = () => world.store.outbox.message(1)?.recipients.filter(({ state }) => state === 'delivered').length;
+  return { world, hub, changes, transaction, stored };
+}
+
+const RELAY = [{ host: '127.0.0.1', port: 25 }];
+
+test('outgoing sender: thousands of recipients: their state is stored 20 times, not per transaction or domain', async (t) => {
+  for (const smartHosts of [RELAY, []]) {
+    const { world, hub, changes, transaction } = await largeAttempt(t, 2_000, smartHosts);
+    if (smartHosts.length > 0) for (let index = 0; index < 39; index += 1) await transaction(index);
+    world.answerAll();
+    await world.clock.advance(SECOND_MS);
+    assert.deepEqual([changes.callCount(), world.waiting], [20, 0]);
+    await hub.close();
+  }
+});
+
+test('outgoing sender: a result is stored at once, or with many recipients after a delay or when the hub stops', async (t) => {
+  const few = await largeAttempt(t, 1_000, RELAY);
+  await few.transaction(0);
+  assert.equal(few.stored(), 50);
+
+  const { world, hub, transaction, stored } = await largeAttempt(t, 2_000, RELAY);
+  await transaction(0);
+  assert.equal(stored(), 0);
+  await world.clock.advance(7 * SECOND_MS);
+  assert.equal(stored(), 50);
+  await transaction(1);
+  const closed = hub.close();
+  await world.clock.advance(SECOND_MS);
+  assert.equal(stored(), 100, 'although the next transaction hangs');
+  await world.clock.advance(outgoingSenderLimits.closeMs);
+  await closed;
 });

@@ -28,6 +28,7 @@ import type { Departures, Envelope } from './departures.ts';
 import { LeavingForms } from './leaving-forms.ts';
 import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
 import type { MailSigner } from './mail-signer.ts';
+import { ResultBatches } from './result-batches.ts';
 import type { SendingOn } from './sending-on.ts';
 import { SlowDomains } from './slow-domains.ts';
 
@@ -86,6 +87,13 @@ interface SendingSettings {
   readonly signingKeys?: readonly SigningKey[] | undefined;
 }
 
+/** What all envelopes of one message share. */
+interface Sending {
+  readonly forms: LeavingForms;
+  readonly batches: ResultBatches;
+  readonly connectors: readonly SendConnector[];
+}
+
 interface Held {
   readonly sizeBytes: number;
   readonly domains: readonly string[];
@@ -98,6 +106,7 @@ export class OutgoingSender {
   readonly #options: OutgoingSenderOptions;
   readonly #held = new Map<number, Held>();
   readonly #underWay = new Set<Promise<void>>();
+  readonly #batches = new Set<ResultBatches>();
   readonly #slow = new SlowDomains();
   readonly #running: Promise<void>;
   #woken: Deferred<void> = deferred();
@@ -121,6 +130,8 @@ export class OutgoingSender {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.wake();
+    // A transaction may outlast the wait below. What earlier ones have settled must be stored all the same.
+    for (const batches of this.#batches) batches.stopCollecting();
     await this.#running;
     const { promise: isLate, resolve } = Promise.withResolvers<void>();
     const cancel = this.#options.clock.after(outgoingSenderLimits.closeMs, resolve);
@@ -232,28 +243,31 @@ export class OutgoingSender {
     const sign = async ({ bytes, rest }: LeavingBytes): Promise<Buffer | undefined> =>
       isSigned ? signer?.sign(bytes, signingKeys, rest) : undefined;
     const forms = new LeavingForms({ contents, isWrittenHere, sign, openFile, clock });
+    const batches = new ResultBatches(item.recipients.length, (results) => this.#tell(item.id, results), clock);
+    this.#batches.add(batches);
     try {
-      await Promise.all(envelopes.map((envelope) => this.#sendEnvelope(item.id, envelope, forms, connectors)));
+      await Promise.all(envelopes.map((each) => this.#sendEnvelope(item.id, each, { forms, batches, connectors })));
     } finally {
       forms.release();
+      this.#batches.delete(batches);
+      await batches.finish();
     }
   }
 
   async #sendEnvelope(
     id: number,
     { sender, recipients, fields }: Envelope,
-    forms: LeavingForms,
-    connectors: readonly SendConnector[],
+    { forms, batches, connectors }: Sending,
   ): Promise<void> {
     const form = await forms.behind(fields);
-    if (typeof form === 'string') return this.#tell(id, deferAll(recipients, form));
+    if (typeof form === 'string') return batches.add(deferAll(recipients, form));
     const isMine = (): boolean => (this.#held.get(id)?.untilMs ?? 0) > this.#options.clock.monotonicMs();
     const told = new Set<string>();
     const onSettled = (results: readonly AttemptResult[]): Promise<void> => {
       // The tracking log would show a result twice.
       const news = results.filter(({ address }) => !told.has(address));
       for (const { address } of news) told.add(address);
-      return this.#tell(id, news);
+      return batches.add(news);
     };
     const shared = { sender, connectors, ...form, isMine, isStopping: () => this.#isClosed, onSettled };
     const jobs = jobsFor(recipients, connectors).map(async ({ connector, ...to }) => {
@@ -315,7 +329,7 @@ export class OutgoingSender {
 interface Way {
   readonly connector: SendConnector | undefined;
   readonly domain: string;
-  readonly recipients: readonly string[];
+  readonly recipients: string[];
 }
 
 /** A smarthost takes all of its recipients at once, the servers of a domain those of that domain. */
@@ -326,7 +340,8 @@ function jobsFor(recipients: readonly string[], connectors: readonly SendConnect
     const connector = connectorFor(connectors, domain);
     const key = connector !== undefined && connector.smartHosts.length > 0 ? connector.name : `@${domain}`;
     const way = ways.get(key) ?? { connector, domain, recipients: [] };
-    ways.set(key, { ...way, recipients: [...way.recipients, address] });
+    way.recipients.push(address);
+    ways.set(key, way);
   }
   return [...ways.values()];
 }

@@ -3,8 +3,8 @@
  * offered to the next, whatever the stage at which he was put off. Every server has its turn before any has a third
  * one, so the many dead addresses of the first do not keep mail from the second.
  *
- * A server gets the recipients in transactions of limited size. What one transaction has settled is reported before the
- * next begins, so no later failure repeats it.
+ * A server gets the recipients in transactions of limited size. What one transaction has settled is passed on before
+ * the next begins, so no later failure repeats it.
  */
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { serverOf } from '../../mail/transit/send-connector.ts';
