@@ -13,6 +13,24 @@ export function askBy(lookUp: DnsLookup): Ask {
   return async (name, type) => (await lookUp(name, type)) ?? Promise.reject(new NoAnswer(name));
 }
 
+/** Asks the servers in order until one answers. One that does not is asked last from then on. */
+export function firstAnswering(lookUps: readonly DnsLookup[]): DnsLookup {
+  let order = lookUps;
+  return async (name, type) => {
+    for (const lookUp of order) {
+      const answer = await lookUp(name, type);
+      if (answer !== undefined) return answer;
+      order = [...order.filter((each) => each !== lookUp), lookUp];
+    }
+    return undefined;
+  };
+}
+
+/** Undefined stands for the resolvers of the machine. */
+export function serversToAsk({ settings: { dnsServers } }: InternetFacts): readonly (string | undefined)[] {
+  return dnsServers.length === 0 ? [undefined] : dnsServers;
+}
+
 export async function addressesAt(name: string, ask: Ask): Promise<readonly string[]> {
   return (await Promise.all([ask(name, 'A'), ask(name, 'AAAA')])).flat();
 }

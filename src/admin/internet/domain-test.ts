@@ -1,7 +1,7 @@
 /** The test of domains against DNS and the ports: what Test-Domain shows, and what the standing check goes by. */
-import { present } from '../../base/assert.ts';
 import { keysFor } from '../../mail/transit/dkim-key.ts';
 import type { AdminContext } from '../context.ts';
+import { firstAnswering, serversToAsk } from './dns-questions.ts';
 import { type DnsRecord, recordsOf, zoneLine } from './dns-records.ts';
 import type { DnsView, Finding } from './finding.ts';
 import type { InternetFacts } from './internet-facts.ts';
@@ -59,20 +59,21 @@ class DomainTest {
   readonly #context: AdminContext;
   readonly #facts: InternetFacts;
   readonly #servers: readonly { readonly server: string | undefined; readonly lookUp: DnsLookup }[];
+  readonly #lookUp: DnsLookup;
   readonly #portFault: (question: PortQuestion) => Promise<string | undefined>;
 
   constructor(context: AdminContext, facts: InternetFacts) {
-    const { dnsServers } = facts.settings;
     this.#context = context;
     this.#facts = facts;
-    this.#servers = (dnsServers.length === 0 ? [undefined] : dnsServers).map((server) => {
+    this.#servers = serversToAsk(facts).map((server) => {
       return { server, lookUp: askedOnce(context.internet.dnsAt(server)) };
     });
+    this.#lookUp = firstAnswering(this.#servers.map(({ lookUp }) => lookUp));
     this.#portFault = askedOnce((question: PortQuestion) => context.internet.portFault(question));
   }
 
   async of(domain: string): Promise<readonly DomainResult[]> {
-    const proposals = proposedRecords(this.#facts, domain, present(this.#servers[0], 'A resolver is asked').lookUp);
+    const proposals = proposedRecords(this.#facts, domain, this.#lookUp);
     // The checks do not wait for the proposals, so that a silent resolver costs one timeout.
     const records = recordsOf(this.#facts, domain).map(async (plain, index) => {
       const [finding, proposed] = await Promise.all([this.#finding(plain, domain), proposals]);

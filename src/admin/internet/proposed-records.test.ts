@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { defaultInternetSettings } from '../../settings/internet-settings.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { testDomains } from './domain-test.ts';
 import type { InternetFacts } from './internet-facts.ts';
-import { proposedRecords } from './proposed-records.ts';
+import { proposalsFor, proposedRecords } from './proposed-records.ts';
 import { extendedSpf, isSpf, termsOf } from './spf-text.ts';
 
 type Zone = Record<string, readonly string[] | null>;
@@ -83,6 +85,33 @@ test('proposed records: another server has the mail: nothing that is proposed ha
   assert.equal((await proposal('SPF', sameName))?.value, 'v=spf1 ip4:192.0.2.11 ip4:198.51.100.1 ~all');
   assert.equal((await proposal('SPF', { ...sameName, 'A mail.example.test': facts.addresses }))?.value, OWN);
   assert.match((await proposal('SPF', { 'TXT example.test': null }))?.note ?? '', /DNS does not answer/);
+});
+
+test('proposed records: a silent DNS costs one timeout for any number of domains, and a slow one is still asked', async () => {
+  const domains = Array.from({ length: 40 }, (_, index) => `d${index}.test`);
+  const outcome = async (answer: readonly string[] | undefined, delayMs: number) => {
+    const clock = new ManualClock();
+    const [startMs, times] = [clock.monotonicMs(), new Set<number>()];
+    const lookUp = () => {
+      times.add(clock.monotonicMs() - startMs);
+      return new Promise<typeof answer>((resolve) => clock.after(delayMs, () => resolve(answer)));
+    };
+    const proposals = proposalsFor(facts, domains, lookUp, () => clock.monotonicMs());
+    await nextTurn();
+    await clock.advance(60_000);
+    const unknown = (await proposals).filter(({ proposed }) => proposed.some(({ note }) => note !== undefined));
+    return { rounds: times.size, unknown: unknown.length };
+  };
+  assert.deepEqual(await outcome(undefined, 6_000), { rounds: 1, unknown: 40 });
+  assert.deepEqual(await outcome([], 3_500), { rounds: 8, unknown: 0 });
+});
+
+test('domain test: the first of two DNS servers is silent: the advice still extends the published SPF record', async () => {
+  const cluster = clusterWith({ 'TXT example.test': ['v=spf1 mx -all'], 'MX example.test at 192.0.2.1': null });
+  cluster.internet.spfResult = 'fail';
+  const settings = { ...facts.settings, dnsServers: ['192.0.2.1', '192.0.2.2'] };
+  const results = await testDomains(cluster, { ...facts, settings }, ['example.test']);
+  assert.equal(results.find(({ purpose }) => purpose === 'SPF')?.value, 'v=spf1 ip4:192.0.2.11 mx -all');
 });
 
 test('domain test: MX records outside the MTA-STS policy, a policy of the old server, and aliases', async () => {

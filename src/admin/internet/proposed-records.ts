@@ -36,14 +36,22 @@ const MAX_NAMED_SERVERS = 3;
 const DOMAINS_AT_ONCE = 10;
 /** DNS is not asked about further domains after this time: a caller waits for two minutes. */
 const LIMIT_MS = 30_000;
+/** The same if it has answered no question at all, so a machine without DNS waits for one timeout only. */
+const SILENT_LIMIT_MS = 3_000;
 
 export async function proposalsFor(
   facts: InternetFacts,
   domains: readonly string[],
   lookUp: DnsLookup,
+  nowMs = () => performance.now(),
 ): Promise<readonly { readonly domain: string; readonly proposed: readonly ProposedRecord[] }[]> {
-  const endMs = performance.now() + LIMIT_MS;
-  const inTime: DnsLookup = async (name, type) => (performance.now() < endMs ? await lookUp(name, type) : undefined);
+  const startMs = nowMs();
+  let limitMs = SILENT_LIMIT_MS;
+  const inTime: DnsLookup = async (name, type) => {
+    const answer = nowMs() - startMs < limitMs ? await lookUp(name, type) : undefined;
+    if (answer !== undefined) limitMs = LIMIT_MS;
+    return answer;
+  };
   const turnstile = new Turnstile({ maxInside: DOMAINS_AT_ONCE, maxInsideBytes: 0 });
   const propose = async (domain: string) => ({ domain, proposed: await proposedRecords(facts, domain, inTime) });
   return await Promise.all(domains.map((domain) => turnstile.pass(0, () => propose(domain))));
@@ -57,7 +65,7 @@ export async function proposedRecords(
 ): Promise<readonly ProposedRecord[]> {
   const ask = askBy(lookUp);
   const unknown = {
-    note: `DNS does not answer for ${domain}, so these records ignore what it publishes. Extend an existing SPF record, and keep an existing DMARC record`,
+    note: `DNS does not answer for ${domain}, so these records ignore what it publishes. Extend an existing SPF record, keep an existing DMARC record, and publish MTA-STS only when this cluster is the only MX`,
   };
   const site = siteOf(facts, domain, ask);
   const propose = async (record: DnsRecord): Promise<ProposedRecord> => {

@@ -4,6 +4,7 @@ import { keysFor } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
 import { acceptedDomain } from '../../domains/accepted-domains.ts';
 import { flag } from '../../schemas.ts';
+import { firstAnswering, serversToAsk } from '../dns-questions.ts';
 import { recordColumns, recordRow, zoneFile, zoneLine } from '../dns-records.ts';
 import { chosenDomains, doubtsAbout, gatherInternetFacts } from '../internet-facts.ts';
 import { proposalsFor } from '../proposed-records.ts';
@@ -32,7 +33,8 @@ export const getDnsRecord = declareCommand({
     const domains = chosenDomains(context, given, 'show the DNS records of');
     const facts = await gatherInternetFacts(context, 'Cannot show the DNS records');
     for (const doubt of doubtsAbout(facts)) context.reportProgress(`Warning: ${doubt}`);
-    const proposals = await proposalsFor(facts, domains, context.internet.dnsAt(facts.settings.dnsServers[0]));
+    const lookUp = firstAnswering(serversToAsk(facts).map((server) => context.internet.dnsAt(server)));
+    const proposals = await proposalsFor(facts, domains, lookUp);
     return proposals.flatMap(({ domain, proposed }) => {
       if (keysFor(facts.keys, domain).length === 0)
         context.reportProgress(`Warning: ${domain} has no DKIM key. Run New-DkimKey ${domain}`);
