@@ -5,6 +5,7 @@ import { CommandLine, Copyable, CopyButton } from '../../parts/copy.tsx';
 import { Fault, Loading, PageHead, Panel } from '../../parts/layout.tsx';
 import { binarySize } from '../../parts/sizes.ts';
 import { commandLine } from '../command-line.ts';
+import { isSameRecord, shownRecords } from '../dns-rows.ts';
 import { textOf } from '../labels.ts';
 import { List } from '../parts/list.tsx';
 import { Loaded, Warnings } from '../parts/notices.tsx';
@@ -122,9 +123,9 @@ function NoHostName() {
 function Records({ name }: { name: string }) {
   const records = useQuery('Get-DnsRecord', { Domain: name });
   const test = useQuery('Test-Domain', { Domain: name }, { everyMs: CHECK_MS });
-  const [rows, checks] = [records.answer?.rows, test.answer?.rows ?? []];
-  const checkOf = (record: Row): Row | undefined =>
-    checks.find((check) => ['Name', 'Type', 'Value'].every((key) => check[key] === record[key]));
+  const checks = test.answer?.rows ?? [];
+  const rows = records.answer && shownRecords(records.answer.rows, checks);
+  const checkOf = (record: Row): Row | undefined => checks.find((check) => isSameRecord(check, record));
   const lines = useQuery('Get-DnsRecord', { Domain: name, ZoneFile: true }).answer?.rows;
   const zone = lines?.map((row) => `${textOf(row['Line'])}\n`).join('');
   const ports = checks.filter((check) => check['Type'] === 'Port');
@@ -174,6 +175,7 @@ function Records({ name }: { name: string }) {
 }
 
 function copyable(record: Row, column: 'Name' | 'Value') {
+  if (record[column] === '') return null;
   const what = `${column.toLowerCase()} of ${textOf(record['Type'])} record ${textOf(record['Name'])}`;
   return <Copyable key={column} text={textOf(record[column])} what={what} />;
 }
