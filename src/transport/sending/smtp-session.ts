@@ -50,7 +50,7 @@ interface Opening {
 /** What nodemailer gives to a SASL mechanism. */
 interface SaslExchange {
   readonly authMethods: readonly string[];
-  sendCommand(line: string): Promise<{ readonly response: string }>;
+  readonly sendCommand: (line: string) => Promise<{ readonly response: string }>;
 }
 
 const TLS_FAILED = 'ETLS';
