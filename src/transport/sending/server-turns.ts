@@ -57,7 +57,7 @@ export async function askInTurn(targets: readonly SendTarget[], attempt: Attempt
   return standing.results();
 }
 
-/** Whether the reply says that the transaction has too many recipients. A bare 452 may mean it (RFC 5321 4.5.3.1.10). */
+/** Whether the reply says that there are too many recipients. A bare 452 may mean that (RFC 5321 4.5.3.1.10). */
 export function isOverRecipientLimit(reply: string): boolean {
   return /^(4\d\d|552)[ -]([45]\.5\.3\b|.*too many (recipients|rcpt))|^452(?![ -]4\.[23]\.)/i.test(reply);
 }
