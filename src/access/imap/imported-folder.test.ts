@@ -10,7 +10,7 @@ import { Client, makeWorld } from './testing/imap-world.ts';
 
 const OLD = { uidValidity: 77, uidNext: 10, highestModseq: 0 };
 
-async function story() {
+async function story(old = OLD) {
   const world = await makeWorld({ formatLevel: neededLevel.importedIds });
   const { store, mailboxId } = world;
   await store.migrate();
@@ -20,9 +20,9 @@ async function story() {
       ...newMessage('old'),
       ids: { uid, uidKind: 'old' as const, uidl: `old-${uid}` },
     }));
-    await store.imported.begin(id, OLD);
+    await store.imported.begin(id, old);
     await store.imported.append(id, messages);
-    await store.imported.finish(id, { ...OLD, lastUid: 9, displaced: [] });
+    await store.imported.finish(id, { ...old, lastUid: 9, displaced: [] });
   };
   return { world, importInto };
 }
@@ -79,4 +79,30 @@ test('imported folder: two share a UIDVALIDITY: their MAILBOXIDs differ, and POP
   const pop3 = await DialogueClient.login(world, pop3Sessions);
   const own = `0000000a${inbox.uidValidity.toString(16).padStart(8, '0')}`;
   assert.equal(await pop3.say('UIDL'), `+OK The list follows\n1 old-4\n2 old-9\n3 ${own}\n.\n`);
+});
+
+test('imported folder: one of two that share a UIDVALIDITY is renamed: it keeps its MAILBOXID', async () => {
+  const { world, importInto } = await story();
+  for (const name of ['INBOX', 'Sent']) await importInto(name);
+  const client = new Client(world);
+  const [id = ''] = /MAILBOXID \(\S+?\)/.exec(await client.say('a STATUS Sent (MAILBOXID)')) ?? assert.fail();
+  const said = await client.say('b RENAME Sent Out', 'c STATUS Out (MAILBOXID UIDVALIDITY)');
+  assert.ok(said.includes(id), said);
+  assert.doesNotMatch(said, /UIDVALIDITY 77\b/);
+});
+
+test('imported folder: the highest UIDVALIDITY: every response shows it', async () => {
+  const { world, importInto } = await story({ ...OLD, uidValidity: 4_294_967_295 });
+  await importInto('Sent');
+  const client = new Client(world);
+  await client.say('a ENABLE QRESYNC');
+  const expected = {
+    'STATUS Sent (UIDVALIDITY)': /UIDVALIDITY 4294967295/,
+    'LIST "" Sent RETURN (STATUS (UIDVALIDITY))': /UIDVALIDITY 4294967295/,
+    'NOTIFY SET STATUS (mailboxes Sent (MessageNew MessageExpunge))': /UIDVALIDITY 4294967295/,
+    'SELECT Sent (QRESYNC (4294967295 12))': /UIDVALIDITY 4294967295.*VANISHED \(EARLIER\) 1:3/s,
+    'UID COPY 4 Sent': /COPYUID 4294967295 4 10/,
+    'APPEND Sent {4+}\r\na: b': /APPENDUID 4294967295 11/,
+  };
+  for (const [command, response] of Object.entries(expected)) assert.match(await client.say(`b ${command}`), response);
 });

@@ -251,7 +251,8 @@ export function planRenewal(present: Present, folder: Folder, avoided?: number[]
 
 /**
  * Imported folders may share a UIDVALIDITY with each other or with one of ours. Such a folder gets a new one with its
- * new name: clients may know that name and value from the other folder. `parents`: what the same change creates.
+ * new name: clients may know that name and value from the other folder. An imported one returns to its own value, which
+ * keeps its MAILBOXID. `parents`: what the same change creates.
  */
 function planUnshared(present: Present, renamed: readonly Folder[], parents: FactOf<'FoldersCreated'>): Fact[] {
   const { queries } = present;
@@ -265,11 +266,12 @@ function planUnshared(present: Present, renamed: readonly Folder[], parents: Fac
   });
   const taken = parents.folders.map(({ uidValidity }) => uidValidity);
   const values = nextValidities(present, mailboxId, sharing.length, taken);
-  return sharing.map(({ id }, index) => ({
-    type: 'UidValidityRenewed',
-    folderId: id,
-    uidValidity: values[index] ?? 0,
-  }));
+  return sharing.map((folder, index): Fact => {
+    const row = queries.imported.shownBy(folder);
+    if (row !== undefined && !imports.has(row.ownValidity))
+      return { type: 'FolderImported', mailboxId, ...row, isEnded: true };
+    return { type: 'UidValidityRenewed', folderId: folder.id, uidValidity: values[index] ?? 0 };
+  });
 }
 
 function newFolders(
