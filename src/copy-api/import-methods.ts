@@ -12,6 +12,7 @@ const importing = { ...byCommands, timeoutMs: byNodes.timeoutMs, level: neededLe
 const uid = v.pipe(count, v.minValue(1), v.maxValue(MAX_UID));
 const uids = list(uid, limits.maxItemsPerQuestion);
 const folder = { address, folderName: text(limits.maxFolderNameCharacters) };
+const successor = v.strictObject({ folderName: folder.folderName, uid });
 
 export const importedMessageSchema = v.strictObject({
   uid,
@@ -26,7 +27,17 @@ export const importMethods = {
   folderIds: defineMethod('folder-ids', {
     ...importing,
     question: v.strictObject({ address }),
-    answer: v.array(v.object({ id: count, name: v.string(), uidValidity: count, ownValidity: count, uidNext: count })),
+    answer: v.array(
+      v.object({
+        id: count,
+        name: v.string(),
+        uidValidity: count,
+        ownValidity: count,
+        uidNext: count,
+        /** Of a folder that shows an old UIDVALIDITY: its name at the import. */
+        importedAs: v.optional(v.string()),
+      }),
+    ),
   }),
   /** Creates the folder if it is missing. */
   begin: defineMethod('begin-folder-import', {
@@ -39,7 +50,7 @@ export const importMethods = {
     question: v.strictObject({
       ...folder,
       messages: list(importedMessageSchema, limits.maxImportedMessages),
-      removed: uids,
+      removed: list(v.strictObject({ uid, successor: v.optional(successor) }), limits.maxImportedMessages),
     }),
   }),
   finish: defineMethod('finish-folder-import', {

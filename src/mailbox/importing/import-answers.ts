@@ -16,16 +16,27 @@ export const importAnswers: readonly CopyAnswer[] = [
       throw new Problem('FormatLevelTooLow', 'Cannot keep UIDs: the format level is too low. Run Set-ClusterVersion.');
     return store.folders(mailboxAt(store, address).id).map((folder) => {
       const { id, name, uidValidity, uidNext } = folder;
-      return { id, name, uidValidity, uidNext, ownValidity: store.imported.rows.ownValidity(folder) };
+      const shown = store.imported.rows.shownBy(folder);
+      return {
+        id,
+        name,
+        uidValidity,
+        uidNext,
+        ownValidity: shown?.ownValidity ?? uidValidity,
+        importedAs: shown?.name,
+      };
     });
   }),
   committed(importMethods.begin, async (store, { address, folderName, ...old }) => {
     const { id } = await folderFor(store, mailboxAt(store, address).id, folderName);
     return { refusal: await store.imported.begin(id, old) };
   }),
-  committed(importMethods.amend, (store, request) =>
-    store.imported.amend(folderIdOf(store, request), request.messages, request.removed),
-  ),
+  committed(importMethods.amend, (store, request) => {
+    const removed = request.removed.map(({ uid, successor: next }) => {
+      return { uid, successor: next && { folderId: folderIdOf(store, { ...request, ...next }), uid: next.uid } };
+    });
+    return store.imported.amend(folderIdOf(store, request), request.messages, removed);
+  }),
   committed(importMethods.finish, (store, request) => store.imported.finish(folderIdOf(store, request), request)),
   committed(importMethods.end, (store, request) => store.imported.end(folderIdOf(store, request), request.uidValidity)),
 ];

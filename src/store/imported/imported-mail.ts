@@ -9,7 +9,7 @@
  */
 import { epochOf } from '../../base/lsn.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
-import { ALL_FLAGS } from '../../mail/flags.ts';
+import { ALL_FLAGS, FLAG_DELETED } from '../../mail/flags.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
@@ -38,6 +38,13 @@ export interface ImportEnd extends Pick<OldFolderIds, 'uidValidity' | 'uidNext'>
   readonly lastUid: number;
   /** Ascending. The old server has used these UIDs for other messages, so they get new ones. */
   readonly displaced: readonly number[];
+}
+
+/** An imported message that the source no longer has in its folder. */
+export interface Outdated {
+  readonly uid: number;
+  /** The same message in its new place. */
+  readonly successor?: { readonly folderId: number; readonly uid: number } | undefined;
 }
 
 export class ImportedMail {
@@ -97,7 +104,7 @@ export class ImportedMail {
    * `messages`: as the source has them now. A flag that has changed there since the last import changes here too, and
    * all others stay. `removed`: ascending; they become deleted items.
    */
-  amend(folderId: number, messages: readonly ImportedMessage[], removed: readonly number[]): Promise<void> {
+  amend(folderId: number, messages: readonly ImportedMessage[], removed: readonly Outdated[]): Promise<void> {
     return this.#port.change((present) => {
       const { queries } = present;
       const folder = folderOrProblem(present, folderId);
@@ -109,7 +116,9 @@ export class ImportedMail {
         const before = queries.imported.message(folderId, uid) ?? now;
         return { now, group: { ranges: [{ first: uid, last: uid }], ...mergedFlags(held, before, now) } };
       });
-      const gone = runsOf(removed.filter((uid) => queries.message(folderId, uid) !== undefined));
+      // The user may have given the name to another folder since the import compared.
+      const outdated = removed.filter(({ uid }) => isOfOldServer(present, folderId, uid));
+      const gone = runsOf(outdated.map(({ uid }) => uid));
       // The flags are recorded even if they stay: a move that is under way copies only what has a new MODSEQ.
       const changes: Fact[] = [
         { type: 'FlagsChanged', folderId, groups: amended.map(({ group }) => group) },
@@ -117,6 +126,7 @@ export class ImportedMail {
       ];
       const facts = [
         ...(amended.length > 0 ? changes : []),
+        ...outdated.flatMap((each) => planSuccession(present, folderId, each)),
         ...(gone.length > 0 ? [planRemoval(present, folder, gone)] : []),
       ];
       if (facts.length > 0) this.#port.record(facts);
@@ -213,6 +223,25 @@ function planNewUids(present: Present, folder: Folder, row: FolderImport, wanted
     { type: 'MessagesMoved', sourceFolderId: folderId, targetFolderId: folderId, pairs },
     { type: 'MessagesImported', folderId, messages },
   ];
+}
+
+function isOfOldServer({ queries }: Present, folderId: number, uid: number): boolean {
+  const kind = queries.imported.message(folderId, uid)?.uidKind ?? 'own';
+  return kind !== 'own' && queries.message(folderId, uid) !== undefined;
+}
+
+/** The successor gets the flag changes that were made here. Clients set \Deleted on a message that they have copied. */
+function planSuccession(present: Present, folderId: number, { uid, successor }: Outdated): Fact[] {
+  if (successor === undefined || !isOfOldServer(present, successor.folderId, successor.uid)) return [];
+  const { queries } = present;
+  const [before, now] = [queries.imported.message(folderId, uid), queries.message(folderId, uid)];
+  const held = queries.message(successor.folderId, successor.uid);
+  if (before === undefined || now === undefined || held === undefined) return [];
+  const merged = mergedFlags(held, before, now);
+  const marks = { ...merged, flags: (merged.flags & ~FLAG_DELETED) | (held.flags & FLAG_DELETED) };
+  if (marks.flags === held.flags && marks.keywords.join(' ') === held.keywords.join(' ')) return [];
+  const ranges = [{ first: held.uid, last: held.uid }];
+  return [{ type: 'FlagsChanged', folderId: successor.folderId, groups: [{ ranges, ...marks }] }];
 }
 
 type Marks = Pick<MessageRow, 'flags' | 'keywords'>;

@@ -56,7 +56,7 @@ export class MailSearch extends Tally {
       try {
         this.#file(file);
       } catch (error) {
-        this.passOver(file.path, messageOf(error));
+        this.failAt(file.path, messageOf(error));
       }
       this.#onFile();
     };

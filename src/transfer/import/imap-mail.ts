@@ -120,13 +120,13 @@ export class ImapMail implements OldMail<RemoteMessage> {
   async #list({ box, folderName, isView, isSubscribed }: OldFolder): Promise<readonly Listed[]> {
     const { listings, exists, why, ...numbers } = await this.#listingOf(box);
     if (exists === undefined || folderName === undefined) {
-      const reason = exists === undefined ? `the old server cannot open it: ${why}` : 'no folder can be called so';
-      this.tally.passOver(box, reason, exists ?? 1);
+      if (exists === undefined) this.tally.failAt(box, `the old server cannot open it: ${why}`);
+      else this.tally.passOver(box, 'no folder can be called so', exists);
       return [];
     }
     const unlisted = exists - listings.length;
     if (unlisted > 0)
-      this.tally.passOver(box, `the old server does not list ${unlisted} of its ${exists} messages`, unlisted);
+      this.tally.failAt(box, `the old server does not list ${unlisted} of its ${exists} messages`, unlisted);
     const listed = { listedUids: listings.map(({ uid }) => uid), isWhole: unlisted <= 0 };
     const folder: Listed = { box, folderName, isView, isSubscribed, ...numbers, ...listed, uids: [], messages: [] };
     if (!isView) this.folders.push({ folderName, isSubscribed });
@@ -201,6 +201,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
       const why = await this.#fetch(folder, [first], left);
       if (left.delete(first)) this.tally.leaveOut(placeOf(folder.box, first), unreadable(why));
     }
+    if (left.size > 0) this.tally.unread ??= folder.box;
     for (const uid of left)
       this.tally.leaveOut(
         placeOf(folder.box, uid),

@@ -110,7 +110,8 @@ async function keeperOf<M extends OldMessage>(
     target.targetFolder !== null
   )
     return undefined;
-  if ((await folderIdsOf(port, nameInRequests(target))) !== undefined) return new IdKeeper(messages, ids, port, target);
+  if ((await folderIdsOf(port, nameInRequests(target))) !== undefined)
+    return new IdKeeper({ messages, ids, unread: tally.unread }, port, target);
   const why = `UIDs and POP3 ids are kept from format level ${neededLevel.importedIds} on, so clients will resync and download all mail again`;
   tally.remark('the source', `${why}: run Set-ClusterVersion before an import`);
   return undefined;

@@ -247,7 +247,7 @@ export class MailFiles {
     try {
       return readdirSync(path, { withFileTypes: true }).sort((one, other) => (one.name < other.name ? -1 : 1));
     } catch (error) {
-      this.#tally.passOver(path, messageOf(error));
+      this.#tally.failAt(path, messageOf(error));
       return [];
     }
   }

@@ -17,6 +17,8 @@ export const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / 2 ** 20} MB`;
 export class Tally {
   readonly leftOut: LeftOut[] = [];
   inSource = 0;
+  /** The first file or folder that could not be read. Mail that seems deleted in the source may be there. */
+  unread: string | undefined;
 
   /** Of what is counted in `inSource` already. */
   leaveOut(place: string, why: string, count = 1): void {
@@ -27,6 +29,12 @@ export class Tally {
   passOver(place: string, why: string, count = 1): void {
     this.inSource += count;
     this.leaveOut(place, why, count);
+  }
+
+  /** As `passOver`, for a file or folder that may hold mail of an earlier import. */
+  failAt(place: string, why: string, count = 1): void {
+    this.unread ??= place;
+    this.passOver(place, why, count);
   }
 
   remark(place: string, why: string): void {

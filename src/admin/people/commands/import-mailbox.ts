@@ -55,7 +55,7 @@ export const importMailbox = declareCommand({
       AcceptUntrustedCertificates: flag('Accepts an untrusted certificate from the old server.'),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
       Mirror: flag(
-        'Deletes mail of an earlier import that the old server no longer has, in folders that have kept their UIDs. It stays recoverable.',
+        'Deletes mail of an earlier import that the old server no longer has, in folders that have kept their UIDs. It becomes a deleted item.',
       ),
       Pop3UidlFormat: lineOfText(FORMAT_CHARACTERS)
         .describe(`Dovecot's pop3_uidl_format, from which the POP3 ids are derived. Default: ${DEFAULT_UIDL_FORMAT}.`)

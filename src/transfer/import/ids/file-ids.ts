@@ -2,7 +2,7 @@
  * Finds the ids of messages in files: in the lists beside a Maildir folder (uid-lists.ts), and in the header fields
  * that Dovecot and UW-IMAP write into mbox files. Mail whose ids cannot be read is imported without them.
  */
-import { fstatSync, lstatSync, readFileSync, readSync, statSync } from 'node:fs';
+import { existsSync, fstatSync, lstatSync, readFileSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { messageOf } from '../../../base/problem.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
@@ -55,6 +55,8 @@ function findIds(found: MailSearch, { format, reusesXUidl }: Pop3Settings): OldI
     try {
       const isFile = statSync(path).isFile();
       const ids = isFile ? mboxIds(path, messages, derive, reported) : maildirIds(path, messages, derive, reported);
+      // A list of UIDs without `cur` is what an unfinished copy leaves.
+      if (!isFile && ids?.ids !== undefined && !existsSync(join(path, 'cur'))) found.unread ??= join(path, 'cur');
       return ids === undefined ? [] : { folderName, keepsName: keepsName(path, folderName), ...ids };
     } catch (error) {
       damaged.push(folderName);

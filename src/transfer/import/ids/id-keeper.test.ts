@@ -11,6 +11,7 @@ import { MAX_UID } from '../../../mail/limits.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../../mail/uidl-format.ts';
 import { digestApplied } from '../../../store/digest.ts';
+import { IMPORTED_IDS } from '../../../store/limits.ts';
 import { Queries } from '../../../store/queries.ts';
 import type { StorageGroup } from '../../../store/storage-group.ts';
 import { makeMailbox, rebuild } from '../../../store/testing/store-world.ts';
@@ -255,6 +256,19 @@ test('imported ids: folders share a UIDVALIDITY: a move keeps all ids, a second 
   await store.deleteFolder(id(), 'One');
   await store.renameFolder(id(), 'Two', 'One');
   assert.notEqual(folder('One').uidValidity, VALIDITY);
+});
+
+test('imported ids: the highest values: survive a move, and a renewal after a fork is final', async () => {
+  const before = await dovecotWorld();
+  const high = IMPORTED_IDS.maxUidNext - 1;
+  await before.pass({ INBOX: { validity: MAX_UID, mail: [`${high} a`] } });
+  const { folder, listed, store, id, addLocal, importFrom } = await moveTo(before.store, before.mailbox.guid);
+  await addLocal('local');
+  assert.deepEqual([folder().uidValidity, listed()], [MAX_UID, [`${high} a`, `${high + 1} local`]]);
+  assert.ok((await store.createFolder(id(), 'New')).uidValidity < 2 ** 31);
+  await store.renewUidValidity(folder().id);
+  await importFrom(before.home, { mirrors: true });
+  assert.deepEqual([folder().uidValidity < 2 ** 31, listed().length], [true, 2]);
 });
 
 test('imported ids: a restore, and an export that is imported elsewhere: the POP3 ids stay', async () => {

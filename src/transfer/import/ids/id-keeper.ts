@@ -19,12 +19,19 @@ import {
   type SourceMessage,
 } from '../../merge/merge-mailbox.ts';
 import type { LeftOut } from '../tally.ts';
-import { type Held, type IdPlan, type Keeping, nameOf, planIds, unconfirmed } from './id-plan.ts';
+import { agreement, type Held, type IdPlan, type Keeping, nameOf, planIds, unconfirmed } from './id-plan.ts';
 import type { OldFolder, OldIds } from './old-ids.ts';
 
 export interface ImportTarget extends MergeTarget {
   /** Mail that was deleted on the old server since an earlier import is deleted here too. */
   readonly mirrors?: boolean | undefined;
+}
+
+interface NumberedSource<M> {
+  readonly messages: readonly M[];
+  readonly ids: OldIds<M>;
+  /** As in tally.ts. */
+  readonly unread: string | undefined;
 }
 
 type FolderIds = AnswerOf<typeof importMethods.folderIds>[number];
@@ -47,14 +54,18 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
   readonly #port: MergePort;
   readonly #address: string;
   readonly #mirrors: boolean;
+  readonly #unread: string | undefined;
+  /** Decided by the first comparison, before this source's mail is added. */
+  #isOtherAccount: boolean | undefined;
   /** By folder: why it does not keep its UIDs, or null. */
   readonly #refusals = new Map<string, Reason | null>();
   /** By folder: the UIDs that clients may know, and whose messages have got others. */
   readonly #renumbered = new Map<string, Set<number>>();
   #deletedThere: readonly Held[] = [];
 
-  constructor(source: readonly M[], ids: OldIds<M>, port: MergePort, target: ImportTarget) {
-    this.#source = source;
+  constructor({ messages, ids, unread }: NumberedSource<M>, port: MergePort, target: ImportTarget) {
+    this.#source = messages;
+    this.#unread = unread;
     this.#ids = ids;
     this.#old = new Map([...ids.folders].map(([folderName, old]) => [nameOf({ folderName }), old]));
     this.#port = port;
@@ -86,13 +97,15 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
           messages: some.map(({ now }) => now),
           removed: [],
         });
-    for (const [folderName, all] of Map.groupBy(plan.removed, (each) => each.folderName))
+    for (const [folderName, all] of Map.groupBy(plan.removed, (each) => each.held.folderName))
       for (const some of slices(all))
         await call(this.#port, importMethods.amend, {
           address,
           folderName,
           messages: [],
-          removed: some.map(({ uid }) => uid),
+          removed: some.map(({ held: { uid }, successor }) => {
+            return { uid, successor: successor && { folderName: successor.folderName, uid: successor.uid } };
+          }),
         });
     const lastUids = new Map(held.map((each) => [nameOf(each), each.uid]));
     const displaced = Map.groupBy(plan.displaced, nameOf);
@@ -120,10 +133,22 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
         ? { place, why: `${counted(size)} got a new UID, so IMAP clients will resync ${size === 1 ? 'it' : 'them'}` }
         : [],
     );
-    const deleted = [...Map.groupBy(this.#deletedThere, nameOf)].map(([place, { length }]) => {
+    return [...refused, ...renumbered, ...this.#undeleted()].map((remark) => ({ ...remark, count: 0 }));
+  }
+
+  #undeleted(): readonly Omit<LeftOut, 'count'>[] {
+    const doubt = this.#doubt();
+    if (doubt !== undefined)
+      return this.#mirrors ? [{ place: 'the source', why: `-Mirror has deleted nothing, because ${doubt}` }] : [];
+    return [...Map.groupBy(this.#deletedThere, nameOf)].map(([place, { length }]) => {
       return { place, why: `it keeps ${counted(length)} that the old server no longer has: -Mirror deletes such mail` };
     });
-    return [...refused, ...renumbered, ...deleted].map((remark) => ({ ...remark, count: 0 }));
+  }
+
+  /** Why mail that the source lacks need not have been deleted there. */
+  #doubt(): string | undefined {
+    if (this.#isOtherAccount) return 'its UIDs stand for other mail than in the earlier import: it is another account';
+    return this.#unread && `${this.#unread} cannot be read. Run the command again when it can`;
   }
 
   /** Begins with every folder that exists, and ends with those in which UIDs clash. */
@@ -131,6 +156,10 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
     for (const name of (await this.#folders()).keys()) if (this.#isUndecided(name)) await this.#begin(name);
     const folders = await this.#folders();
     const held = await heldMessages(this.#port, this.#address, true);
+    const numbered = { source: this.#source, ids: this.#ids.messages };
+    const { same, different } = agreement(numbered, held);
+    this.#isOtherAccount ??= same === 0 && different > 0;
+    const isComplete = this.#doubt() === undefined;
     const keeping = new Map<string, Keeping>();
     for (const [name, { uidNext: oldUidNext, mayHave }] of this.#old) {
       const folder = folders.get(name);
@@ -138,12 +167,13 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
         keeping.set(name, { oldUidNext, mayHave, uidNext: folder.uidNext });
     }
     const comparison = {
-      source: this.#source,
-      ids: this.#ids.messages,
+      ...numbered,
       held,
       keeping,
-      renamed: this.#renamed(folders),
-      mirrors: this.#mirrors,
+      renamed: this.#renamed(folders, held),
+      showing: new Set(folders.keys().filter((name) => showsOld(folders.get(name)))),
+      isComplete,
+      mirrors: this.#mirrors && isComplete,
       inbox: folders.get(INBOX),
     };
     const plan = planIds(comparison);
@@ -166,16 +196,24 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
   #unsure(folders: ReadonlyMap<string, FolderIds>): ReadonlySet<string> {
     const unreadable = [...this.#ids.unreadable].map((folderName) => nameOf({ folderName }));
     const refused = [...this.#refusals].flatMap(([name, refusal]) => (refusal === 'HeldMail' ? name : []));
-    const isShown = (name: string): boolean => folders.get(name)?.uidValidity !== folders.get(name)?.ownValidity;
+    const isShown = (name: string): boolean => showsOld(folders.get(name));
     return new Set([...unreadable.filter((name) => !this.#old.has(name)), ...refused].filter(isShown));
   }
 
-  /** A rename on the old server keeps the UIDVALIDITY. After a rename here, the source's folder has a refusal. */
-  #renamed(folders: ReadonlyMap<string, FolderIds>): ReadonlySet<string> {
-    const sources = Map.groupBy(this.#old, ([, { uidValidity }]) => uidValidity);
-    const renamed = [...folders].filter(([name, { uidValidity, ownValidity }]) => {
-      const isGone = uidValidity !== ownValidity && !this.#old.has(name);
-      return isGone && sources.get(uidValidity)?.every(([other]) => this.#refusals.get(other) === null);
+  /**
+   * A rename on the old server keeps the UIDVALIDITY and the UIDs. Unrelated folders may share the former, so the
+   * latter must agree too. A folder that the user has renamed here keeps its mail.
+   */
+  #renamed(folders: ReadonlyMap<string, FolderIds>, held: readonly Held[]): ReadonlySet<string> {
+    const sources = Map.groupBy(this.#old.keys(), (name) => this.#old.get(name)?.uidValidity);
+    const [heldIn, sourceIn] = [Map.groupBy(held, nameOf), Map.groupBy(this.#source, nameOf)];
+    const renamed = [...folders].filter(([name, { uidValidity, importedAs }]) => {
+      if (importedAs === undefined || nameOf({ folderName: importedAs }) !== name || this.#old.has(name)) return false;
+      return sources.get(uidValidity)?.some((other) => {
+        const numbered = { source: sourceIn.get(other) ?? [], ids: this.#ids.messages };
+        const { same, different } = agreement(numbered, heldIn.get(name) ?? [], () => other);
+        return this.#refusals.get(other) === null && same > 0 && different === 0;
+      });
     });
     return new Set(renamed.map(([name]) => name));
   }
@@ -198,6 +236,10 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
   #noteRenumbered(name: string, uid: number | undefined): void {
     if (uid !== undefined) this.#renumbered.set(name, (this.#renumbered.get(name) ?? new Set<number>()).add(uid));
   }
+}
+
+function showsOld(folder: FolderIds | undefined): boolean {
+  return folder?.importedAs !== undefined;
 }
 
 function* slices<T>(all: readonly T[]): Generator<readonly T[]> {

@@ -33,6 +33,10 @@ export interface Comparison<M> {
   readonly keeping: ReadonlyMap<string, Keeping>;
   /** Folders that have another name on the old server by now. */
   readonly renamed: ReadonlySet<string>;
+  /** Folders that show an old UIDVALIDITY, which may be that of another source. */
+  readonly showing: ReadonlySet<string>;
+  /** All of the source was read. Otherwise mail with an interim UID may be in the rest. */
+  readonly isComplete: boolean;
   /** Mail that was deleted on the old server is removed here too. */
   readonly mirrors: boolean;
   readonly inbox: { readonly ownValidity: number; readonly uidNext: number } | undefined;
@@ -46,7 +50,7 @@ export interface IdPlan<M> {
   /** Held messages whose flags or ids have changed in the source. */
   readonly amended: readonly { readonly held: Held; readonly now: ImportedMessage }[];
   /** Outdated copies of messages that the mailbox also has in their new place, and with `mirrors` all outdated ones. */
-  readonly removed: readonly Held[];
+  readonly removed: readonly { readonly held: Held; readonly successor: Held | undefined }[];
   /** The old server has given their UIDs to other messages. */
   readonly displaced: readonly Held[];
   /** They stay, although the old server has deleted them. */
@@ -59,7 +63,7 @@ export function nameOf(folder: Pick<HeldMessage, 'folderName'>): string {
 }
 
 export function planIds<M extends SourceMessage>(comparison: Comparison<M>): IdPlan<M> {
-  const { source, ids, held, keeping, mirrors } = comparison;
+  const { source, ids, held, keeping, showing, isComplete, mirrors } = comparison;
   const { pairs, clashes } = pairByUid(comparison);
   const exact = new Set(pairs.values());
   const outdated = new Set(held.filter((each) => !exact.has(each) && mayBeOutdated(comparison, each)));
@@ -78,13 +82,22 @@ export function planIds<M extends SourceMessage>(comparison: Comparison<M>): IdP
     [placeOf, placeOf],
   );
   const inPlace = new Map(pairs);
-  pair(pairs, open(), settled, [contentOf, contentOf]);
+  // A copy that the user has made here does not stand in for a message that was moved on the old server.
+  const moved = new Map(pairs);
+  const renumbered = open().filter((each) => canKeepUid(comparison, each));
+  pair(moved, renumbered, outdated, [contentOf, contentOf]);
+  const unmoved = source.filter((message) => !moved.has(message));
+  pair(pairs, unmoved, settled, [contentOf, contentOf]);
 
   const paired = new Set(pairs.values());
   const contents = new Set(paired.values().map(contentOf));
+  const successors = new Map(inPlace.values().map((each) => [contentOf(each), each]));
   const wanted = new Set(source.map(contentOf));
-  const isAbsent = (each: Held): boolean =>
-    !paired.has(each) && !keeping.get(nameOf(each))?.mayHave(each.imported?.uidKind === 'old' ? each.uid : undefined);
+  const isAbsent = (each: Held): boolean => {
+    const uid = each.imported?.uidKind === 'old' ? each.uid : undefined;
+    return !paired.has(each) && (isComplete || uid !== undefined) && !keeping.get(nameOf(each))?.mayHave(uid);
+  };
+  const isOfOtherSource = (each: Held): boolean => showing.has(nameOf(each)) && !keeping.has(nameOf(each));
   const isDeleted = (each: Held): boolean =>
     isAbsent(each) && keeping.has(nameOf(each)) && !wanted.has(contentOf(each));
   const isRemoved = (each: Held): boolean =>
@@ -96,10 +109,13 @@ export function planIds<M extends SourceMessage>(comparison: Comparison<M>): IdP
     clashes,
     missing: inOrder(comparison, open(), uidls),
     amended: [...inPlace].flatMap(([message, each]) => {
-      const now = ids.has(message) ? amendment(message, each, exact.has(each), uidls.get(message)) : undefined;
+      if (!ids.has(message) || isOfOtherSource(each)) return [];
+      const now = amendment(message, each, exact.has(each), uidls.get(message));
       return now === undefined ? [] : { held: each, now };
     }),
-    removed: [...outdated].filter(isRemoved),
+    removed: [...outdated]
+      .filter(isRemoved)
+      .map((each) => ({ held: each, successor: successors.get(contentOf(each)) })),
     displaced: staying.filter((each) => each.imported?.uidKind === 'interim' && isDisplaced(each)),
     deletedThere: staying.filter(isDeleted),
   };
@@ -119,6 +135,21 @@ export function unconfirmed<M extends SourceMessage>(
   const places = new Set(source.map(placeOf));
   const known = held.filter((each) => each.imported?.uidKind === 'old' && places.has(placeOf(each)));
   return [...growing.intersection(new Set(known.map(nameOf)))];
+}
+
+/** Counts the held messages whose old UID stands for the same message in the source, and for a different one. */
+export function agreement<M extends SourceMessage>(
+  { source, ids }: Pick<Comparison<M>, 'source' | 'ids'>,
+  held: readonly Held[],
+  nameInSource: (held: Held) => string = nameOf,
+): { readonly same: number; readonly different: number } {
+  const byUid = new Map(source.map((message) => [`${ids.get(message)?.uid} ${nameOf(message)}`, message]));
+  const counts = { same: 0, different: 0 };
+  for (const each of held) {
+    const message = each.imported?.uidKind === 'old' ? byUid.get(`${each.uid} ${nameInSource(each)}`) : undefined;
+    if (message !== undefined) counts[bytesOf(message) === bytesOf(each) ? 'same' : 'different'] += 1;
+  }
+  return counts;
 }
 
 /** The date does not count here: a copy of a Maildir may have lost the times of its files. */
