@@ -13,7 +13,7 @@ import { judgeEtcdSpace } from '../../src/cluster/etcd/etcd-space.ts';
 import { transact, WatchRecord } from '../../src/cluster/testing/etcd.port-suite.ts';
 import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
 import { EtcdSurveyor } from '../../src/host/peers/etcd/survey-etcd.ts';
-import { etcdWarnings } from '../../src/node/forming/reach-etcd.ts';
+import { etcdWarnings } from '../../src/node/votes/etcd-warnings.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 import { waitFor } from '../support/wait.ts';
 

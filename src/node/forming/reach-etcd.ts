@@ -1,15 +1,12 @@
 /** etcd as the tools see it that make hosts: whether it has the register, and whether this machine can use it. */
 import { readFileSync } from 'node:fs';
 import { decodeNote } from '../../base/checked-note.ts';
-import { messageOf } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
-import { setupWarnings } from '../../cluster/etcd/etcd-space.ts';
 import { VOTE } from '../../cluster/etcd/etcd-vote.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import { askEtcd } from '../../host/peers/etcd/check-etcd.ts';
-import { EtcdSurveyor } from '../../host/peers/etcd/survey-etcd.ts';
 import { decodeVotes } from '../votes/vote-memory.ts';
 
 export function etcdIn({ witness }: Pick<HostConfig, 'witness'>): EtcdSettings | undefined {
@@ -45,17 +42,4 @@ export function etcdSteps(settings: EtcdSettings | undefined): readonly string[]
 export async function isPrefixTaken(settings: EtcdSettings): Promise<boolean> {
   const read = { expected: [], writes: [], reads: [{ key: VOTE }], otherwise: [] };
   return (await askEtcd(settings, read, settings.endpoints.length)).found.length > 0;
-}
-
-/** The lines to print when the register is put there. A failure is only a warning: setup does not depend on it. */
-export async function etcdWarnings(settings: EtcdSettings): Promise<readonly string[]> {
-  const surveyor = new EtcdSurveyor(settings);
-  try {
-    return setupWarnings(await surveyor.survey());
-  } catch (error) {
-    const next = 'Test-ReplicationHealth shows it later, in EtcdCompaction';
-    return [`Warning: it is unknown whether etcd lets Holdfast compact its history. ${messageOf(error)} ${next}`];
-  } finally {
-    surveyor.close();
-  }
 }

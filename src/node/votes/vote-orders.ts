@@ -4,7 +4,7 @@ import type { AdminContext } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { answering } from '../../base/wire/method.ts';
 import { checkEtcd } from '../../host/peers/etcd/check-etcd.ts';
-import { etcdWarnings } from '../forming/reach-etcd.ts';
+import { etcdWarnings } from './etcd-warnings.ts';
 import type { HostRegister } from './host-register.ts';
 import { reportVotes } from './vote-reports.ts';
 

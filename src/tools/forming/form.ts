@@ -13,7 +13,8 @@ import { lockFolder } from '../../host/disk/folder-lock.ts';
 import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
 import { formClusterIn, inspectFolder, networkFindings } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
-import { etcdSteps, etcdWarnings } from '../../node/forming/reach-etcd.ts';
+import { etcdSteps } from '../../node/forming/reach-etcd.ts';
+import { etcdWarnings } from '../../node/votes/etcd-warnings.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { parseWords } from './words.ts';
 

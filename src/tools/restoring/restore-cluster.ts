@@ -11,7 +11,7 @@ import { type ClusterMarker, readMarker } from '../../host/config/cluster-marker
 import { FOLDER_LOCK_NAME, lockFolder } from '../../host/disk/folder-lock.ts';
 import { forgetCluster } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
-import { etcdIn, etcdWarnings } from '../../node/forming/reach-etcd.ts';
+import { etcdIn } from '../../node/forming/reach-etcd.ts';
 import { restoredEpoch } from '../../node/restoring/restored-epoch.ts';
 import {
   makeRestoredFolders,
@@ -21,6 +21,7 @@ import {
 } from '../../node/restoring/restored-folders.ts';
 import { withBeginning } from '../../node/restoring/restored-register.ts';
 import { restoredSite } from '../../node/restoring/restored-site.ts';
+import { etcdWarnings } from '../../node/votes/etcd-warnings.ts';
 import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
 import { type ArchiveValues, archiveOptions, isBucket, openNamedArchive } from '../archive-options.ts';
 import { invalid, parseWords } from '../forming/words.ts';
