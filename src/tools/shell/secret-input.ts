@@ -12,7 +12,7 @@ const MAX_SECRET_BYTES = 8 * 1024;
 type Input = NodeJS.ReadStream | NodeJS.ReadableStream;
 
 /** One that is there already: a mistake in it does no harm. */
-const KNOWN = /^(Old|OAuth)/;
+const KNOWN = /^(Old|OAuth|SessionToken)/;
 
 /** Piped in, each has a line. Problem('SecretMissing' | 'SecretsDiffer' | 'Cancelled') */
 export async function readSecrets(
