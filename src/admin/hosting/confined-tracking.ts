@@ -5,6 +5,7 @@
  */
 import { canonicalAddress } from '../../mail/address.ts';
 import { type AddedTimes, domainsAt, isInDomains } from '../../mail/domains.ts';
+import { HIERARCHY_SEPARATOR, isOthers, OTHER_USERS } from '../../mail/mailbox-name.ts';
 import { acceptedMsOf, addressedTo, QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
 import { withoutOthers } from './domain-view.ts';
 
@@ -22,7 +23,19 @@ export function eventWithin<E extends TrackingEvent>(domains: readonly string[],
     return event.kind === 'REDIRECT' && isOwn(via) ? { ...event, recipients: [via], detail: 'sent on' } : undefined;
   }
   const detail = event.detail && withoutOthers(domains, event.detail, event.sender);
-  return { ...event, recipients, detail, ...(event.login !== undefined && { login: undefined, client: '' }) };
+  return {
+    ...event,
+    recipients,
+    detail,
+    ...(event.folder !== undefined && { folder: folderWithin(domains, event.folder) }),
+    ...(event.login !== undefined && { login: undefined, client: '' }),
+  };
+}
+
+/** A rule can file into another customer's mailbox, by full access or by a right from before they were separated. */
+function folderWithin(domains: readonly string[], folder: string): string {
+  const owner = isOthers(folder) ? (folder.split(HIERARCHY_SEPARATOR)[1] ?? '') : '';
+  return owner.includes('@') && !isInDomains(domains, owner) ? `${OTHER_USERS}/(outside your domains)` : folder;
 }
 
 /** Of all events of some messages, from all hosts. */

@@ -70,3 +70,10 @@ test('tracking: filters that match more events than a response holds: an old mes
   assert.equal(await found({ subject: 'invoice', recipients: [ANNA] }, all), '1');
   assert.equal(await found({ recipients: [BO], kind: 'DELIVER' }, all), '1');
 });
+
+test("tracking: a rule files into another customer's folder: a domain administrator does not learn its owner", () => {
+  const folderOf = (folder: string) =>
+    eventsWithin(['a.test'], [event('1', 20, 'DELIVER', [ANNA], { folder })])[0]?.folder;
+  assert.equal(folderOf(`Other Users/${BO}/Orders`), 'Other Users/(outside your domains)');
+  for (const own of [`Other Users/${FORWARDER}/INBOX`, `People/${BO}`]) assert.equal(folderOf(own), own);
+});
