@@ -199,6 +199,11 @@ export const SCRIPT_CACHE = { characters: 2 * MIB, entryCharacters: 64 };
 export const MAX_DELIVERY_PLANS = 8;
 /** Absence notes, notices of rejection and notifications for one message in one storage group. */
 export const MAX_DELIVERY_REPLIES = 100;
+/** Recipients of one mailbox's notifications. Each hour and day of UTC has its own count. */
+export const NOTIFICATION_LIMITS = [
+  { per: 'day', periodMs: 24 * HOUR_MS, recipients: 1_000 },
+  { per: 'hour', periodMs: HOUR_MS, recipients: 300 },
+] as const;
 /** Scripts that redirect one message one after the other. */
 export const MAX_REDIRECT_HOPS = 10;
 /** No mark of a script (rules/marks.ts) lasts so long. */

@@ -1,7 +1,7 @@
 /**
  * What the scripts of one mailbox remember from one message to the next: whom they answered, which ids they saw, and
- * which messages they redirected. The count of notices to the owner is a mark too, and so is each recipient that the
- * sending limits have counted. Keys are hashes, so the table shows no address.
+ * which messages they redirected. The counts of notifications and of notices to the owner are marks too, and so is each
+ * recipient that the sending limits have counted. Keys are hashes, so the table shows no address.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { MAX_MARK_MS } from '../limits.ts';
@@ -9,7 +9,7 @@ import type { Present } from '../messages/plan-folders.ts';
 import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
 
 export type MarkName = readonly [
-  'answered' | 'seen' | 'redirected' | 'notified' | 'counted' | 'submitted',
+  'answered' | 'seen' | 'redirected' | 'notified' | 'notifications' | 'counted' | 'submitted',
   ...string[],
 ];
 

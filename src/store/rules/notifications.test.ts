@@ -88,3 +88,26 @@ test('enotify and imapflags: a copy of the previous release may take over: such 
     await put('imap4flags');
   }
 });
+
+test('notify: mail from outside keeps coming: 300 addresses are notified an hour and 1,000 a day, also after a failover', async () => {
+  const pagers = Array.from({ length: 10 }, (_, index) => `${index}@far.test`);
+  let world = await rulesWorld({ '': 'notify "mailto:audit@far.test";', [ANNA]: `notify "mailto:${pagers.join()}";` });
+  let id = 0;
+  /** How many addresses Anna's script notifies of 31 messages. */
+  const flood = async (): Promise<number> => {
+    const count = () => notified(world).filter((to) => to === pagers.join()).length * pagers.length;
+    const before = count();
+    for (const last = id + 31; id < last; id++) await world.store.deliver(letter(id));
+    return count() - before;
+  };
+  assert.equal(await flood(), 300);
+  world = takenOver(world);
+  assert.equal(await flood(), 0);
+  const nextDayMs = Math.ceil(world.clock.nowMs / 86_400_000) * 86_400_000;
+  for (const [hour, expected] of [300, 300, 300, 100].entries()) {
+    world.clock.nowMs = nextDayMs + hour * 3_600_000;
+    assert.equal(await flood(), expected);
+  }
+  const audited = notified(world).filter((to) => to === 'audit@far.test');
+  assert.deepEqual([audited.length, mailOf(world, ANNA).length], [id, id]);
+});

@@ -43,6 +43,7 @@ import { nameOfFolder } from '../sharing/other-users.ts';
 import { settableFlags } from '../sharing/rights.ts';
 import { noteOfDelivery, type Verdict } from './delivery-scripts.ts';
 import { type MarkName, newMark, noteOfMark } from './marks.ts';
+import { NotificationCount } from './notification-count.ts';
 import type { Mark } from './rule-facts.ts';
 import { ScriptFolders } from './script-folders.ts';
 import type { StoredScripts } from './scripts.ts';
@@ -334,7 +335,16 @@ class ActionPlan {
     if (notifications.length === 0) return [];
     const why = rejection === undefined ? this.#whyNoNotifications(notifications.length, room) : 'it was rejected';
     if (why !== undefined) return this.#leftOut(`no notification: ${why}`) ?? [];
-    return notifications.flatMap((notification) => this.#notification(notification) ?? []);
+    const { organisation } = this.#verdict;
+    const byScript = Map.groupBy(notifications, (each) =>
+      typeof organisation !== 'string' && organisation.notifications.includes(each) ? 'organisation' : 'owner',
+    );
+    return [...byScript].flatMap(([script, wanted]) => {
+      const count = new NotificationCount(this.#present, this.#mailboxId, script);
+      const leaving = wanted.flatMap((each) => this.#notification(each, script === 'owner', count) ?? []);
+      this.#marks.push(...count.marks());
+      return leaving;
+    });
   }
 
   #whyNoNotifications(count: number, room: number): string | undefined {
@@ -346,11 +356,10 @@ class ActionPlan {
     return count > room || whyNotOut(this.#present, 0) ? NO_ROOM : undefined;
   }
 
-  #notification(wanted: Notification): Leaving | undefined {
-    const { organisation, about } = this.#verdict;
-    const isOwners = typeof organisation === 'string' || !organisation.notifications.includes(wanted);
+  #notification(wanted: Notification, isOwners: boolean, count: NotificationCount): Leaving | undefined {
+    const { about } = this.#verdict;
     const isAllowed = (address: string): boolean => {
-      const why = this.#whyNotNotified(address, isOwners);
+      const why = this.#whyNotNotified(address, isOwners) ?? count.take();
       this.#notes.push(why === undefined ? 'a notification was queued' : `no notification: ${why}`);
       return why === undefined;
     };
