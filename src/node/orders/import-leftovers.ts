@@ -5,19 +5,12 @@
 import { mkdirSync, renameSync } from 'node:fs';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as v from 'valibot';
-import { replaceFile } from '../../host/disk/synced-files.ts';
+import { type DownloadsOwner, readOwner, writeOwner } from '../../transfer/import/downloads.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
-import { readNotes } from '../../transfer/import/read-before.ts';
 
 export const DOWNLOADS_PREFIX = 'downloads-';
 /** Nothing reads these: `fetched-` was written by earlier versions, and `discarded-` is being deleted. */
 const UNUSED = /^(fetched|discarded)-/;
-const OWNER_FILE = 'owner.json';
-const ownerSchema = v.object({ storageGroup: v.string(), mailbox: v.string() });
-
-/** `mailbox` is its GUID, or its address below format level 8. */
-export type DownloadsOwner = v.InferOutput<typeof ownerSchema>;
 
 export interface LeftoverParts {
   readonly wallMs: () => number;
@@ -42,7 +35,7 @@ export class ImportLeftovers {
     try {
       mkdirSync(path, { recursive: true, mode: 0o700 });
       // This also renews the directory's time, by which its age is judged.
-      replaceFile(join(path, OWNER_FILE), JSON.stringify(owner));
+      writeOwner(path, owner);
       const result = await run();
       await rm(path, { recursive: true, force: true });
       return result;
@@ -75,7 +68,7 @@ export class ImportLeftovers {
     if (facts === undefined) return false;
     if (wallMs() - facts.mtimeMs > importLimits.downloadsKeptMs) return true;
     if ((await freeBytes()) < importLimits.reservedBytes / 2) return true;
-    const owner = readNotes(join(path, OWNER_FILE), ownerSchema);
+    const owner = readOwner(path);
     return owner === undefined || (await isRemoved(owner));
   }
 }

@@ -10,13 +10,14 @@ import { type AnswerOf, call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { freeBytesIn } from '../../host/disk/folders.ts';
 import type { ExportOrder } from '../../transfer/export/export-thread.ts';
+import type { DownloadsOwner } from '../../transfer/import/downloads.ts';
 import type { ImportResult } from '../../transfer/import/import-mail.ts';
 import type { ImportOrder, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
 import { MailboxTurns } from '../../transfer/mailbox-turns.ts';
 import { nameInRequests } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
-import { DOWNLOADS_PREFIX, type DownloadsOwner, ImportLeftovers } from './import-leftovers.ts';
+import { DOWNLOADS_PREFIX, ImportLeftovers } from './import-leftovers.ts';
 
 const FOLDER = 'import';
 const REGISTER_TIMEOUT_MS = 3_000;
