@@ -258,6 +258,19 @@ const stories: Record<string, (site: Site) => Promise<void>> = {
     assert.deepEqual([site.alarm, site.namesOf(DOMAIN)], ['', [CONFIG, DISCOVER, STS]]);
   },
 
+  'the authority leaves a failed challenge pending, as step-ca does: the other names are issued': async (site) => {
+    site.wanted = wantedCertificates(FQDN, [DOMAIN]).slice(1);
+    site.unreachable.add(DISCOVER);
+    site.fault = async (_path, send) => {
+      const answer = await send();
+      if (answer.text.includes('"invalid"')) site.pass(MINUTE_MS);
+      return { ...answer, text: answer.text.replaceAll('"invalid"', '"pending"') };
+    };
+    await site.round();
+    assert.match(site.alarm, /^example.test: the authority could not validate autodiscover.example.test .*404/);
+    assert.deepEqual(site.namesOf(DOMAIN), [CONFIG, STS]);
+  },
+
   'the authority rejects one name, and DNS fails for another: the third is issued': async (site) => {
     site.wanted = wantedCertificates(FQDN, [DOMAIN]).slice(1);
     site.dns.set(CONFIG, undefined);

@@ -73,6 +73,9 @@ interface Purpose {
   readonly url?: string;
 }
 
+/** The authority responds, but has not finished its step in time. */
+class UnfinishedOrder extends AcmeFailure {}
+
 /** PEM. */
 export function newAccountKey(): string {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -137,7 +140,7 @@ export class AcmeClient {
     let state = await this.#stateOf(order);
     if (state.status === 'pending') {
       for (const authorization of state.authorizations) await this.#accept(order, authorization);
-      state = await this.#poll(order, ['pending']);
+      state = await this.#awaitValidation(order, state);
     }
     if (state.status === 'ready') await this.#finalize(order, state);
     if (state.status === 'ready' || state.status === 'processing')
@@ -165,6 +168,18 @@ export class AcmeClient {
     await unlessDone(this.#post(challenge, order, {}), async () => (await openChallenge()) === undefined);
   }
 
+  /** A challenge that has failed may stay open for a retry (RFC 8555 8.2). With step-ca it stays so for good. */
+  async #awaitValidation(order: AcmeOrder, { authorizations }: OrderState): Promise<OrderState> {
+    try {
+      return await this.#poll(order, ['pending']);
+    } catch (error) {
+      if (!(error instanceof UnfinishedOrder)) throw error;
+      const names = await this.#failedNames(order, authorizations);
+      const [reason] = names.values();
+      throw reason === undefined ? error : new AcmeFailure(reason, { kind: 'refused', names });
+    }
+  }
+
   async #finalize(order: AcmeOrder, { finalize }: OrderState): Promise<void> {
     const isDone = async () => (await this.#stateOf(order)).status !== 'ready';
     await unlessDone(this.#post(finalize, order, { csr: order.csr }), isDone);
@@ -178,19 +193,25 @@ export class AcmeClient {
       if (!whileStatus.includes(state.status)) return state;
       const retryAfterMs = retryAfterMsOf(response, this.#clock.wallMs());
       if (!(await this.#pause(polls, retryAfterMs, endMs)))
-        throw new AcmeFailure(`the order is still ${state.status}`, { kind: 'transient', retryAfterMs });
+        throw new UnfinishedOrder(`the order is still ${state.status}`, { kind: 'transient', retryAfterMs });
     }
   }
 
-  async #whyInvalid(order: AcmeOrder, { authorizations, status, error }: OrderState): Promise<AcmeFailure> {
+  /** Each with its reason. */
+  async #failedNames(order: AcmeOrder, authorizations: readonly string[]): Promise<Map<string, string>> {
     const names = new Map<string, string>();
     for (const url of authorizations) {
-      const { identifier, challenges } = read(authorizationSchema, await this.#post(url, order));
+      const { status, identifier, challenges } = read(authorizationSchema, await this.#post(url, order));
       const problem = challenges.find((each) => each.error !== undefined)?.error;
       const name = identifier.value;
-      if (problem !== undefined && order.names.includes(name))
+      if (problem !== undefined && status !== 'valid' && order.names.includes(name))
         names.set(name, `the authority could not validate ${name} on port 80 (${reasonOf(problem)})`);
     }
+    return names;
+  }
+
+  async #whyInvalid(order: AcmeOrder, { authorizations, status, error }: OrderState): Promise<AcmeFailure> {
+    const names = await this.#failedNames(order, authorizations);
     const state = `the order is ${quoted(status)} (${error === undefined ? 'no reason is given' : reasonOf(error)})`;
     if (names.size === 0) for (const name of blamedNames(error, order.names)) names.set(name, state);
     return new AcmeFailure([...names.values()][0] ?? state, { kind: 'refused', names });
