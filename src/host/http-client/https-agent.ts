@@ -61,8 +61,9 @@ function openTunnel({ origin, authorization }: HttpProxy, target: string): Promi
     request.once('connect', ({ statusCode = 0, statusMessage }, socket) => {
       if (statusCode >= 200 && statusCode < 300) return resolve(socket);
       socket.destroy();
-      const advice = statusCode === 407 ? '. Check USER:PASSWORD@ in HTTPS_PROXY' : '';
-      fail(`it responds ${statusCode} ${statusMessage?.slice(0, 100)}${advice}`);
+      const advice =
+        statusCode === 407 ? 'Check USER:PASSWORD@ in HTTPS_PROXY' : 'NO_PROXY lists hosts to reach directly';
+      fail(`it responds ${statusCode} ${statusMessage?.slice(0, 100)}. ${advice}`);
     });
     request.end();
   }).finally(() => clearTimeout(timer));

@@ -3,9 +3,13 @@
  * follows curl, with which administrators test their settings. Node's own support differs: it knows no CIDR ranges,
  * does not extend `example.com` to its subdomains, ignores a proxy without a scheme, and puts the password of a
  * malformed URL into its error.
+ *
+ * Unlike curl, this never sends a loopback address to a proxy on another machine, which would connect to itself.
  */
 import { BlockList, isIP } from 'node:net';
+import { hostname } from 'node:os';
 import { unescape as percentDecoded } from 'node:querystring';
+import { cardAddresses } from '../network/network-cards.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -23,7 +27,19 @@ export function proxyFor(host: string, port: number, environment: Environment): 
   if (!value) return undefined;
   const exceptions = (environment['no_proxy'] || environment['NO_PROXY'] || '').toLowerCase().split(/[\s,]+/);
   const target = host.toLowerCase().replace(/\.$/, '');
-  return exceptions.some((entry) => covers(entry, target, port)) ? undefined : parseProxy(variable, value);
+  if (exceptions.some((entry) => covers(entry, target, port))) return undefined;
+  const proxy = parseProxy(variable, value);
+  return isLoopback(target) && !isOnThisMachine(proxy) ? undefined : proxy;
+}
+
+function isLoopback(host: string): boolean {
+  return ['localhost', '127.0.0.0/8', '::1'].some((entry) => covers(entry, host, 0));
+}
+
+function isOnThisMachine({ origin }: HttpProxy): boolean {
+  const host = new URL(origin).hostname.replace(/[[\]]/g, '');
+  if (isLoopback(host) || host === hostname().toLowerCase()) return true;
+  return cardAddresses().some(({ address }) => address === host);
 }
 
 function parseProxy(variable: string, value: string): HttpProxy {

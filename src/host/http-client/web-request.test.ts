@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import https from 'node:https';
 import net from 'node:net';
+import { hostname } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { createAuthority, issueCertificate } from '../certificates/certificates.ts';
+import { cardAddresses } from '../network/network-cards.ts';
 import { HttpsAgent } from './https-agent.ts';
 import { type Environment, proxyFor } from './proxy-choice.ts';
 import { listenOnLoopback, trustedIdentity, tunnelProxy } from './testing/tunnel-proxy.ts';
@@ -27,7 +29,7 @@ function post(url: string, environment: Environment, further: Partial<WebRequest
 
 test('proxy: NO_PROXY: names with their subdomains, ports, addresses and ranges are exempt', () => {
   const cases: [list: string, exempt: string[], proxied: string[]][] = [
-    ['', [], ['localhost', '127.0.0.1']],
+    ['', [], ['a.test', '10.0.0.1']],
     ['*', ['a.test', '::1'], []],
     ['Firm.test', ['firm.test', 'S3.firm.test', 'firm.test.'], ['otherfirm.test', 'firm.test.example']],
     [' .a.test , *.b.test c.test,,', ['a.test', 'x.a.test', 'x.b.test', 'c.test'], ['d.test']],
@@ -37,9 +39,21 @@ test('proxy: NO_PROXY: names with their subdomains, ports, addresses and ranges 
   ];
   for (const [list, exempt, proxied] of cases)
     for (const variable of ['NO_PROXY', 'no_proxy']) {
-      const isProxied = (host: string) => proxyFor(host, 443, { HTTPS_PROXY: 'p:1', [variable]: list }) !== undefined;
+      const isProxied = (host: string) =>
+        proxyFor(host, 443, { HTTPS_PROXY: 'localhost:1', [variable]: list }) !== undefined;
       assert.deepEqual([...exempt, ...proxied].filter(isProxied), proxied, list);
     }
+});
+
+test('proxy: the server is on loopback: only a proxy on this machine is used', () => {
+  const loopback = ['localhost', 's3.localhost', '127.0.0.1', '127.0.0.9', '::1'];
+  const others = ['localhost.test', '127.0.0.1.test', '10.0.0.1'];
+  const proxied = (proxy: string) =>
+    [...loopback, ...others].filter((host) => proxyFor(host, 443, { HTTPS_PROXY: `${proxy}:3128` }) !== undefined);
+  for (const proxy of ['proxy.test', '[100::1]']) assert.deepEqual(proxied(proxy), others, proxy);
+  const cards = cardAddresses().flatMap(({ address }) => (net.isIPv4(address) ? address : `[${address}]`));
+  for (const proxy of ['localhost', '127.0.0.2', '[::1]', hostname(), ...cards])
+    assert.deepEqual(proxied(proxy), [...loopback, ...others], proxy);
 });
 
 test('proxy: both spellings are set: the lower-case one counts unless it is empty', () => {
