@@ -8,6 +8,7 @@ import { relative } from 'node:path';
 import { beforeEach, run } from 'node:test';
 import { inspect } from 'node:util';
 import fc from 'fast-check';
+import '../../tests/support/caller-proxy.ts';
 import { SEED } from '../../tests/support/seed.ts';
 import { CpuMeter } from './cpu-meter.ts';
 import type { Job } from './plan.ts';

@@ -12,6 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { findBuild } from '../../scripts/find-build.ts';
 import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
+import { callerProxy } from '../support/caller-proxy.ts';
 import { Demo, type DemoStart } from '../support/demo.ts';
 import { signIn } from '../support/numbered-mail.ts';
 import { HOLDFAST, runProgram } from '../support/program.ts';
@@ -77,7 +78,7 @@ async function servesFromNpm(t: TestContext, ...what: string[]): Promise<string>
     .split(':')
     .filter((folder) => !folder.includes('node_modules'))
     .join(':');
-  const options = { cwd: prefix, env: { PATH }, withinMs: INSTALLED_WITHIN_MS };
+  const options = { cwd: prefix, env: { PATH, ...callerProxy }, withinMs: INSTALLED_WITHIN_MS };
   const { code, stderr } = await runProgram('npm', ['install', '--global', '--prefix', prefix, ...what], options);
   assert.equal(code, 0, stderr);
   assert.doesNotMatch(stderr, /warn/i);

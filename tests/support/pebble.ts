@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import './caller-proxy.ts';
 import { Daemon, type Place } from './daemon.ts';
 import { runProgram } from './program.ts';
 

@@ -101,6 +101,17 @@ for (const [name, source, group] of [
   });
 }
 
+test('test job: the caller has proxy variables: the tests do not see them', async (t) => {
+  const environment = {
+    HTTPS_PROXY: '127.0.0.1:1',
+    http_proxy: '127.0.0.1:1',
+    ALL_PROXY: '127.0.0.1:1',
+    no_proxy: '*',
+  };
+  const source = `test('x', () => { if (${JSON.stringify(Object.keys(environment))}.some((name) => process.env[name])) throw 1; });`;
+  assert.ok((await runSources(t, { environment }, source)).ok);
+});
+
 test("test job: two files: each is reported, with its child processes' CPU time", async (t) => {
   const spin = "execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 3e5);'])";
   const spawns = `import { execFileSync } from 'node:child_process'; test('spawns', () => void ${spin});`;
