@@ -26,7 +26,9 @@ export function isProblem(error: unknown, code?: string): error is Problem {
 
 /** One line for a log or a person, whatever was thrown. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof Error)) return String(error);
+  // Node advises a flag that cannot help: the trust store has the machine's authorities already.
+  return error.message.replace('; if the root CA is installed locally, try running Node.js with --use-system-ca', '');
 }
 
 export function errorCode(error: unknown): string | undefined {

@@ -71,6 +71,6 @@ function openTunnel({ origin, authorization }: HttpProxy, target: string): Promi
 
 /** A network error in words for an administrator. */
 export function connectionFault(error: unknown): string {
-  // If several addresses refuse, Node makes one error without a message. Its advice about its own flags does not apply.
-  return messageOf(error instanceof AggregateError ? error.errors[0] : error).replace(/; if the root CA.*/, '');
+  // If several addresses refuse, Node makes one error without a message.
+  return messageOf(error instanceof AggregateError ? error.errors[0] : error);
 }

@@ -50,7 +50,7 @@ export function portFault(port: Omit<MailPort, 'name'>, timeoutMs: number): Prom
     };
     const timeout = setTimeout(() => finish(`no greeting within ${timeoutMs} ms`), timeoutMs);
     // Node's advice about its own flags is of no use to an administrator.
-    socket.on('error', (error) => finish(messageOf(error).replace(/; if the root CA.*/, '')));
+    socket.on('error', (error) => finish(messageOf(error)));
     socket.once('close', () => finish('it closes the connection without a greeting'));
     socket.on('data', (bytes) => {
       heard += bytes.toString('latin1');
