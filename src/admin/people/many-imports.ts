@@ -8,6 +8,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
 import { readTable, refuseList } from './csv-table.ts';
+import { hasUserVariables, sharedPaths } from './imports/user-variables.ts';
 import { addressesOf, mailboxNamesIn, selectNamed } from './mailboxes.ts';
 import { ADDRESS_NAMES, addressAmong, addressFault } from './people-list.ts';
 
@@ -59,7 +60,9 @@ export async function readAccounts(context: AdminContext, text: string, common: 
     return { address, user: cell('user') || undefined, password, token, from };
   });
   if (accounts.length === 0) faults.push('nobody is in it');
-  refuseList('import the mail of the list', faults);
+  // A path without variables may be meant for everybody.
+  const patterned = accounts.filter(({ from = '' }) => hasUserVariables(from));
+  refuseList('import the mail of the list', [...faults, ...sharedPaths(patterned)]);
   return accounts;
 }
 

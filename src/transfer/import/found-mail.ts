@@ -96,9 +96,10 @@ export class MailSearch extends Tally {
     if (beginsAsMbox(beginning)) return isOne || /\.eml$/i.test(name) ? this.#single(file) : this.#mbox(file);
     const isMessage = looksLikeMessage(bytes);
     if (isSieveName(name) && !isMessage) return this.scripts.addFile(file.path);
-    if (file.isInHome === true && !/\.(eml|mbox|pst)$/i.test(name)) return;
     const isPacked = isCompressed(bytes) && (file.part !== undefined || /\.eml\.\w+$/i.test(name));
     const other = isMessage || isPacked ? undefined : otherFormatOf(name, beginning);
+    const mayBeMail = isMessage || isPacked || /\.(emlx?|mbox|mbx)$/i.test(name) || (other ?? ARCHIVE) !== ARCHIVE;
+    if (file.isInHome === true && !mayBeMail) return;
     if (other !== undefined) return this.passOver(file.path, other);
     if (isCompressed(bytes) && !isPacked) return this.passOver(file.path, ARCHIVE);
     if (file.isCompanion && !isMessage && !isPacked && !isEmlx(name, beginning)) return;

@@ -1,8 +1,8 @@
 /**
  * The files below a directory, each with the folder that it stands for in the layout of its program: Maildirs with
  * dots or with directories for levels, the trees of Thunderbird, Apple Mail and readpst, and any of them below each
- * other. Every directory is entered, except the unrelated ones of a home (mail-home.ts). Nothing outside the given
- * place is read: symbolic links below it are named.
+ * other. Every directory is entered, except the unrelated ones of a login home (mail-home.ts). Nothing outside the
+ * given place is read: symbolic links below it are named.
  */
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -16,8 +16,10 @@ import { importLimits } from './limits.ts';
 import {
   entriesIn,
   holdsOtherUsers,
+  isClientDirectory,
   isInbox,
   isIndexDirectory,
+  isLoginHome,
   isMaildirFolder,
   isServerStore,
   maildirParts,
@@ -25,6 +27,7 @@ import {
   namesIn,
   storeInHome,
   storeKindOf,
+  withinHome,
 } from './mail-home.ts';
 import { isMaildirName, maildirKeywords, maildirMarks, mhMarks, RenamedFiles } from './maildir.ts';
 import { isSieveDirectory, isSieveName, type SieveFiles } from './sieve-files.ts';
@@ -54,6 +57,7 @@ interface Directory {
   readonly isInMaildir: boolean;
   /** Each file in a server's store of mbox files is a folder, also an empty one. */
   readonly isInMboxStore?: boolean;
+  readonly isInHome?: boolean;
   /** The levels of the folder of Apple Mail that it lies in. */
   readonly apple: readonly string[] | undefined;
 }
@@ -83,10 +87,12 @@ export class MailFiles {
     this.#onFolder = onFolder;
   }
 
-  /** Returns the directory at the top of the folders, and the home that it lies in. Problem('SourceMissing') */
-  walk(given: string): { readonly store: string; readonly home: string } | undefined {
+  /** Returns the directory at the top of the folders, and the home that it lies in. Problem('SourceMissing' | …) */
+  walk(marked: string): { readonly store: string; readonly home: string } | undefined {
+    const isFile = !isDirectory(marked);
+    const given = withinHome(marked);
     const own = [levelOfFile(basename(given))];
-    if (!isDirectory(given)) {
+    if (isFile) {
       const levels = SPOOL_FILE.test(given) && own[0] === basename(given) ? [INBOX] : own;
       this.#onFile({ path: given, levels, own: levels, isCompanion: false });
       return undefined;
@@ -111,7 +117,8 @@ export class MailFiles {
     if (kind === 'dbox' || kind === 'indexed') {
       const what = kind === 'dbox' ? "Dovecot's mdbox or sdbox" : "a Maildir whose folder names are in Dovecot's index";
       this.#tally.passOver(path, `${what}: ${BY_IMAP}`);
-      this.#dboxFolders(join(path, 'mailboxes'), []);
+      if (entries.some((entry) => entry.name === 'mailboxes' && entry.isDirectory()))
+        this.#dboxFolders(join(path, 'mailboxes'), []);
       return this.#directory(
         top,
         entries.filter(({ name }) => isSieveName(name) || isSieveDirectory(name)),
@@ -133,21 +140,23 @@ export class MailFiles {
     }
   }
 
-  /** What lies beside the store: scripts, mbox files and further stores. */
+  /** What lies beside the store: scripts, mbox files and further stores, and other mail unless it is a login home. */
   #home(home: Directory, store: string): void {
     const entries = this.#entriesOf(home.path);
     const names = new Set(entries.map(({ name }) => name));
+    const isLogin = isLoginHome([...names]);
     const unrelated: string[] = [];
     for (const entry of entries.filter(({ name }) => name !== store)) {
       const { name } = entry;
       const path = join(home.path, name);
-      const isHidden = name.startsWith('.');
+      const isHidden = isLogin && name.startsWith('.') && !isClientDirectory(name);
       // Postfix and qmail can deliver to ~/Mailbox.
       const levels = [name === 'Mailbox' ? INBOX : levelOfFile(name)];
       if (entry.isSymbolicLink() && isSieveName(name)) this.#scripts.addLink(path);
       else if (entry.isFile() && (!isHidden || isSieveName(name)))
         this.#onFile({ path, levels, own: home.own, isCompanion: true, isInHome: true });
       else if (entry.isDirectory() && (isSieveDirectory(name) || holdsMail(path))) this.#below(home, name, names);
+      else if (entry.isDirectory() && !isLogin) this.#below({ ...home, isInHome: true }, name, names);
       else if (!isHidden && !isIndexDirectory(path, name) && (entry.isSymbolicLink() || namesIn(path).length > 0))
         unrelated.push(name);
     }
@@ -159,7 +168,7 @@ export class MailFiles {
     if (here.depth > importLimits.depth) return this.#tally.passOver(here.path, 'too many folders are in each other');
     const parts = maildirParts(here.path, entries);
     const isFolder =
-      parts.length > 0 || (here.isInMaildir && (here.depth === 0 || isMaildirFolder(here.path, entries)));
+      parts.length > 0 || (here.isInMaildir && (here.depth === 0 || isMaildirFolder(here.path, entries, here.depth)));
     if (isFolder) this.#onFolder(here.levels, here.path);
     for (const part of parts) this.#part(here, entries, part);
     const inside = { ...here, isInMaildir: here.isInMaildir || parts.length > 0 };
@@ -175,7 +184,8 @@ export class MailFiles {
       else {
         const isCompanion = isListOf(here.path, entry.name, isFolder);
         const own = here.apple !== undefined && /\.emlx$/i.test(entry.name) ? appleLevels(here.apple) : here.own;
-        this.#onFile({ path, levels: mboxLevels(here, entry.name), own, isCompanion, marks: marksOf?.(entry.name) });
+        const file = { path, levels: mboxLevels(here, entry.name), own, isCompanion, marks: marksOf?.(entry.name) };
+        this.#onFile({ ...file, isInHome: here.isInHome === true });
       }
     }
   }

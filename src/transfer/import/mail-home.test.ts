@@ -50,11 +50,64 @@ test("home: a user's other files: directories are named and not searched, mail b
     ...below('Maildir', DOTTED),
     'Documents/offer.eml': mail('attached'),
     'notes.txt': 'x',
+    '.profile': 'x',
+    '.thunderbird/a.default/Mail/Local Folders/Old': mbox(mail('in a client')),
     mbox: mbox(mail('read with mail')),
     'mail/saved': mbox(mail('saved with Pine')),
   });
   assert.deepEqual(subjects(home).sort(), [...ALL, 'mail/saved: saved with Pine', 'mbox: read with mail']);
-  assert.deepEqual(reasons(home), [': not searched for mail, because the mail is in Maildir: Documents']);
+  assert.deepEqual(reasons(home), [': not searched for mail, because the mail is in Maildir: .thunderbird, Documents']);
+});
+
+test('home: no login account, only a directory with a Maildir: all mail beside the Maildir comes', () => {
+  for (const rules of [{}, RULES]) {
+    const home = folderWith({
+      ...below('Maildir', DOTTED),
+      ...rules,
+      'Old/2019': mbox(mail('d')),
+      'Old/notes.txt': 'x',
+      'Saved/offer.eml': mail('e'),
+      'Tree/Work/cur/1:2,': mail('f'),
+      '.hidden/Work': mbox(mail('g')),
+      '7': mail('h'),
+      'Old/archive.ost': '!BDN',
+    });
+    const beside = ['Old/2019: d', 'Saved: e', 'Tree/Work: f', '.hidden/Work: g', 'Old mail: h'];
+    assert.deepEqual(subjects(home).sort(), [...ALL, ...beside].sort());
+    assert.match(reasons(home).join('\n'), /^Old\/archive\.ost: an Outlook data file.*$/);
+  }
+});
+
+test("home: a user has replaced a part of a path pattern by a link to another user's mail: refused", () => {
+  const site = folderWith({ ...below('bo/Maildir', DOTTED), 'bo/mbox': mbox(mail('d')), 'anna/.profile': '' });
+  for (const name of ['Maildir', 'mbox']) symlinkSync(`../bo/${name}`, join(site, 'anna', name));
+  for (const rest of ['Maildir', 'Maildir/.Sent', 'mbox'])
+    assert.throws(() => found(`${site}/anna/./${rest}`), /a symbolic link leads out of/);
+  assert.deepEqual(subjects(join(site, 'anna')), []);
+  // The administrator's link to a home, and a link within the home.
+  symlinkSync('bo', join(site, 'robert'));
+  symlinkSync('Maildir', join(site, 'bo/mail'));
+  assert.deepEqual(subjects(`${site}/robert/./mail`).sort(), ALL);
+});
+
+test("home: a link to another user's mdbox: it does not give away the names of that user's folders", () => {
+  const site = folderWith({ 'bo/mailboxes/Secret/dbox-Mails/dovecot.index': 'x', 'anna/storage/m.1': 'x' });
+  symlinkSync('../bo/mailboxes', join(site, 'anna/mailboxes'));
+  assert.deepEqual(found(join(site, 'anna')).folders, []);
+});
+
+test("home: Dovecot's indexes of a colleague's shared folders: they become no folders", async () => {
+  const home = folderWith({
+    'Maildir/cur/1:2,': mail('a'),
+    'Maildir/.Empty/dovecot.index.log': 'x',
+    'Maildir/Shared/bo@example.test/.Work/dovecot.index.log': 'x',
+    'Maildir/Shared/bo@example.test/dovecot.index.log': 'x',
+    '.dovecot.sieve': 'require "fileinto"; fileinto "Shared/bo@example.test/Work";',
+  });
+  const { bringFiles, folders, scripts } = await importWorld();
+  await bringFiles(home);
+  assert.deepEqual(folders(), ['Empty']);
+  assert.match(scripts()[0]?.text ?? '', /"Other Users\/bo@example\.test\/Work"/);
 });
 
 test("home: a client's folder is called mail: it stays a folder", () => {

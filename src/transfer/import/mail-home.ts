@@ -2,8 +2,9 @@
  * Recognizes a user's home directory on a mail server, and the mail store in it. Only the home has both the mail and
  * the Sieve scripts, but the store's name (`Maildir`, `mail`) is no folder, and the user's other files are no mail.
  */
-import { type Dirent, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { type Dirent, readdirSync, realpathSync } from 'node:fs';
+import { join, normalize } from 'node:path';
+import { Problem } from '../../base/problem.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { folderNameOf, levelOfFile } from './folder-names.ts';
 import { isMaildirName, MAILDIR_PARTS } from './maildir.ts';
@@ -15,11 +16,13 @@ export type StoreKind = 'maildir' | 'mbox' | 'dbox' | 'indexed';
 const STORE_NAMES = ['Maildir', '.maildir', 'maildir', '.Maildir', 'mdbox', 'sdbox', 'dbox', 'mail', 'Mail', '.mail'];
 /** A mail client's folder can have such a name too. */
 const AMBIGUOUS_STORE = /^mail$/i;
-const HOME_FILES =
-  /^(\.?sieve|\.dovecot\..*|\.(bashrc|bash_profile|profile|zshrc|cshrc|subscriptions|mailboxlist|forward|procmailrc|qmail))$/;
+const SHELL_FILES = /^\.(bashrc|bash_profile|profile|zshrc|cshrc)$/;
+const HOME_FILES = /^(\.?sieve|\.dovecot\..*|\.(subscriptions|mailboxlist|forward|procmailrc|qmail))$/;
+/** Evolution and KMail keep their mail below `.local`. */
+const CLIENT_DIRECTORIES = /^\.(thunderbird|mozilla-thunderbird|icedove|evolution|claws-mail|local)$/;
 /** Servers write these only at the top of a store. */
 const STORE_FILES = /^(\.subscriptions|courierimapsubscribed|dovecot-uidvalidity|dovecot\.list\.index.*|\.imap)$/;
-const FOLDER_FILES = /^(maildirfolder|dovecot-uidlist|dovecot\.index.*|courierimapuiddb)$/;
+const FOLDER_FILES = /^(maildirfolder|dovecot-uidlist|courierimapuiddb)$/;
 const INDEX_DIRECTORIES = /^(\.imap|fts-flatcurve|(xapian|lucene)-indexes|dovecot\.index.*)$/;
 const GUID = /^[0-9a-f]{32}$/;
 
@@ -28,7 +31,7 @@ export function storeInHome(path: string): string | undefined {
   const entries = entriesIn(path);
   const names = entries.map(({ name }) => name);
   if (maildirParts(path, entries).length > 0) return undefined;
-  const isHome = names.length === 1 || names.some((name) => HOME_FILES.test(name));
+  const isHome = names.length === 1 || isLoginHome(names) || names.some((name) => HOME_FILES.test(name));
   if (!isHome && entries.some((entry) => entry.isDirectory() && isInbox(entry.name))) return undefined;
   const stores = STORE_NAMES.filter((name) => {
     if (!entries.some((entry) => entry.name === name && entry.isDirectory())) return false;
@@ -43,6 +46,32 @@ export function storeInHome(path: string): string | undefined {
   };
   // A site that has changed from mbox to another format often leaves the old files behind.
   return stores.toSorted((one, other) => rankOf(one) - rankOf(other))[0];
+}
+
+/** Such a home has its user's documents, and with hosting panels the homes of other users. `names` are those in it. */
+export function isLoginHome(names: readonly string[]): boolean {
+  return names.some((name) => SHELL_FILES.test(name));
+}
+
+export function isClientDirectory(name: string): boolean {
+  return CLIENT_DIRECTORIES.test(name);
+}
+
+/**
+ * In a path that a pattern has produced, `/./` follows the user's directory. The user controls what is below it, and
+ * could have replaced it by a link to a colleague's mail. Returns the path without the mark. Problem('SourceRefused')
+ */
+export function withinHome(path: string): string {
+  const mark = path.indexOf('/./');
+  if (mark === -1) return path;
+  const home = realpathSync(path.slice(0, mark + 1));
+  const real = realpathSync(path);
+  if (real === join(home, path.slice(mark)) || join(real, '/').startsWith(join(home, '/'))) return normalize(path);
+  const state = `a symbolic link leads out of ${home}, to ${real}`;
+  throw new Problem(
+    'SourceRefused',
+    `Cannot read ${normalize(path)}: ${state}. If that is this user's mail, give it as -From.`,
+  );
 }
 
 /** Whether an IMAP server has left its own files at the top of `path`. */
@@ -73,9 +102,13 @@ export function storeKindOf(path: string): StoreKind | undefined {
     : undefined;
 }
 
-/** Also true for an empty folder whose copy has lost the empty `cur`, `new` and `tmp`. */
-export function isMaildirFolder(path: string, entries = entriesIn(path)): boolean {
-  return maildirParts(path, entries).length > 0 || entries.some(({ name }) => FOLDER_FILES.test(name));
+/**
+ * Also true for an empty folder whose copy has lost the empty `cur`, `new` and `tmp`. An index counts only at the top of
+ * a store, because Dovecot keeps those of other users' folders further down, as in `Shared/OWNER/.Work`.
+ */
+export function isMaildirFolder(path: string, entries = entriesIn(path), depth = 1): boolean {
+  const isOfFolder = (name: string) => FOLDER_FILES.test(name) || (depth === 1 && name.startsWith('dovecot.index'));
+  return maildirParts(path, entries).length > 0 || entries.some(({ name }) => isOfFolder(name));
 }
 
 /** Dovecot's default for a Maildir: a dot with directories such as `.Work.2019`, a slash with `Work/2019`. */

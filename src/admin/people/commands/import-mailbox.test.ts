@@ -136,7 +136,8 @@ test('Import-Mailbox -FromPasswdFile: homes, a path pattern or a master user: ea
   assert.deepEqual(await sourcesOf(common, cluster), ['/home/a', '/srv/bo']);
   assert.match(cluster.progress.join(), /without a mailbox are skipped \(1\): line 2/);
   const patterns = {
-    '%h/Maildir': ['/home/a/Maildir', '/srv/bo/Maildir'],
+    '%h/Maildir': ['/home/a/./Maildir', '/srv/bo/./Maildir'],
+    '/v/%1n/%n.d/mail/%d': ['/v/A/Anna.d/./mail/example.test', '/v/b/bo.d/./mail/example.test'],
     '/v/%d/%L1n/%n': ['/v/example.test/a/Anna', '/v/example.test/b/bo'],
     '/v/%{user | domain}/%{user | lower}': ['/v/example.test/anna', '/v/example.test/bo@example.test'],
   };
@@ -156,4 +157,24 @@ test('Import-Mailbox: variables in a path: filled in for one user or a list, and
   ]);
   await assert.rejects(sourcesOf({ Identity: 'anna', From: '/v/%{uid}' }), /%\{uid\} is not a known variable/);
   await assert.rejects(sourcesOf({ Identity: 'anna', From: '%h' }), /no home directory is known/);
+});
+
+test("Import-Mailbox: a list gives a user a path that holds another user's mail: nothing is imported", async () => {
+  const line = (user: string, home: string): string => `${user}:x:1:1::${home}:\n`;
+  const anna = line('anna@example.test', '/v/anna');
+  const lists = [
+    { FromPasswdFile: line('anna@example.test', '/v') + line('bo@example.test', '/v/') },
+    { FromPasswdFile: anna + line('without-mailbox@example.test', '/v/anna/homes/other') },
+    { FromPasswdFile: anna + line('bo@example.test', '/v/bo'), From: '/v/%d' },
+    { FromPasswdFile: anna + line('bo@example.test', '/v/bo'), From: '/v' },
+    { FromPasswdFile: anna + line('anna@other.test', '/w/anna'), From: '/var/mail/%n' },
+    { FromCsv: 'Email\nanna@example.test\nbo@example.test', From: '/v/%d' },
+  ];
+  for (const list of lists) {
+    const cluster = clusterWithPeople();
+    await assert.rejects(sourcesOf(list, cluster), /the path \S+ of \w+@example\.test also holds the mail of/);
+    assert.equal(cluster.asked.filter(({ method }) => method === 'import-mailbox').length, 0);
+  }
+  const harmless = anna + line('daemon', '/') + line('anna', '/v/anna') + line('annabel', '/v/annabel');
+  assert.deepEqual(await sourcesOf({ FromPasswdFile: harmless, Domain: 'example.test' }), ['/v/anna']);
 });

@@ -9,7 +9,7 @@ import { adminLimits } from '../../limits.ts';
 import { hostNamed } from '../../objects.ts';
 import { fileText, flag, lineOfText, name, password, SECRET_FORMAT } from '../../schemas.ts';
 import { readPasswdAccounts } from '../imports/passwd-accounts.ts';
-import { hasUserVariables, withUser } from '../imports/user-variables.ts';
+import { hasUserVariables, pathWithUser, withUser } from '../imports/user-variables.ts';
 import { checkDerivable, type GivenLogin, type IdWishes, idWishes, mailSource } from '../mail-source.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { importAll, readAccounts } from '../many-imports.ts';
@@ -174,7 +174,7 @@ async function importOne(
   const oldUser = { name: login.user ?? address, address, home };
   const user = userPattern === undefined ? login.user : withUser(userPattern, oldUser);
   // In a URL, the percent sign encodes characters.
-  const from = mailSource(/^imaps?:/i.test(place) ? place : withUser(place, oldUser), address, { ...login, user });
+  const from = mailSource(/^imaps?:/i.test(place) ? place : pathWithUser(place, oldUser), address, { ...login, user });
   if ('account' in from) checkDerivable(target.ids);
   const order = {
     storageGroup: group.name,

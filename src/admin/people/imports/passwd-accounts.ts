@@ -6,6 +6,7 @@ import { refuseList } from '../csv-table.ts';
 import { mailboxNamesIn } from '../mailboxes.ts';
 import type { OldAccount } from '../many-imports.ts';
 import { passwdEntries } from '../passwords/passwd-file.ts';
+import { type ListedUser, sharedPaths } from './user-variables.ts';
 
 const NAMED_USERS = 10;
 
@@ -23,21 +24,22 @@ export async function readPasswdAccounts(
   const addresses = new Set(mailboxes.map(({ mailbox }) => canonicalAddress(mailbox.address)));
   const accounts = new Map<string, OldAccount>();
   const faults: string[] = [];
-  const skipped: number[] = [];
+  const skipped: (ListedUser & { readonly line: number })[] = [];
   for (const { line, user, home } of passwdEntries(text)) {
     const address = canonicalAddress(user?.includes('@') ? user : `${user}@${domain}`);
+    const account = { address, user, password, token, from: from ?? '%h', home: home || undefined };
     if (user === undefined)
       faults.push(`line ${line}: it does not begin with a user name. For a CSV file, use -FromCsv`);
-    else if (!addresses.has(address)) skipped.push(line);
+    else if (!addresses.has(address)) skipped.push({ ...account, line });
     else if (from === undefined && home === '') faults.push(`line ${line}: it has no home. Give -From with %d and %n`);
-    else if (!accounts.has(address))
-      accounts.set(address, { address, user, password, token, from: from ?? '%h', home: home || undefined });
+    else if (!accounts.has(address)) accounts.set(address, account);
   }
   if (accounts.size === 0 && faults.length === 0)
     faults.push('none of its users has a mailbox. New-Mailbox -FromPasswdFile creates them');
-  refuseList('import the mail of the list', faults);
+  refuseList('import the mail of the list', [...faults, ...sharedPaths([...accounts.values()], skipped)]);
   if (skipped.length > 0) {
-    const lines = skipped.slice(0, NAMED_USERS).join(', ') + (skipped.length > NAMED_USERS ? ' and more' : '');
+    const named = skipped.slice(0, NAMED_USERS).map(({ line }) => line);
+    const lines = named.join(', ') + (skipped.length > NAMED_USERS ? ' and more' : '');
     context.reportProgress(`Warning: users without a mailbox are skipped (${skipped.length}): line ${lines}`);
   }
   return [...accounts.values()];

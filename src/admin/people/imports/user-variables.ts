@@ -2,7 +2,8 @@
  * Fills a user into a path or a login name that is given once for a whole site, in the notation of Dovecot 2.3 (`%d`)
  * or 2.4 (`%{user | domain}`), so that it can be copied from the old server's configuration.
  */
-import { Problem } from '../../../base/problem.ts';
+import { dirname, resolve } from 'node:path';
+import { isProblem, Problem } from '../../../base/problem.ts';
 
 export interface OldUser {
   /** The login name on the old server. */
@@ -10,6 +11,11 @@ export interface OldUser {
   /** The mailbox's address here. Its domain stands in if the name has none. */
   readonly address: string;
   readonly home?: string | undefined;
+}
+
+export interface ListedUser extends Omit<OldUser, 'name'> {
+  readonly user: string | undefined;
+  readonly from: string | undefined;
 }
 
 /** A letter or a digit after the short form makes it ordinary text, as in `100%done`. */
@@ -39,6 +45,44 @@ export function withUser(template: string, user: OldUser): string {
     if (key !== 'h' && /\/|^\.{0,2}$/.test(value)) throw invalid(`${whole} of ${user.name} cannot be part of a path`);
     return lower === 'L' || words.includes('lower') ? value.toLowerCase() : value;
   });
+}
+
+/** As `withUser`. `/./` marks the end of the user's own directory, and the reading host follows no link out of it. */
+export function pathWithUser(template: string, user: OldUser): string {
+  const own = template.matchAll(VARIABLE).find(([, , initial, letter, long]) => {
+    return initial !== '1' && letter !== 'd' && long?.includes('domain') !== true;
+  });
+  const end = own === undefined ? -1 : template.indexOf('/', own.index);
+  const isLast = end === -1 || end === template.length - 1;
+  return withUser(isLast ? template : `${template.slice(0, end)}/.${template.slice(end)}`, user);
+}
+
+/**
+ * The faults of a list in which the path of an imported user is, or contains, that of another user. Sites often give all
+ * users the same home, and `%n` is ambiguous with two domains. `others` are on the old server but are not imported.
+ */
+export function sharedPaths(imported: readonly ListedUser[], others: readonly ListedUser[] = []): readonly string[] {
+  const owners = Map.groupBy(imported.flatMap(withPath), ({ path }) => path);
+  const faults = new Map<string, string>();
+  for (const { address, path: inner } of [...imported, ...others].flatMap(withPath))
+    for (let path = inner, below = ''; path !== below; below = path, path = dirname(path)) {
+      const owner = faults.has(path) ? undefined : owners.get(path)?.find((each) => each.address !== address);
+      if (owner === undefined) continue;
+      const state = `the path ${path} of ${owner.address} also holds the mail of ${address}`;
+      faults.set(path, `${state}. Give -From with %d and %n, or remove that user from the list`);
+    }
+  return [...faults.values()];
+}
+
+/** Nothing for a server, or if the variables cannot be filled in: that user's import reports it. */
+function withPath({ address, user, home, from = '' }: ListedUser): { address: string; path: string }[] {
+  try {
+    const path = withUser(from, { name: user ?? address, address, home });
+    return path.startsWith('/') ? [{ address, path: resolve(path) }] : [];
+  } catch (error) {
+    if (!isProblem(error, 'ParameterInvalid')) throw error;
+    return [];
+  }
 }
 
 function variableOf(key: string, { name, address, home }: OldUser): string {
