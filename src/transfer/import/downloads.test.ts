@@ -15,7 +15,7 @@ const PASSWORD = 'very-secret';
 
 /** A provider that sends `allowance` messages, then ends the session and refuses logins. */
 async function limitedProvider(context: TestContext) {
-  const state = { allowance: Infinity, sent: [] as number[] };
+  const state = { allowance: Infinity, sent: [] as number[], uidValidity: 7 };
   const fetch = (set: string, hasBody: boolean, say: (line: string) => void): boolean =>
     UIDS.filter((uid) => set === '1:*' || set.split(',').includes(String(uid))).every((uid) => {
       if (hasBody && state.allowance-- <= 0) return false;
@@ -37,7 +37,7 @@ async function limitedProvider(context: TestContext) {
         for (const name of line.endsWith('""') ? ['""'] : ['INBOX', 'Shown', 'Hidden']) say(`* LIST () "/" ${name}`);
       if (verb === 'LSUB') say('* LSUB () "/" Shown');
       if (verb === 'EXAMINE') count = word.includes('INBOX') ? UIDS.length : 0;
-      if (verb === 'EXAMINE') say(`* ${count} EXISTS\r\n* OK [UIDVALIDITY 7] x`);
+      if (verb === 'EXAMINE') say(`* ${count} EXISTS\r\n* OK [UIDVALIDITY ${state.uidValidity}] x`);
       if (verb === 'FETCH' && !fetch(word, line.includes('BODY'), say)) socket.end('* BYE Bandwidth exceeded\r\n');
       else say(`${tag} OK done`);
     });
@@ -56,7 +56,7 @@ async function limitedProvider(context: TestContext) {
   const mailbox = await importWorld();
   const root = folderWith({});
   const [folder, notes] = [join(root, 'downloads'), join(root, 'read.json')];
-  const run = async (allowance: number, freeBytes = Infinity) => {
+  const run = async (allowance: number, freeBytes = Infinity, afterListing = (): unknown => undefined) => {
     state.allowance = allowance;
     const mail = new ImapMail(account, {
       downloads: new Downloads(folder, () => freeBytes),
@@ -64,12 +64,13 @@ async function limitedProvider(context: TestContext) {
     });
     try {
       await mail.open(() => undefined);
+      afterListing();
       return (await mailbox.bring(mail)).imported;
     } finally {
       mail.close();
     }
   };
-  return { run, sent: state.sent, folder, notes, mailbox };
+  return { run, state, sent: state.sent, folder, notes, mailbox };
 }
 
 test('downloads: the provider ends each run early: no message is downloaded twice, and the error quotes it', async (context) => {
@@ -93,4 +94,19 @@ test('downloads: a power loss has damaged one: only that one is downloaded again
 test('downloads: the disk is nearly full: nothing is written to it, and the mail still comes', async (context) => {
   const { run, folder } = await limitedProvider(context);
   assert.deepEqual([await run(99, 1_000_000), readdirSync(folder)], [5, []]);
+});
+
+test('downloads: the UIDVALIDITY changes between two runs: the kept messages are not taken for the new ones', async (context) => {
+  const { run, state, sent } = await limitedProvider(context);
+  await assert.rejects(run(2));
+  state.uidValidity += 1;
+  assert.deepEqual([await run(9), sent], [5, [1, 2, ...UIDS]]);
+});
+
+test('downloads: the UIDVALIDITY changes before a message is fetched again: no other message takes its place', async (context) => {
+  const { run, state } = await limitedProvider(context);
+  // This run leaves notes but no downloads, so the next one opens the inbox again to fetch the messages.
+  await assert.rejects(run(5, 0));
+  assert.equal(await run(99, 0, () => (state.uidValidity += 1)), 0);
+  assert.equal(await run(99, 0), 5);
 });

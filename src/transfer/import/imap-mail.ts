@@ -27,6 +27,7 @@ import { Tally, TOO_LARGE } from './tally.ts';
 interface RemoteMessage extends OldMessage {
   readonly box: string;
   readonly uid: number;
+  readonly uidValidity: bigint;
   /** Its place on the server, under which it is downloaded and remembered. */
   readonly key: string;
 }
@@ -80,11 +81,12 @@ export class ImapMail implements OldMail<RemoteMessage> {
     }
   }
 
-  async read({ box, uid, key, internalDateMs }: RemoteMessage): Promise<Buffer> {
+  async read({ box, uid, uidValidity, key, internalDateMs }: RemoteMessage): Promise<Buffer> {
     const kept = this.#downloads.read(key);
     if (kept !== undefined) return kept;
     let bytes = undefined as Buffer | undefined;
     const why = await this.#server.attempt(box, async (client) => {
+      checkValidity(client, box, uidValidity);
       const message = await client.fetchOne(String(uid), { source: true }, { uid: true });
       const source = message ? message.source : undefined;
       if (source?.length) bytes = mendedContent(source);
@@ -213,8 +215,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
   #fetch(folder: Listed, uids: readonly number[], left: Set<number>): Promise<string | undefined> {
     const { box } = folder;
     return this.#server.attempt(box, async (client) => {
-      if (client.mailbox !== false && client.mailbox.uidValidity !== folder.uidValidity)
-        throw new Problem('SourceChanged', `Cannot read ${box}: it was recreated since. Run the command again.`);
+      checkValidity(client, box, folder.uidValidity);
       const query = { uid: true, flags: true, internalDate: true, source: true };
       for await (const message of client.fetch(uids.join(','), query, { uid: true }))
         if (message.source?.length && left.delete(message.uid))
@@ -249,6 +250,12 @@ export class ImapMail implements OldMail<RemoteMessage> {
   }
 }
 
+/** Problem('SourceChanged') if the listed UIDs may now belong to other messages. */
+function checkValidity({ mailbox }: ImapFlow, box: string, listed: bigint): void {
+  if (mailbox !== false && mailbox.uidValidity !== listed)
+    throw new Problem('SourceChanged', `Cannot read ${box}: it was recreated since. Run the command again.`);
+}
+
 function contentOf(bytes: Buffer, internalDateMs: number): KnownContent {
   return { sizeBytes: bytes.length, crc32: crc32(bytes), internalDateMs };
 }
@@ -271,10 +278,11 @@ function remoteMessage(
   { uid, flags: names }: { readonly uid: number; readonly flags?: ReadonlySet<string> | undefined },
   content: KnownContent,
 ): RemoteMessage {
-  const { box, folderName } = folder;
+  const { box, folderName, uidValidity } = folder;
   const known = [...(names ?? [])].flatMap((name) => parseFlag(name) ?? []);
   const flags = known.reduce((all, flag) => (flag.kind === 'system' ? all | flag.bit : all), 0);
   const words = known.flatMap((flag) => (flag.kind === 'keyword' ? flag.keyword : []));
   const keywords = addKeywords([], words).slice(0, MAX_KEYWORDS);
-  return { box, uid, key: keyOf(folder, uid), place: placeOf(box, uid), folderName, flags, keywords, ...content };
+  const key = keyOf(folder, uid);
+  return { box, uid, uidValidity, key, place: placeOf(box, uid), folderName, flags, keywords, ...content };
 }
