@@ -103,8 +103,8 @@ export function storeKindOf(path: string): StoreKind | undefined {
 }
 
 /**
- * Also true for an empty folder whose copy has lost the empty `cur`, `new` and `tmp`. An index counts only at the top of
- * a store, because Dovecot keeps those of other users' folders further down, as in `Shared/OWNER/.Work`.
+ * Also true for an empty folder whose copy has lost the empty `cur`, `new` and `tmp`. An index counts only at the top
+ * of a store, because Dovecot keeps those of other users' folders further down, as in `Shared/OWNER/.Work`.
  */
 export function isMaildirFolder(path: string, entries = entriesIn(path), depth = 1): boolean {
   const isOfFolder = (name: string) => FOLDER_FILES.test(name) || (depth === 1 && name.startsWith('dovecot.index'));

@@ -58,8 +58,8 @@ export function pathWithUser(template: string, user: OldUser): string {
 }
 
 /**
- * The faults of a list in which the path of an imported user is, or contains, that of another user. Sites often give all
- * users the same home, and `%n` is ambiguous with two domains. `others` are on the old server but are not imported.
+ * The faults of a list in which the path of an imported user is, or contains, that of another user. Sites often give
+ * all users the same home, and `%n` is ambiguous with two domains. `others` are users who are not imported.
  */
 export function sharedPaths(imported: readonly ListedUser[], others: readonly ListedUser[] = []): readonly string[] {
   const owners = Map.groupBy(imported.flatMap(withPath), ({ path }) => path);
