@@ -1,7 +1,9 @@
 /** An alert as a mail message, sent directly from this process: the queues may be what has failed. */
 import type { AlertText } from '../../admin/watching/alerts.ts';
 import type { Clock } from '../../base/clock.ts';
+import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { withinTime } from '../../cluster/within-time.ts';
 import { trustedAuthorities } from '../../host/certificates/trusted-authorities.ts';
 import { DnsMailExchangers } from '../../host/network/mail-exchangers.ts';
 import { formatMessageDate } from '../../mail/internal-date.ts';
@@ -19,8 +21,25 @@ interface AlertMail extends Pick<SendConnector, 'user' | 'password'> {
   readonly clock: Clock;
 }
 
-/** Resolves with the reason if the message was not accepted. */
-export async function sendAlertMail(mail: AlertMail, { subject, text }: AlertText): Promise<string | undefined> {
+/** A connection that hangs keeps the next message waiting for no longer than this. */
+const TURN_MS = 15_000;
+/** One failure raises several alerts at once, and Microsoft 365 refuses a fourth connection of a login. */
+const relayTurns = new KeyedTurnstile<string>(Number.POSITIVE_INFINITY);
+
+/** Resolves with the reason if the message was not accepted. A relay gets one message at a time. */
+export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<string | undefined> {
+  const { relay, clock } = mail;
+  if (relay === undefined) return await send(mail, text);
+  const { result } = await relayTurns.pass(relay, async () => {
+    const sending = send(mail, text);
+    await Promise.allSettled([withinTime(clock, clock.monotonicMs() + TURN_MS, 'send an alert', sending)]);
+    // Wrapped, since returning the promise itself would keep the turn until it settles.
+    return { result: sending };
+  });
+  return await result;
+}
+
+async function send(mail: AlertMail, { subject, text }: AlertText): Promise<string | undefined> {
   const { to, hostName, domain, clock, from: sender = `postmaster@${domain}` } = mail;
   // Many servers take no mail from a name without a domain (RFC 5321 4.1.1.1).
   const fullName = `${hostName}.${domain}`;

@@ -139,6 +139,40 @@ test('alerts: a relay with a login: it works by STARTTLS and by implicit TLS, an
   }
 });
 
+test('alerts: many at once, and a relay that allows three connections as Microsoft does: all arrive', async (t) => {
+  const sink = new MailSink({ maxClients: 3 });
+  const relay = `127.0.0.1:${await sink.start()}`;
+  t.after(() => sink.stop());
+  const mail = ['a@outside.test', 'b@outside.test'];
+  const sendToAll = () => waysOf({}, { mail, relay }).map((way) => way.send(alert));
+  await Promise.all([...sendToAll(), ...sendToAll(), ...sendToAll()]);
+  assert.equal(sink.accepted.length, 6);
+});
+
+test('alerts: the relay hangs on one message: the next one is sent after a while', async (t) => {
+  const hanging = Promise.withResolvers<() => void>();
+  const sink = new MailSink({
+    onMailFrom: ({ address }, _session, done) => (address === 'slow@own.test' ? hanging.resolve(done) : done()),
+  });
+  const relay = `127.0.0.1:${await sink.start()}`;
+  t.after(() => sink.stop());
+  const clock = new ManualClock();
+  const host = { file: {}, open: String, hostName: 'hub1', domain: 'example.test', clock };
+  const send = async (from: string) =>
+    alertWays({ ...host, cluster: { mail: ['a@outside.test'], relay, from } })[0]?.send(alert);
+  const slow = send('slow@own.test');
+  const release = await hanging.promise;
+  const next = send('next@own.test');
+  await clock.advance(15_000);
+  await next;
+  release();
+  await slow;
+  assert.deepEqual(
+    sink.accepted.map(({ sender }) => sender),
+    ['next@own.test', 'slow@own.test'],
+  );
+});
+
 test('alerts: a relay that counts as remote and offers no TLS: it gets neither the login nor the message', async (t) => {
   const sink = new MailSink({ allowInsecureAuth: true });
   // This spelling reaches the loopback interface, but is not recognised as it.
