@@ -28,7 +28,7 @@ test('uidl format: anything else: is refused with the reason', () => {
     '%u %v': /visible ASCII/,
   };
   for (const [format, reason] of Object.entries(reasons)) assert.throws(() => parseUidlFormat(format), reason);
-  const formats = fc.string({ unit: fc.constantFrom(...'%{}|08Xuvf(). ', 'uid', 'hex') });
+  const formats = fc.string({ unit: fc.constantFrom(...'%{}|08Xuvf(). '.split(''), 'uid', 'hex') });
   const property = fc.property(formats, (format) => {
     try {
       assert.doesNotMatch(parseUidlFormat(format)(VALUES) ?? '', /undefined| /);

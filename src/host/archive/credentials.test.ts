@@ -28,7 +28,8 @@ async function bucketAfterExpiry(t: TestContext) {
     const token = headers['x-amz-security-token'];
     const isSigned = /Credential=next-id\/.*x-amz-security-token/.test(headers.authorization ?? '');
     if (token === 'next/token==' && isSigned) response.writeHead(200, { etag: '"1"' }).end('bytes');
-    else response.writeHead(400).end(`<Error><Code>ExpiredToken</Code><Message>${token} is old</Message></Error>`);
+    else
+      response.writeHead(400).end(`<Error><Code>ExpiredToken</Code><Message>${String(token)} is old</Message></Error>`);
   });
   return { to: 's3://mail', endpoint: `http://127.0.0.1:${await listenOnLoopback(t, server)}` };
 }

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { createSecureContext } from 'node:tls';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { silentLogger } from '../../base/logger.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import { trustedAuthorities } from '../../host/certificates/trusted-authorities.ts';
 import type { SendConnector } from '../../mail/transit/send-connector.ts';
 import type { TokenRequest } from './access-tokens.ts';
 import type { OutgoingJob } from './outgoing-sender.ts';
@@ -50,7 +50,7 @@ function senderTo(t: TestContext, port: number, options: Partial<SmtpSenderOptio
   const targets = [{ host: 'mx.outside.test', address: '127.0.0.1', port }];
   const sender = new SmtpSender({
     hostName: 'mail.example.test',
-    trust: trustedAuthorities,
+    trust: createSecureContext,
     clock: realClock,
     logger: silentLogger,
     exchangers: { find: async () => ({ kind: 'found', targets }) },
