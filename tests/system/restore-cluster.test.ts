@@ -16,7 +16,7 @@ import { type Identity, readIdentity, writeIdentity } from '../../src/host/certi
 import { hostFiles } from '../../src/host/config/cluster-files.ts';
 import { readMarker } from '../../src/host/config/cluster-marker.ts';
 import { loadConfig } from '../../src/host/config/config.ts';
-import { openSetting } from '../../src/node/roles/sealed-setting.ts';
+import { openSetting } from '../../src/host/config/sealed-setting.ts';
 import { keyFileText } from '../../src/replication/archive/archive-key.ts';
 import { newHistoryId, putHistory } from '../../src/replication/archive/histories.ts';
 import { Demo, HUB, NODES, otherNode } from '../support/demo.ts';

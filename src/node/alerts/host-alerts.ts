@@ -5,9 +5,9 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
+import { openSetting } from '../../host/config/sealed-setting.ts';
 import type { AlertSettings } from '../../settings/alert-settings.ts';
 import { notedSettings } from '../roles/register-notes.ts';
-import { openSetting } from '../roles/sealed-setting.ts';
 import { AlertTeller } from './alert-teller.ts';
 import { alertWays } from './alert-ways.ts';
 

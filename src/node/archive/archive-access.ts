@@ -2,7 +2,7 @@
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { openCredentials } from '../../host/archive/credentials.ts';
 import type { ArchiveAccess } from '../../host/archive/open-archive.ts';
-import { openSetting } from '../roles/sealed-setting.ts';
+import { openSetting } from '../../host/config/sealed-setting.ts';
 
 type Place = Omit<ArchiveRecord, 'history' | 'keepMs' | 'sinceMs'>;
 

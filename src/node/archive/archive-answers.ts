@@ -6,6 +6,7 @@ import { type Answering, type AnswerOf, answering, type QuestionOf } from '../..
 import { openForSending } from '../../host/archive/open-archive.ts';
 import { openStore, prepareStore, probeStore } from '../../host/archive/open-store.ts';
 import type { HostConfig } from '../../host/config/config.ts';
+import { openSetting, sealSetting } from '../../host/config/sealed-setting.ts';
 import { parseKeyFile } from '../../replication/archive/archive-key.ts';
 import {
   hasHistory,
@@ -14,7 +15,6 @@ import {
   putHistory,
   removeHistory,
 } from '../../replication/archive/histories.ts';
-import { openSetting, sealSetting } from '../roles/sealed-setting.ts';
 import type { HostCopies } from '../service/host-copies.ts';
 import { accessOf } from './archive-access.ts';
 
