@@ -7,7 +7,13 @@ import { readKeyFile } from '../host/archive/key-file.ts';
 import { type ArchiveAccess, openForDrill, openForRestore } from '../host/archive/open-archive.ts';
 import type { StoreAddress } from '../host/archive/open-store.ts';
 import type { Archive } from '../replication/archive/archive.ts';
-import { chooseHistory, historiesIn, isHistoryId } from '../replication/archive/histories.ts';
+import {
+  chooseHistory,
+  type FoundHistories,
+  type HistoryChoice,
+  historiesIn,
+  isHistoryId,
+} from '../replication/archive/histories.ts';
 import type { RestorePoint } from '../replication/backup/time-search.ts';
 
 const text = { type: 'string' } as const;
@@ -57,7 +63,7 @@ export async function openNamedArchive(
   const unused = new Set<string>();
   for (const each of await top.folders('', (name) => isHistoryId(name) && !visible.includes(name)))
     if (!(await isUsed(each))) unused.add(each);
-  const found = await historiesIn(top, (each) => !unused.has(each));
+  const found = withoutReplaced(await historiesIn(top, (each) => !unused.has(each)), visible, { id, untilMs });
   const history = chooseHistory(found, { id, untilMs }, place.to);
   const other = found.histories.findLast((each) => visible.includes(each.id) && each.id < history);
   if (id !== undefined || visible.includes(history) || other === undefined) return { access, top, history };
@@ -65,6 +71,17 @@ export async function openNamedArchive(
   const state = `the history ${history} was deleted, but delete markers only hide it`;
   const next = `Give --history ${history} to restore it, or --history ${other.id} for the one before`;
   throw new Problem('BackupAmbiguous', `Cannot restore from ${place.to}: ${state}. ${next}.`);
+}
+
+/** Deleted histories from before the visible one that is wanted must neither fail the choice nor make it ambiguous. */
+function withoutReplaced(found: FoundHistories, visible: readonly string[], choice: HistoryChoice): FoundHistories {
+  const { untilMs = Number.POSITIVE_INFINITY } = choice;
+  const wanted = found.histories.findLast(({ id, startedMs }) => visible.includes(id) && startedMs <= untilMs);
+  const counts = (id: string): boolean => visible.includes(id) || id === choice.id || id > (wanted?.id ?? '');
+  return {
+    histories: found.histories.filter(({ id }) => counts(id)),
+    unreadable: new Map([...found.unreadable].filter(([id]) => counts(id))),
+  };
 }
 
 /** As Amazon's tools take them. Only those in a file can be renewed during a restore. Problem('archive-address') */

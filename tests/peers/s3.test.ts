@@ -152,6 +152,15 @@ test('s3 store: a bucket with versions and Object Lock: a restore sees what is h
   assert.equal((await open(newer)).history, newer);
   for (const name of ['about', ...batches]) await top.below(older).remove(name);
   assert.equal((await open()).history, newer);
+
+  const [retired, live] = [4, 5].map((ms) => newHistoryId(top, ms)) as [string, string];
+  await putHistory(top, { id: retired, cluster: 'trial', family: 'b', startedMs: 4 });
+  await putHistory(top, { id: live, cluster: 'firm', family: 'a', startedMs: 5 });
+  await top.below(retired).put('log/0/10-a', SMALL);
+  for (const name of ['about', 'log/0/10-a']) await top.below(retired).remove(name);
+  warnings.length = 0;
+  assert.deepEqual([(await open()).history, warnings], [live, []], 'earlier histories that were deleted are ignored');
+  assert.equal((await open(retired)).history, retired);
 });
 
 test('s3 store: the server is suspended: calls end, and work again when it goes on', { skip }, async () => {

@@ -19,6 +19,9 @@ export interface ArchiveAccess {
 /** Gets lines of progress and warnings. While it reports an outage, it may throw to end the work. */
 type Progress = (line: string) => void;
 
+/** A restore also reads these of histories that it does not use, which an administrator may have deleted. */
+const OF_ANY_HISTORY = /\/[0-9a-f]{14}-[0-9a-f]{8}\/(about|cluster\/[^/]+)$/;
+
 /** The top of it, for a process that serves: an outage is reported within seconds. Problem('archive-address') */
 export function openForSending({ address, key, renewal }: ArchiveAccess): Archive {
   const parts = { key: Buffer.from(key, 'hex'), random: machineRandom, sealer: new ThreadSealer() };
@@ -29,8 +32,8 @@ export function openForSending({ address, key, renewal }: ArchiveAccess): Archiv
 export function openForRestore(access: ArchiveAccess, onProgress: Progress = () => undefined): Archive {
   let hasWarned = false;
   const onHidden = (place: string): void => {
-    if (!hasWarned)
-      onProgress(`Warning: objects that delete markers hide are read from their last version, first ${place}`);
+    if (hasWarned || OF_ANY_HISTORY.test(place)) return;
+    onProgress(`Warning: objects that delete markers hide are read from their last version, first ${place}`);
     hasWarned = true;
   };
   const onUnlisted = (reason: string): void => {
