@@ -15,7 +15,7 @@ import { checkActive, type Sending, whileActive, withLog } from './archived-copy
 import { branchOf, type Fork, listForks, putMerged, unmergedOf } from './branches.ts';
 import { type Step, stepsAcrossGaps } from './lineage.ts';
 import { addRecord, itemsUpTo, type WholeFile } from './reading/fetch-log.ts';
-import { checksumsOf, itemsUnlessDamaged } from './shared-log.ts';
+import { checksumsOf, itemsUnlessDamaged, withoutOwnBesideRival } from './shared-log.ts';
 import { listBatches } from './stream.ts';
 
 interface BranchStep extends Step {
@@ -26,11 +26,12 @@ interface BranchStep extends Step {
  * The log that ends with the branch `number`, from `fromLsn` on. A snapshot may be older than that branch: then the
  * log begins in the branch before.
  */
-async function logOfBranch(root: Archive, forks: readonly Fork[], number: number, fromLsn: number) {
+async function logOfBranch(sending: Sending, forks: readonly Fork[], number: number, fromLsn: number) {
   let steps: BranchStep[] = [];
   for (let [branch, headLsn] = [number, Number.POSITIVE_INFINITY]; headLsn > fromLsn; branch--) {
-    const stream = branchOf(root, branch);
-    const own = stepsAcrossGaps(await Array.fromAsync(listBatches(stream, fromLsn + 1)), headLsn);
+    const stream = branchOf(sending.root, branch);
+    const batches = await Array.fromAsync(listBatches(stream, fromLsn + 1));
+    const own = stepsAcrossGaps(await withoutOwnBesideRival(sending, batches), headLsn);
     steps = [...own.map((step) => ({ ...step, stream })), ...steps];
     const began = forks.find((fork) => fork.number === branch);
     headLsn = began === undefined ? 0 : Math.min(headLsn, began.behindLsn, own[0]?.batch.afterLsn ?? headLsn);
@@ -46,7 +47,7 @@ export async function findFork(sending: Sending): Promise<Fork> {
     firstReadableLsn: log.firstReadableLsn,
     epochEnds: log.epochEnds,
   }));
-  const steps = await logOfBranch(root, await listForks(root), live, firstReadableLsn);
+  const steps = await logOfBranch(sending, await listForks(root), live, firstReadableLsn);
   // If the shared records have expired, everything that the archive has is abandoned.
   const startLsn = steps[0]?.batch.afterLsn ?? 0;
   const before = epochEnds.findLast(({ firstLsn }) => firstLsn <= startLsn);
@@ -88,7 +89,7 @@ export async function quarantineAbandoned(sending: Sending, epoch: number): Prom
   for (const fork of await unmergedOf(root, forks)) {
     const folder = `${QUARANTINE}/archive-branch-${fork.number - 1}-${fork.foundMs}`;
     if (!(await listTails(storage.disk)).some((tail) => tail.folder === folder)) {
-      const steps = await logOfBranch(root, forks, fork.number - 1, fork.logFromLsn);
+      const steps = await logOfBranch(sending, forks, fork.number - 1, fork.logFromLsn);
       await writeFiles(sending, { steps, folder, epoch });
       // The note comes last: the quarantine would settle a part of the tail as if it were the whole.
       const note = { behindLsn: fork.behindLsn, isDamaged: false, returns: true, fork: 'archive' } as const;

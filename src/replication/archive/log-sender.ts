@@ -6,12 +6,13 @@
  *
  * A copy learns what is missing from a list, whenever a record has waited. Lists are billed, so in steady operation it
  * lists once a minute. In between it relies on receipts (receipts.ts), and on the store's clock to show a revert
- * (store-clock.ts).
+ * (store-clock.ts). Each list begins where the last one ended, and so shows a revert that the clock has missed.
  *
  * Nobody sends while the archive ends with records that the own log lacks, until the active copy has judged them. A
  * recorded loss explains them, and the log continues in the same folder. Otherwise they prove a fork (branches.ts).
  */
 import { epochOf, formatLsn } from '../../base/lsn.ts';
+import { isProblem } from '../../base/problem.ts';
 import { type ClockReading, readClock } from '../../cluster/lease.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { findFork } from './abandoned-log.ts';
@@ -20,7 +21,7 @@ import { Backlog } from './backlog.ts';
 import { readBatch } from './batch.ts';
 import { type Fork, listForks, putFork } from './branches.ts';
 import { sharedEnd } from './lineage.ts';
-import { type Comparison, compareWithLog } from './shared-log.ts';
+import { type Comparison, compareWithLog, firstRival } from './shared-log.ts';
 import { StoreClock } from './store-clock.ts';
 import { type Batch, batchOf, inOrder, listBases, listBatches, newBatch } from './stream.ts';
 
@@ -42,6 +43,8 @@ export class LogSender {
   readonly #events: SenderEvents;
   readonly #id: number;
   #archivedLsn: number | undefined;
+  /** `#archivedLsn` as of the last list that showed no rival. */
+  #listedLsn = 0;
   /** That `#archivedLsn` was found in. A cut or a seed opens another one. */
   #comparedLog: TransactionLog | undefined;
   /** A batch that proves a fork, if this copy was still the owner after it saw it. */
@@ -131,7 +134,10 @@ export class LogSender {
     return hasLog && clock.monotonicMs() - listed.atMs < limits.listIntervalMs;
   }
 
-  /** A receipt counts if its batch continues what is known to be archived, and has the checksum of this copy's log. */
+  /**
+   * A receipt counts if its batch continues what is known to be archived, has the checksum of this copy's log, and is
+   * in the store. The log is truncated on it, and the other copy may write elsewhere under the same address.
+   */
   async #acceptReceipts(): Promise<void> {
     const { stream, clock, role } = this.#sending;
     const folder = stream.placeOf('');
@@ -145,11 +151,22 @@ export class LogSender {
       receipts?.remove(receipt);
       if (batch !== undefined && batch.lastLsn <= known) continue;
       const isNext = batch?.chain !== undefined && batch.afterLsn <= known;
-      if (isNext && (await compareWithLog(this.#sending, [batch], known)).sharedLsn === batch.lastLsn) {
+      const isShared = isNext && (await compareWithLog(this.#sending, [batch], known)).sharedLsn === batch.lastLsn;
+      if (isShared && (await this.#isStored(batch))) {
         this.#remember([batch]);
         this.#advance(batch);
         this.#receiptMs = clock.monotonicMs();
       } else this.#listed = undefined;
+    }
+  }
+
+  /** False in a store whose lists are free, and if the request fails: the list that follows reports that. */
+  async #isStored({ name }: Batch): Promise<boolean> {
+    try {
+      return (await this.#sending.stream.timeAt(name)) !== undefined;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return false;
     }
   }
 
@@ -206,10 +223,13 @@ export class LogSender {
     const began = { atMs: clock.monotonicMs(), epoch: role()?.activeEpoch };
     const log = await withLog(this.#sending, (open) => open);
     const known = log === this.#comparedLog ? this.#archivedLsn : undefined;
-    const fromLsn = known === undefined ? await this.#newestBaseLsn() : known + 1;
-    const listed = await Array.fromAsync(listBatches(stream, fromLsn));
+    const fromLsn = known === undefined ? await this.#newestBaseLsn() : Math.min(known, this.#listedLsn) + 1;
+    const all = await Array.fromAsync(listBatches(stream, fromLsn));
+    const listed = all.filter(({ lastLsn }) => lastLsn > (known ?? -1));
     const batches = known === undefined ? inOrder([...listed, ...this.recentBatches]) : listed;
-    const comparison = await compareWithLog(this.#sending, batches, known);
+    const ends = await compareWithLog(this.#sending, batches, known);
+    const rival = known === undefined ? undefined : await firstRival(this.#sending, all);
+    const comparison = rival === undefined ? ends : { ...ends, foreign: [rival, ...ends.foreign], conflict: rival };
     const { sharedLsn, foreign } = comparison;
     this.#isHeldBack = true;
     if ((known === undefined || foreign.length > 0) && (await this.#isAbandoned())) return false;
@@ -217,6 +237,7 @@ export class LogSender {
     const isCutOff = await withLog(this.#sending, ({ firstReadableLsn }) => (sharedLsn ?? 0) < firstReadableLsn);
     this.#remember(listed);
     [this.#archivedLsn, this.#comparedLog] = [isCutOff ? undefined : sharedLsn, log];
+    if (rival === undefined) this.#listedLsn = sharedLsn ?? 0;
     if (sharedLsn !== undefined) this.#backlog.forgetUpTo(sharedLsn);
     this.#isHeldBack = await this.#judge(comparison);
     this.#listed = foreign.length === 0 ? began : undefined;
@@ -301,6 +322,7 @@ export class LogSender {
     if (batch === undefined) return false;
     logger.info({ afterLsn: formatLsn(batch.afterLsn) }, 'the log in the archive begins here, with a new base');
     this.#events.onGap();
+    this.#listedLsn = batch.afterLsn;
     return this.#advance(batch);
   }
 

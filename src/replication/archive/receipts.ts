@@ -1,7 +1,7 @@
 /**
- * A copy that has stored a batch tells the other copies, over the replication channels. They then need not list the
- * archive to learn of it, and providers bill a list like a write. Nothing depends on a receipt: a copy that misses one
- * finds the batch in its next list, or sends the same records again.
+ * A copy that has stored a batch tells the other copies, over the replication channels. They then ask the store for
+ * that one name instead of listing it, which providers bill like a write. Nothing depends on a receipt: a copy that
+ * misses one finds the batch in its next list, or sends the same records again.
  */
 import { archiveLimits } from './limits.ts';
 

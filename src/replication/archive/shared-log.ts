@@ -46,6 +46,41 @@ export async function compareWithLog(
   return { sharedLsn, foreign: batches.filter((batch) => batch === conflict || isLacking(batch)), conflict };
 }
 
+/**
+ * The first batch that has another record than this log under its last LSN, although the archive also has this log's
+ * record. A sender that missed a revert leaves that behind. Such batches overlap, so no others are compared.
+ * `batches`: in the order of their ends.
+ */
+export async function firstRival(sending: Sending, batches: readonly Batch[]): Promise<Batch | undefined> {
+  let laterStartLsn = Number.POSITIVE_INFINITY;
+  const overlapping: Batch[] = [];
+  for (const [index, batch] of [...batches.entries()].reverse()) {
+    if (laterStartLsn < batch.lastLsn || batch.afterLsn < (batches[index - 1]?.lastLsn ?? 0)) overlapping.push(batch);
+    laterStartLsn = Math.min(laterStartLsn, batch.afterLsn);
+  }
+  for (const batch of overlapping.reverse()) if ((await isOfLog(sending, batch)) === false) return batch;
+  return undefined;
+}
+
+/** Without the batches of this log that were sent beside a rival, so that one way leads back from the rival's end. */
+export async function withoutOwnBesideRival(sending: Sending, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  const rival = await firstRival(sending, batches);
+  if (rival === undefined) return batches;
+  const kept: Batch[] = [];
+  for (const batch of batches)
+    if (batch.lastLsn <= rival.afterLsn || (await isOfLog(sending, batch)) !== true) kept.push(batch);
+  return kept;
+}
+
+/** By the checksum in its name. Undefined if it has none, or if this log has no record under that LSN. */
+function isOfLog(sending: Sending, batch: Batch): Promise<boolean | undefined> {
+  return withLog(sending, async (log) => {
+    if (batch.chain === undefined || sharedEnd(log, batch) !== batch.lastLsn) return undefined;
+    const own = await log.reader.chainAt(batch.lastLsn);
+    return own === undefined ? undefined : own === batch.chain;
+  });
+}
+
 /** Undefined if the batch is damaged. */
 async function hasSameRecord(sending: Sending, batch: Batch, lsn: number): Promise<boolean | undefined> {
   const own = await withLog(

@@ -3,11 +3,16 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
+import { readFrame } from '../../log/record.ts';
+import { quarantineAbandoned } from '../../replication/archive/abandoned-log.ts';
+import { listForks } from '../../replication/archive/branches.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { listBatches, newBatch, streamOf } from '../../replication/archive/stream.ts';
+import { listTails, readTail } from '../../replication/divergent-tails.ts';
+import { factIfKnown } from '../../store/facts.ts';
 import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
 
-const { turnMs, upkeepMs, outageRetryMs, unnoticedRevertMs } = archiveLimits;
+const { turnMs, upkeepMs, outageRetryMs, unnoticedRevertMs, listIntervalMs } = archiveLimits;
 
 /** Writes to `folder` fail while `fails` says so. Returns the names of those that were stored. */
 function failWrites(t: TestContext, copy: CopyWithArchive, folder: string, fails: (stored: number) => boolean) {
@@ -111,6 +116,66 @@ test('archive: a running machine is reverted with its memory: it lists before it
   const before = copy.names('log');
   await sendRound(copy, 5);
   assert.deepEqual(copy.names('log'), before);
+});
+
+/** Two copies with the same log in steady operation, each with a store of its own. */
+async function twins(t: TestContext): Promise<[CopyWithArchive, CopyWithArchive]> {
+  const [copy, twin] = [await CopyWithArchive.started(t), await CopyWithArchive.started(t)];
+  for (const each of [copy, twin]) for (const round of [1, 2, 3]) await sendRound(each, round);
+  assert.equal(copy.files.log.chain, twin.files.log.chain);
+  return [copy, twin];
+}
+
+/** Puts the batches that `from` has after `lsn` into the store of `to`. */
+async function shareBatches(from: CopyWithArchive, to: CopyWithArchive, lsn: number): Promise<void> {
+  for await (const { name } of listBatches(from.sending.stream, lsn + 1))
+    await to.sending.stream.put(name, await from.sending.stream.get(name));
+}
+
+test('archive: a receipt counts only if this copy finds the batch in the store', async (t) => {
+  for (const isStored of [true, false]) {
+    const [copy, peer] = await twins(t);
+    const { endLsn } = copy.files;
+    await sendRound(peer, 4);
+    if (isStored) await shareBatches(peer, copy, endLsn);
+    for await (const { name, sizeBytes } of listBatches(peer.sending.stream, endLsn + 1))
+      copy.receipts.add({ place: peer.sending.stream.placeOf(name), sizeBytes });
+    const { puts } = copy.bucket;
+    await sendRound(copy, 4);
+    assert.equal(copy.bucket.puts === puts, isStored);
+    await sendRound(copy, 5);
+    assert.equal((await copy.fromArchive()).lsn, copy.files.endLsn);
+  }
+});
+
+test('archive: a revert that no clock shows: the next list finds the fork, and the abandoned records are fetched', async (t) => {
+  for (const abandonedRounds of [[10], [10, 11], [10, 11, 12, 13, 14]]) {
+    const [copy, abandoned] = await twins(t);
+    const { endLsn } = copy.files;
+    for (const round of abandonedRounds) await sendRound(abandoned, round);
+    await shareBatches(abandoned, copy, endLsn);
+    for (const round of [4, 5, 6]) await sendRound(copy, round);
+    await copy.work(7);
+    for (const ms of [listIntervalMs, turnMs]) {
+      copy.pass(ms);
+      await copy.sender.step();
+    }
+    const { root, storage } = copy.sending;
+    const forks = await listForks(root);
+    assert.deepEqual(
+      forks.map(({ behindLsn }) => behindLsn),
+      [endLsn],
+    );
+    await quarantineAbandoned(copy.sending, copy.files.log.epoch);
+    const [tail] = await listTails(storage.disk);
+    assert.ok(tail !== undefined);
+    const fetched = await Array.fromAsync(readTail(storage.disk, tail));
+    const lost = await Array.fromAsync(abandoned.files.log.reader.readFrom(endLsn));
+    assert.deepEqual(
+      fetched.map(({ fact }) => fact),
+      lost.flatMap((item) => (item.type === 'record' ? [factIfKnown(readFrame(item.frame))] : [])),
+    );
+  }
 });
 
 test('archive: below the format level of receipts: every batch follows a list', async (t) => {

@@ -9,10 +9,11 @@ import { yieldTurn } from '../../host/process/machine.ts';
 import { Archive } from '../../replication/archive/archive.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
 import { ArchiveKeeper } from '../../replication/archive/archive-keeper.ts';
-import type { CopyRole } from '../../replication/archive/archived-copy.ts';
+import type { CopyRole, Sending } from '../../replication/archive/archived-copy.ts';
 import { putHistory } from '../../replication/archive/histories.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { LogSender } from '../../replication/archive/log-sender.ts';
+import { Receipts } from '../../replication/archive/receipts.ts';
 import { streamOf } from '../../replication/archive/stream.ts';
 import { MemoryStore } from '../../replication/archive/testing/memory-store.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
@@ -45,6 +46,8 @@ export class CopyWithArchive extends LoneCopy {
   readonly history = this.top.below(HISTORY.id);
   /** The format level that sender and keeper go by. */
   archiveLevel = HIGHEST_LEVEL;
+  readonly receipts = new Receipts(() => undefined);
+  sending!: Sending;
   sender!: LogSender;
   keeper!: ArchiveKeeper;
   #restores = 0;
@@ -87,13 +90,15 @@ export class CopyWithArchive extends LoneCopy {
       drill: (subject, onProgress) =>
         drillArchive(this.top, { ...subject, history: HISTORY.id, root: join(root, 'copy'), onProgress }),
     };
+    this.sending = parts;
     this.sender = new LogSender(parts, { onGap: () => this.keeper.hurry(), onFork: () => undefined });
     this.keeper = new ArchiveKeeper(parts, setup, this.sender, files.log.epoch);
   }
 
   get #role(): CopyRole {
     const { durableLsn, epoch } = this.files.log;
-    return { epoch, turn: 1, committedLsn: durableLsn, activeLsn: durableLsn, mayBeReplaced: this.mayBeReplaced };
+    const { mayBeReplaced, receipts, monotonicMs: confirmedMs } = this;
+    return { epoch, turn: 1, committedLsn: durableLsn, activeLsn: durableLsn, mayBeReplaced, receipts, confirmedMs };
   }
 
   /** The sender sees the log before and after. */
