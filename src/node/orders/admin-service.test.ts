@@ -20,6 +20,7 @@ test('commands: a password is set at a host without copies: it gets keys for SCR
       // Only nodes start their cluster service.
       cluster: { status: () => ({ document: undefined }) },
       register: { peek: async () => ({ document: { ...documentOf(), imap: { offersScram } } }) },
+      addresses: { handlers: () => [] },
       clock: machineClock,
     };
     return new AdminService(options as unknown as AdminServiceOptions)
@@ -37,7 +38,7 @@ test('commands: a list lacks a storage group, a setting is unwise: the answer sa
   const dataFolder = mkdtempDisposableSync(join(tmpdir(), 'holdfast-service-'));
   after(() => dataFolder.remove());
   const config = { host: 'hub1', hosts: [{ name: 'hub1', roles: ['access'] }] };
-  const options = { config, dataFolder: dataFolder.path, logger: silentLogger };
+  const options = { config, dataFolder: dataFolder.path, logger: silentLogger, addresses: { handlers: () => [] } };
   const service = new AdminService({ ...options, clock: machineClock } as unknown as AdminServiceOptions);
   const context: Partial<AdminContext> = {
     configuration: { hosts: [], storageGroups: [], witness: undefined },
