@@ -54,3 +54,15 @@ test('backlog: a new active copy has not committed yet: it does not date the rec
   await clock.advance(100);
   assert.deepEqual([backlog.notBeforeMs(6), backlog.notBeforeMs(8), backlog.ageMs(5)], [1_000, 0, 100]);
 });
+
+test('backlog: the clock is corrected, and later steps forward a little: earlier records keep their dates', async () => {
+  const clock = new ManualClock({ wallMs: 1_000 });
+  const backlog = new Backlog(clock, 10);
+  for (const [lsn, jumpMs] of [86_400_000, -86_400_000].entries()) {
+    clock.jumpWall(jumpMs);
+    backlog.note(lsn + 1);
+    await clock.advance(100);
+  }
+  clock.jumpWall(1_000);
+  assert.equal(backlog.notBeforeMs(3), 1_100);
+});

@@ -6,6 +6,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { readClock, wallOffsetMs } from '../../cluster/lease.ts';
+import { archiveLimits } from './limits.ts';
 
 /** The log was committed up to `lsn`, and no further, at two looks and all between. */
 interface Mark {
@@ -16,6 +17,8 @@ interface Mark {
   lastSeenMs: number | undefined;
   /** The wall clock minus the monotonic clock, at `lastSeenMs`. */
   offsetMs: number;
+  /** The same as the clock showed it then, where `offsetMs` is a higher one from before. */
+  shownOffsetMs?: number;
 }
 
 export class Backlog {
@@ -33,7 +36,7 @@ export class Backlog {
   /** The log is committed up to `lsn` now, and was no further at `seen`. */
   note(lsn: number, seen = readClock(this.#clock)): void {
     this.#offsetMs = Math.max(this.#offsetMs, wallOffsetMs(seen));
-    this.#mark(lsn, { lastSeenMs: seen.monotonicMs, offsetMs: this.#offsetMs });
+    this.#mark(lsn, { lastSeenMs: seen.monotonicMs, offsetMs: this.#offsetMs, shownOffsetMs: wallOffsetMs(seen) });
   }
 
   /** The log is committed up to `lsn` now, and may have been committed further long ago. */
@@ -41,7 +44,7 @@ export class Backlog {
     if (lsn !== this.#marks.at(-1)?.lsn) this.#mark(lsn, { lastSeenMs: undefined, offsetMs: 0 });
   }
 
-  #mark(lsn: number, times: Pick<Mark, 'lastSeenMs' | 'offsetMs'>): void {
+  #mark(lsn: number, times: Pick<Mark, 'lastSeenMs' | 'offsetMs' | 'shownOffsetMs'>): void {
     const last = this.#marks.at(-1);
     if (last !== undefined && lsn < last.lsn) return;
     if (last !== undefined && (lsn === last.lsn || this.#marks.length >= this.#maxMarks))
@@ -69,7 +72,12 @@ export class Backlog {
   notBeforeMs(lsn: number, now = readClock(this.#clock)): number {
     const mark = this.#marks[this.#countBelow(lsn) - 1];
     if (mark?.lastSeenMs === undefined || epochOf(mark.lsn) !== epochOf(lsn)) return 0;
-    return mark.lastSeenMs + Math.min(mark.offsetMs, wallOffsetMs(now));
+    const { lastSeenMs, offsetMs, shownOffsetMs = offsetMs } = mark;
+    const nowOffsetMs = wallOffsetMs(now);
+    if (offsetMs <= nowOffsetMs) return lastSeenMs + offsetMs;
+    // If the clock had been set back before the mark, a small step forward since then is not applied either.
+    const isSmallStep = shownOffsetMs < nowOffsetMs && nowOffsetMs - shownOffsetMs <= archiveLimits.clockToleranceMs;
+    return lastSeenMs + (isSmallStep ? shownOffsetMs : nowOffsetMs);
   }
 
   #countBelow(lsn: number): number {
