@@ -151,3 +151,10 @@ test('rollback: skipping ahead: a later skip outranks earlier ones, and no clock
   assert(skipAhead(5, 0) > 1_000_000);
   assert(skipAhead(5, 8e15) <= MAX_BALLOT_COUNTER / 2);
 });
+
+test('rollback: skipping ahead: two branches from one snapshot get different ids, also soon after another skip', () => {
+  const nowMs = Date.UTC(2030, 0, 1);
+  const snapshot = skipAhead(skipAhead(5, nowMs), nowMs + 1);
+  const ids = [2, 800, 5_000, 60_000, 3_600_000].map((laterMs) => skipAhead(snapshot, nowMs + laterMs));
+  assert.equal(new Set(ids).size, ids.length);
+});

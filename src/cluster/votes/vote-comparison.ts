@@ -50,9 +50,13 @@ export function isConclusive(responses: readonly VoteResponse[], voteCount: numb
 /**
  * V2: a ballot counter above those that an absent vote may have seen. A fixed distance is not enough, because the
  * abandoned branch may have skipped too, so the wall clock sets a floor. A wrong clock cannot use the counters up.
+ * Soon after another skip the floor is too low. The distance then varies with the time, because the counter becomes the
+ * id of the branch, and two branches from one snapshot must not share it.
  */
 export function skipAhead(counter: number, wallMs: number): number {
-  return Math.max(counter + BALLOT_SKIP, Math.min(Math.floor(wallMs) * BALLOTS_PER_MS, MAX_BALLOT_COUNTER / 2));
+  const nowMs = Math.max(0, Math.floor(wallMs));
+  const floor = Math.min(nowMs * BALLOTS_PER_MS, MAX_BALLOT_COUNTER / 2);
+  return Math.max(counter + BALLOT_SKIP + (nowMs % BALLOT_SKIP), floor);
 }
 
 /**
