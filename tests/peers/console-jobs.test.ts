@@ -309,7 +309,7 @@ test('console: mail flow: a connector, a queue that is suspended, resumed and em
   await atConsole(t, async (page) => {
     const run = (button: Job['button'], line: string, done: string, typed = {}) =>
       doJob(page, mouseOn(), { button, typed, line, done });
-    const line = `New-SendConnector -Name out -AddressSpaces '*' -SmartHosts ${smartHost}`;
+    const line = `New-SendConnector -Name out -AddressSpaces '*' -SmartHosts ${smartHost} -IPVersion Any`;
     await run(/^Start: New connector/, line, 'Connector created.', { Name: 'out', 'Smart hosts': smartHost });
     await page.getByText('Done: Create a connector for outbound mail').waitFor();
     await follow(page, mouseOn(), 'Connectors');
