@@ -69,6 +69,16 @@ test('imported folder: a session has it selected when its UIDVALIDITY changes: t
   assert.match((await client.settle()) + (await client.say('b NOOP')), /\* BYE/);
 });
 
+test('imported folder: a session that has it open may select it again', async () => {
+  for (const verb of ['SELECT', 'examine']) {
+    const { world, importInto } = await story();
+    const client = new Client(world);
+    await client.say('a SELECT INBOX');
+    await importInto('INBOX');
+    assert.match(await client.say(`b ${verb} INBOX`, 'c NOOP'), /UIDVALIDITY 77\b.*c OK/s);
+  }
+});
+
 test('imported folder: two share a UIDVALIDITY: their MAILBOXIDs differ, and POP3 has the old ids beside new ones', async () => {
   const { world, importInto } = await story();
   const inbox = present(world.store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');

@@ -333,7 +333,9 @@ export class ImapSession implements SessionContext {
   }
 
   async #onCommand(command: Command): Promise<void> {
-    if (this.#selected?.isLost === true) return this.#bye('The selected folder was deleted');
+    // SELECT and EXAMINE leave the folder, and tell the client its new UIDVALIDITY if it has one.
+    const leavesFolder = command.name === 'SELECT' || command.name === 'EXAMINE';
+    if (!leavesFolder && this.#selected?.isLost === true) return this.#bye('The selected folder was deleted');
     try {
       const completion = await this.#carryOut(command);
       this.#badCommands = 0;
