@@ -69,7 +69,8 @@ async function order(page: Page, command: string, typed: Readonly<Record<string,
   await page.getByRole('navigation').getByRole('link', { name: 'Commands' }).press('Enter');
   await page.getByLabel('Search').fill(command);
   await page.getByRole('link', { name: command, exact: true }).press('Enter');
-  for (const [name, text] of Object.entries(typed)) await page.getByLabel(name).fill(text);
+  for (const [name, text] of Object.entries(typed))
+    await page.getByLabel(name).and(page.locator(':not([type=checkbox])')).fill(text);
   await page.keyboard.press('Enter');
   await page.getByRole('button', { name: 'Apply' }).waitFor();
   await isOpenToAll(page);
