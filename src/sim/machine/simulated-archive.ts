@@ -49,8 +49,8 @@ export class SimulatedArchive {
   watcher: StoreWatcher | undefined;
   readonly #time: SimulatedTime;
   readonly #random: SeededRandom;
-  /** By then every request on a slow link has arrived. */
-  #slowUntilMs = 0;
+  /** By machine: when the last request or response arrives that a slow link has delayed. */
+  readonly #slowUntilMs = new Map<string, number>();
 
   constructor(time: SimulatedTime, seed: number, options: ArchiveOptions) {
     this.options = options;
@@ -78,12 +78,18 @@ export class SimulatedArchive {
   /** A store that lists late is well enough: no sender waits for a list to show what it has sent. */
   isWellFor(machine: string): boolean {
     const { full, putAnswersToLose } = this.store;
-    return !(this.failing.has(machine) || this.slowMs.has(machine) || full || putAnswersToLose > 0);
+    const isSlow = this.slowMs.has(machine) || this.#isDelayed(machine);
+    return !(this.failing.has(machine) || isSlow || full || putAnswersToLose > 0);
   }
 
   /** Every object that was sent is stored and listed. That takes far less time than a revert of machines. */
   get isAtRest(): boolean {
-    return this.#time.nowMs >= this.#slowUntilMs && this.store.listsLateMs === 0 && !this.store.hasUnlisted;
+    const isDelayed = this.#slowUntilMs.keys().some((machine) => this.#isDelayed(machine));
+    return !isDelayed && this.store.listsLateMs === 0 && !this.store.hasUnlisted;
+  }
+
+  #isDelayed(machine: string): boolean {
+    return this.#time.nowMs < (this.#slowUntilMs.get(machine) ?? 0);
   }
 
   mend(): void {
@@ -150,7 +156,8 @@ export class SimulatedArchive {
 
   #travel(machine: string, arrive: () => void): void {
     const wayMs = this.#random.below(LONGEST_WAY_MS + (this.slowMs.get(machine) ?? 0));
-    if (wayMs >= LONGEST_WAY_MS) this.#slowUntilMs = Math.max(this.#slowUntilMs, this.#time.nowMs + wayMs);
+    const untilMs = Math.max(this.#slowUntilMs.get(machine) ?? 0, this.#time.nowMs + wayMs);
+    if (wayMs >= LONGEST_WAY_MS) this.#slowUntilMs.set(machine, untilMs);
     this.#time.after(wayMs, arrive);
   }
 }
