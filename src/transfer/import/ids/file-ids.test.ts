@@ -42,7 +42,7 @@ test('file ids: a damaged list: is named, and gives no ids', () => {
       String(idsIn({ ...FILES, 'dovecot-uidlist': list })),
       /^its UIDs cannot be read, .*: dovecot-uidlist: /,
     );
-  const lines = fc.array(fc.string({ unit: fc.constantFrom(...'0129 :Pa', '4294967295') }));
+  const lines = fc.array(fc.string({ unit: fc.constantFrom(...'0129 :Pa'.split(''), '4294967295') }));
   const property = fc.property(lines, (all) => {
     try {
       const { files, uidNext } = parseUidList(['3 V1', ...all].join('\n'));
