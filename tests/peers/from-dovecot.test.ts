@@ -65,7 +65,7 @@ plugin {\n sieve = file:~/sieve;active=~/.dovecot.sieve\n sieve_extensions = +im
 `;
   const dovecot = present(await startDovecot(root, [], 'maildir', settings, accounts), 'Dovecot starts');
   dovecot.administer(['sieve', 'put', '-a', '-u', addressOf('anna'), 'rules'], Buffer.from(RULES));
-  return { stop: dovecot.stop, ports: { imap: dovecot.imapPort, lmtp: dovecot.lmtpPort, pop3 } };
+  return { stop: () => dovecot.stop(), ports: { imap: dovecot.imapPort, lmtp: dovecot.lmtpPort, pop3 } };
 }
 
 async function deliver({ lmtp: port }: Server, to: string, ...subjects: string[]): Promise<void> {
@@ -82,7 +82,11 @@ async function withImap<T>({ imap: port }: Server, name: Name, work: (client: Im
   const auth = { user: addressOf(name), pass: passwordOf(name) };
   const client = new ImapFlow({ host: '127.0.0.1', port, secure: false, doSTARTTLS: false, auth, logger: false });
   await client.connect();
-  return await work(client).finally(() => client.logout());
+  try {
+    return await work(client);
+  } finally {
+    await client.logout();
+  }
 }
 
 const subjectsIn = (text: string) => [...text.matchAll(/^Subject: (.*)$/gm)].map(([, subject]) => subject);
@@ -100,7 +104,9 @@ Channel all\nFar :far:\nNear :near:\nPatterns *\nCreate Near\nExpunge Near\nSync
   assert.equal(code, 0, stderr);
   assert.doesNotMatch(stderr, /UIDVALIDITY/);
   return globSync('**/{cur,new}/*', { cwd })
-    .map((path) => `${path.replace(/\/(cur|new)\/.*/, '')}: ${subjectsIn(readFileSync(join(cwd, path), 'utf8'))}`)
+    .map(
+      (path) => `${path.replace(/\/(cur|new)\/.*/, '')}: ${subjectsIn(readFileSync(join(cwd, path), 'utf8')).join()}`,
+    )
     .sort();
 }
 

@@ -193,9 +193,9 @@ test('set archive: the drill interval: is bounded, needs its format level but no
 test('set archive: a session token: is sealed, its renewal ends no work, and another key removes it', async (t) => {
   const site = new Site(t);
   await site.enable();
-  const { answerHost } = FakeCluster.prototype;
+  const answerHost = FakeCluster.prototype.answerHost.bind(site);
   t.mock.method(site, 'answerHost', async (...words: Parameters<typeof answerHost>) =>
-    words[1] === 'reach-history' ? {} : await answerHost.apply(site, words),
+    words[1] === 'reach-history' ? {} : await answerHost(...words),
   );
   const noted = notedArchive(site.root, site.root);
   const setupAfter = async (parameters: object) => {
