@@ -226,7 +226,7 @@ export interface HostCondition {
   readonly configFaults?: readonly string[];
   /** Why this host cannot use etcd, where the register is there. */
   readonly etcdFault?: string;
-  /** Of the nodes that survey etcd. */
+  /** The size of etcd, as reported by the nodes that survey it. */
   readonly etcdSpace?: EtcdSpaceReport | undefined;
   /** Of the service. Absent: an earlier version does not say it. */
   readonly turns?: TurnTimes;

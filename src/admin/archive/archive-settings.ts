@@ -88,7 +88,7 @@ function changed(archive: ArchiveRecord, change: Partial<Settings>): ArchiveReco
   return { ...(isOtherKey ? withoutToken : archive), ...change };
 }
 
-/** Of an archive that is enabled. The retention and the drill interval can be changed while the store is away. */
+/** Changes an enabled archive. The retention and the drill interval can be changed while the store is away. */
 export async function changeSettings(
   context: AdminContext,
   before: ArchiveRecord,

@@ -17,7 +17,7 @@ const UNCOVERED_SMART_HOST: Finding = {
   next: 'Add the include: or the addresses that its provider names',
 };
 
-/** Of the domain, or of the name of a sending host. */
+/** Checks the SPF record of the domain, or of a sending host's name. */
 export async function checkSpf({ purpose, name, value }: DnsRecord, look: Look): Promise<Finding | undefined> {
   const texts = await look.ask(name, 'TXT');
   const found = texts.filter(isSpf);

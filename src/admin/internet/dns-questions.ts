@@ -35,7 +35,7 @@ export async function addressesAt(name: string, ask: Ask): Promise<readonly stri
   return (await Promise.all([ask(name, 'A'), ask(name, 'AAAA')])).flat();
 }
 
-/** Of an MX record, without the final dot. It is empty for a null MX (RFC 7505). */
+/** The host of an MX record, without the final dot. It is empty for a null MX (RFC 7505). */
 export function hostOfExchanger(value: string): string {
   return value
     .slice(value.indexOf(' ') + 1)

@@ -16,7 +16,7 @@ import {
 
 export interface MemberSpace {
   readonly endpoint: string;
-  /** Of the database file. The quota applies to that, including the pages that a compaction has freed. */
+  /** The size of the database file. The quota applies to it, including the pages that a compaction has freed. */
   readonly sizeBytes: number;
   /** Undefined: the member does not report it. Negative: it has no quota. */
   readonly quotaBytes: number | undefined;

@@ -123,7 +123,7 @@ function changed(before: AlertSettings, change: Change): AlertSettings {
     refuse('a login has a user and a password. Give -RelayUser and -RelayPassword');
   if (after.relay === undefined && (hasLogin || after.isImplicitTls))
     refuse('a login and implicit TLS are for a relay. Add -Relay');
-  // Otherwise whoever may change the relay could have the stored password sent to a server of their own.
+  // Otherwise an administrator could have the stored password sent to a relay of her own.
   const serverOf = ({ relay = '' }: AlertSettings) => parseSmartHost(relay)?.host.toLowerCase();
   if (hasLogin && serverOf(before) !== serverOf(after) && change.sealedRelayPassword === undefined)
     refuse('the stored password is for another relay. Give -RelayPassword again, or -RelayUser none');

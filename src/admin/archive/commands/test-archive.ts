@@ -1,6 +1,6 @@
 /**
- * Test-Archive: the regular drill, now. Storage groups take turns: each drill needs room on its node, and whoever
- * waits sees one bar at a time.
+ * Test-Archive: the regular drill, now. Storage groups take turns: each drill needs room on its node, and the
+ * administrator sees one bar at a time.
  */
 import { z } from 'zod';
 import { isProblem } from '../../../base/problem.ts';

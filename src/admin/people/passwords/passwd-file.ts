@@ -13,7 +13,7 @@ import { addressFault, faultOf, type ListedPerson, type PeopleList, refusePeople
 import { listedPassword } from './listed-password.ts';
 
 export interface PasswdFileOptions {
-  /** Of names that have none. */
+  /** The domain for user names that have none. */
   readonly domain: string;
   readonly defaultScheme?: string | undefined;
 }
