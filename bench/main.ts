@@ -1,5 +1,5 @@
 /**
- * The one command that prints the tables of docs/performance.md.
+ * The one command that prints the tables of docs/reference/performance.md.
  *
  *   npm run bench                                 says what there is
  *   npm run bench -- delivery failover            these parts, one after the other

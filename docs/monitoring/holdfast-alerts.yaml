@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Each one leads to the page that says what to do (docs/monitoring.md).
+# Alert rules for Prometheus. Each one leads to the page that says what to do (docs/operations/monitoring.md).
 groups:
   - name: holdfast
     rules:

@@ -1,7 +1,7 @@
 /**
  * What needs which format level: the one table. A cluster writes nothing above the level in its register, because a
  * host of an earlier version could not read it (cluster/register/format-level.ts). All that comes between two releases
- * is one level. docs/upgrade.md says what happens below each.
+ * is one level. docs/operations/upgrade.md says what happens below each.
  */
 
 /** Of a cluster, and of a host, that says nothing: both are older than levels. */

@@ -1,5 +1,5 @@
 /**
- * Two nodes and a third machine with cables of their own, made by a plan as docs/machines.md has it, and a client on a
+ * Two nodes and a third machine with cables of their own, made by a plan as docs/guide/cluster-plan.md has it, and a client on a
  * fourth one that sends and reads all the time. The nodes have a second network between them. Where they share storage,
  * the third machine has the files, and each node mounts them when it starts.
  */

@@ -1,5 +1,5 @@
 /**
- * docs/setup.md, line by line: three empty machines below systemd get Debian's package, and end as the mail server of a
+ * docs/guide/setup.md, line by line: three empty machines below systemd get Debian's package, and end as the mail server of a
  * domain that the outside world trusts. A line is typed on the machine of its prompt, and must print what the page
  * shows. Only dpkg stands for apt, and Pebble for Let's Encrypt.
  */
@@ -16,7 +16,7 @@ import { waitFor } from '../support/wait.ts';
 import { OUTSIDE, OutsideWorld, STRANGER } from './outside-world.ts';
 import { folderWithPackage, SystemdMachine, skipWithoutSystemd } from './systemd-machine.ts';
 
-const PAGE = 'docs/setup.md';
+const PAGE = 'docs/guide/setup.md';
 const [CONSOLE_PASSWORD, MAILBOX_PASSWORD] = ['a console password', 'a mailbox password'];
 const ANNA = ['--user', `anna@example.org:${MAILBOX_PASSWORD}`];
 const FENCE = 'echo $HOLDFAST_FENCE_HOST >/shared/disk/fenced';

@@ -100,7 +100,7 @@ test('active directory: an account is disabled, expires or is deleted: the passw
   }
 });
 
-// So docs/mailboxes.md says to disable a stolen account there.
+// So docs/guide/mailboxes.md says to disable a stolen account there.
 test('active directory: the password is reset: the former one still binds', { skip }, async () => {
   const password = Buffer.from('"Other-secret-2"', 'utf16le').toString('base64');
   await controller.change(`dn: cn=cy,${USERS_DN}\nchangetype: modify\nreplace: unicodePwd\nunicodePwd:: ${password}`);

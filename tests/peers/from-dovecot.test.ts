@@ -1,5 +1,5 @@
 /**
- * docs/from-dovecot.md as typed, against a real Dovecot with hashed passwords and rules. mbsync and fetchmail sync with
+ * docs/guide/migration-from-dovecot.md as typed, against a real Dovecot with hashed passwords and rules. mbsync and fetchmail sync with
  * Dovecot, and then continue with the cluster as if nothing had happened.
  */
 import assert from 'node:assert/strict';
@@ -21,7 +21,7 @@ import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const PAGE = 'docs/from-dovecot.md';
+const PAGE = 'docs/guide/migration-from-dovecot.md';
 const SCHEMES = { anna: 'SHA512-CRYPT', bo: 'BLF-CRYPT', cy: 'ARGON2ID' };
 const RULES = `require ["fileinto", "imapflags"];
 if header :contains "subject" "garden" { addflag "\\\\Flagged"; fileinto "Lists/Garden"; }

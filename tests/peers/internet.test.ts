@@ -201,7 +201,7 @@ async function balance(t: TestContext, { demo }: Stage): Promise<void> {
   const https = demo.basePort + 443;
   await demo.cmdlet('Set-InternetConfig', { ProxyAddresses: [BALANCER] });
   const [defaults = ''] =
-    /^defaults\n(.+\n)+/m.exec(readFileSync(join(projectRoot, 'docs/load-balancer.md'), 'utf8')) ?? [];
+    /^defaults\n(.+\n)+/m.exec(readFileSync(join(projectRoot, 'docs/guide/load-balancer.md'), 'utf8')) ?? [];
   const listen = (port: number, version = '') =>
     `listen p${port}\n  bind ${BALANCER}:${port}\n  server hub 127.0.0.1:${port} source ${BALANCER} ${version}\n`;
   const parts = [

@@ -1,5 +1,5 @@
 /**
- * Our interpreter beside Pigeonhole's `sieve-test`, on the same scripts and the same real mail. docs/rules.md lists
+ * Our interpreter beside Pigeonhole's `sieve-test`, on the same scripts and the same real mail. docs/guide/mail-rules.md lists
  * where the two differ on purpose; the scripts avoid those.
  */
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Real Roundcube in a real browser, set up as docs/webmail.md says. */
+/** Real Roundcube in a real browser, set up as docs/guide/roundcube.md says. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';

@@ -1,6 +1,6 @@
 /**
  * SORT and THREAD beside Dovecot: the same mail, the same commands, the same answers. Where we differ on purpose
- * (docs/imap.md), a folder of its own shows both answers, and such mail is left out of the corpus.
+ * (docs/reference/imap.md), a folder of its own shows both answers, and such mail is left out of the corpus.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -81,7 +81,7 @@ function tangled(random: SeededRandom, count: number): Buffer[] {
 
 const farReferences = Array.from({ length: 40 }, (_, index) => `<${index}@x.test>`).join('\r\n ');
 
-/** Each is a row in docs/imap.md. */
+/** Each is a row in docs/reference/imap.md. */
 const DIFFERENCES = [
   {
     messages: withField('Date', [

@@ -121,9 +121,13 @@ test('documents: every other use of the program: has words that it knows', async
 
 test('documents: every script and group of tests that is named: exists', () => {
   const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
-  const named = ['README.md', 'STYLE.md', 'docs/testing.md', 'docs/performance.md', 'docs/install.md'].flatMap((path) =>
-    [...readFileSync(path, 'utf8').matchAll(/npm run ([a-z:-]+)/g)].map(([, name = '']) => name),
-  );
+  const named = [
+    'README.md',
+    'STYLE.md',
+    'docs/internals/testing.md',
+    'docs/reference/performance.md',
+    'docs/guide/installation.md',
+  ].flatMap((path) => [...readFileSync(path, 'utf8').matchAll(/npm run ([a-z:-]+)/g)].map(([, name = '']) => name));
   assert.deepEqual(
     named.filter((name) => !Object.hasOwn(scripts, name)),
     [],

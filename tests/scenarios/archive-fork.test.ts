@@ -1,4 +1,4 @@
-/** All machines are reverted to snapshots, and the archive is not: case 26 of docs/protocol.md. */
+/** All machines are reverted to snapshots, and the archive is not: case 26 of docs/internals/failover-protocol.md. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { archiveLimits } from '../../src/replication/archive/limits.ts';

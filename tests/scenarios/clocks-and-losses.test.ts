@@ -1,5 +1,5 @@
 /**
- * The fault catalogue of docs/invariants.md: N18, clocks; N25, a takeover that loses records under the clients' eyes.
+ * The fault catalogue of docs/internals/invariants.md: N18, clocks; N25, a takeover that loses records under the clients' eyes.
  */
 
 import assert from 'node:assert/strict';

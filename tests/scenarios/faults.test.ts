@@ -1,4 +1,4 @@
-/** The fault catalogue of docs/invariants.md, row by row: N1 to N11. */
+/** The fault catalogue of docs/internals/invariants.md, row by row: N1 to N11. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type NoiseKind, WireNoise } from '../../src/sim/machine/wire-noise.ts';

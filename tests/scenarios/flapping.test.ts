@@ -1,4 +1,4 @@
-/** L4 of docs/invariants.md: one fault changes who serves once at most, and so does its end. */
+/** L4 of docs/internals/invariants.md: one fault changes who serves once at most, and so does its end. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';

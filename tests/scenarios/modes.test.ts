@@ -1,4 +1,4 @@
-/** What docs/guarantees.md says of sync-strict and async, and of an administrator's word. */
+/** What docs/guide/guarantees.md says of sync-strict and async, and of an administrator's word. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

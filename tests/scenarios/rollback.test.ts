@@ -1,4 +1,4 @@
-/** Machines that are reverted to a snapshot: cases 22 to 26 of docs/protocol.md. */
+/** Machines that are reverted to a snapshot: cases 22 to 26 of docs/internals/failover-protocol.md. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';

@@ -1,4 +1,4 @@
-/** Case 13 of docs/protocol.md: votes are reverted to a snapshot, and the product is not told. */
+/** Case 13 of docs/internals/failover-protocol.md: votes are reverted to a snapshot, and the product is not told. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';

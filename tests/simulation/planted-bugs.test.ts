@@ -1,4 +1,4 @@
-/** Shows that the simulation can find what it looks for (docs/planted-bugs.md). */
+/** Shows that the simulation can find what it looks for (docs/internals/planted-bugs.md). */
 import { test } from 'node:test';
 import { runTool } from '../support/program.ts';
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readTexts } from '../../scripts/source-tree.ts';
 
 export interface DocumentedCommand {
-  /** `docs/moving.md:8`. */
+  /** `docs/operations/moving-a-server.md:8`. */
   readonly place: string;
   /** Behind the name of the program. */
   readonly words: readonly string[];
@@ -29,7 +29,7 @@ export function codeLines(path: string, text: string): readonly { readonly place
 
 export function documentedCommands(): readonly DocumentedCommand[] {
   const commands = readTexts('README.md', 'docs/**/*.md')
-    .filter(({ path }) => !path.includes('/reference/'))
+    .filter(({ path }) => !path.endsWith('/reference/commands.md'))
     .flatMap(({ path, text }) => codeLines(path, text))
     .flatMap(({ place, line }) => {
       const [, words] = COMMAND.exec(line) ?? [];

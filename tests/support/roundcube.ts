@@ -1,4 +1,4 @@
-/** Debian's Roundcube on PHP's own web server, with the configuration of docs/webmail.md and a database of its own. */
+/** Debian's Roundcube on PHP's own web server, with the configuration of docs/guide/roundcube.md and a database of its own. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,7 +40,7 @@ export async function startRoundcube(demo: Demo): Promise<{ url: string; errors(
 }
 
 function configuration({ description: { address, ports } }: Demo, folder: string): string {
-  const page = readFileSync(new URL('../../docs/webmail.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/guide/roundcube.md', import.meta.url), 'utf8');
   const ours: Record<string, number> = { 993: ports.imaps, 465: ports.submissions, 4190: ports.sieve };
   const documented = /```php\n(.*?)```/s.exec(page)?.[1] ?? '';
   const untrusted = "['ssl' => ['verify_peer' => false, 'verify_peer_name' => false]]";

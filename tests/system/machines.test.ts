@@ -1,7 +1,7 @@
 /**
  * Real machines, without the demo: a cluster is formed from a plan, its folders are carried to places of
  * their own, each host is started there by hand, a node is added and a lost one recreated by
- * `init-host`. Every step is one of docs/machines.md.
+ * `init-host`. Every step is one of docs/guide/cluster-plan.md.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

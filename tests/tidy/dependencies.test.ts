@@ -21,9 +21,9 @@ interface Row {
 
 const readManifest = (path: string): Manifest => JSON.parse(readFileSync(`${projectRoot}/${path}`, 'utf8'));
 const manifest = readManifest('package.json');
-const page = readTexts('docs/dependencies.md')[0]?.text ?? '';
+const page = readTexts('docs/internals/dependencies.md')[0]?.text ?? '';
 
-/** The table below a heading of docs/dependencies.md: package, licence, used in, reason. */
+/** The table below a heading of docs/internals/dependencies.md: package, licence, used in, reason. */
 function table(heading: string): Row[] {
   const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const rows = section.split('\n').filter((line) => line.startsWith('| `'));
@@ -41,7 +41,7 @@ function packageOf(specifier: string): string {
 const production = table('In production');
 const development = table('For development');
 
-test('dependencies: docs/dependencies.md: lists what package.json lists, both ways', () => {
+test('dependencies: docs/internals/dependencies.md: lists what package.json lists, both ways', () => {
   const serving = { ...manifest.dependencies, ...manifest.optionalDependencies };
   assert.deepEqual(production.map((row) => row.name).sort(), Object.keys(serving).sort());
   assert.deepEqual(development.map((row) => row.name).sort(), Object.keys(manifest.devDependencies).sort());

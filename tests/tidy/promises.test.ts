@@ -1,5 +1,5 @@
 /**
- * Every sentence of docs/guarantees.md that promises something is shown by a test: this is the table. A sentence that
+ * Every sentence of docs/guide/guarantees.md that promises something is shown by a test: this is the table. A sentence that
  * is new, or begins otherwise, has no story until it is written down here.
  */
 import assert from 'node:assert/strict';
@@ -273,7 +273,7 @@ function read(path: string): string {
 }
 
 test('promises: every sentence of the guarantees: has its line in the table, and every line its sentence', () => {
-  const sentences = promisedSentences(read('docs/guarantees.md'));
+  const sentences = promisedSentences(read('docs/guide/guarantees.md'));
   assert(sentences.length >= 30, 'the sentences were read');
   const without = sentences.filter((sentence) => !table.some(([opening]) => sentence.startsWith(opening)));
   assert.deepEqual(without, []);

@@ -1,4 +1,4 @@
-/** The sentences of docs/guarantees.md that promise something, in their order. */
+/** The sentences of docs/guide/guarantees.md that promise something, in their order. */
 
 /** What stands there is told as not promised, or is a measure. */
 const PASSED_OVER = new Set(['Time', 'Not promised']);

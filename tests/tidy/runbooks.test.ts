@@ -1,11 +1,11 @@
-/** The role that docs/roles.md names for a runbook can run the commands of that runbook. */
+/** The role that docs/operations/administrator-roles.md names for a runbook can run the commands of that runbook. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { isAllowed, registry } from '../../src/admin/registry.ts';
 import { exchangeRoles, permissionOf, roleNamed } from '../../src/admin/security/administrators.ts';
 
-const read = (page: string): string => readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');
+const read = (page: string): string => readFileSync(new URL(`../../docs/operations/${page}`, import.meta.url), 'utf8');
 
 /** With its subsections. Without an anchor, the whole page. */
 function sectionOf(page: string, anchor: string | undefined): string {
@@ -30,7 +30,7 @@ function commandsIn(text: string) {
 }
 
 test('runbooks: the role that is named can run their commands, also for a customer, with exactly the listed exceptions', () => {
-  const rows = [...read('roles.md').matchAll(/^\| \[.*\]\(([^#)]+)(?:#(.+?))?\) \| `(\w+)` \|(.*)\|$/gm)];
+  const rows = [...read('administrator-roles.md').matchAll(/^\| \[.*\]\(([^#)]+)(?:#(.+?))?\) \| `(\w+)` \|(.*)\|$/gm)];
   assert.ok(rows.length >= 10, 'the table was found');
   for (const [row, page = '', anchor, name, except = ''] of rows) {
     const role = permissionOf[roleNamed[exchangeRoles.find((each) => each === name) ?? assert.fail(row)]];

@@ -1,6 +1,6 @@
 /**
- * The documents say what the cluster does; a scenario shows it. Every case of docs/protocol.md, every row of the fault
- * catalogue that can be told in simulation and every promise that opens a point of docs/guarantees.md in bold has a
+ * The documents say what the cluster does; a scenario shows it. Every case of docs/internals/failover-protocol.md, every row of the fault
+ * catalogue that can be told in simulation and every promise that opens a point of docs/guide/guarantees.md in bold has a
  * scenario that bears its name.
  */
 import assert from 'node:assert/strict';
@@ -8,7 +8,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 const root = new URL('../../', import.meta.url);
-/** The rows of docs/invariants.md that the simulator can do; the others need real processes, disks or people. */
+/** The rows of docs/internals/invariants.md that the simulator can do; the others need real processes, disks or people. */
 const simulatedFaults = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 18, 19, 22, 25].map((number) => `N${number}`);
 
 function read(path: string): string {
@@ -29,13 +29,15 @@ function untold(wanted: readonly string[], names: readonly string[]): readonly s
 }
 
 test('stories: the cases of the protocol: each has a scenario with its number', () => {
-  const cases = [...read('docs/protocol.md').matchAll(/^\| (\d+) \|/gm)].map(([, number]) => `case ${number}`);
+  const cases = [...read('docs/internals/failover-protocol.md').matchAll(/^\| (\d+) \|/gm)].map(
+    ([, number]) => `case ${number}`,
+  );
   assert(cases.length >= 19, 'the table of cases was read');
   assert.deepEqual(untold(cases, scenarioNames()), []);
 });
 
 test('stories: the rows of the fault catalogue: each that can be simulated has a scenario', () => {
-  const rows = new Set([...read('docs/invariants.md').matchAll(/^\| (N\d+) \|/gm)].map(([, row]) => row));
+  const rows = new Set([...read('docs/internals/invariants.md').matchAll(/^\| (N\d+) \|/gm)].map(([, row]) => row));
   assert.deepEqual(
     simulatedFaults.filter((row) => !rows.has(row)),
     [],
@@ -55,13 +57,13 @@ function untested(page: string): readonly string[] {
 }
 
 test('stories: the rows of the fault catalogue: each names test files that exist, or says none', () => {
-  assert.deepEqual(untested(read('docs/invariants.md')), []);
+  assert.deepEqual(untested(read('docs/internals/invariants.md')), []);
   const rows = ['| N1 | kill | `tests/gone.test.ts` |', '| N2 | power | S18 |', '| N3 | pause | none |'];
   assert.deepEqual(untested(rows.join('\n')), ['N1: `tests/gone.test.ts` is no test file', 'N2: S18 is no test file']);
 });
 
 test('stories: the promises: each that opens a point in bold has a scenario', () => {
-  const bold = [...read('docs/guarantees.md').matchAll(/^- \*\*(.+?)[.:]?\*\*|^- .*?\. \*\*(.+?)[.:]\*\*/gm)];
+  const bold = [...read('docs/guide/guarantees.md').matchAll(/^- \*\*(.+?)[.:]?\*\*|^- .*?\. \*\*(.+?)[.:]\*\*/gm)];
   const promises = bold.map(([, first, second]) => `guarantee: ${first ?? second}`);
   assert(promises.length >= 7, 'the promises were read');
   assert.deepEqual(untold(promises, scenarioNames()), []);

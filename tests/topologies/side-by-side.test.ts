@@ -1,4 +1,4 @@
-/** The rolling upgrade of docs/upgrade.md with the code of each release, on real processes under load. */
+/** The rolling upgrade of docs/operations/upgrade.md with the code of each release, on real processes under load. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';

@@ -24,7 +24,7 @@ const advice: Readonly<Record<string, Advice>> = {
   ClusterNetworkRedundancy: {
     title: 'No redundant network',
     next: 'Add a second network between the nodes.',
-    page: 'docs/networks.md',
+    page: 'docs/operations/networks.md',
   },
   ClockDifference: failures('A clock is wrong', 'clock-wrong', 'Set the clock of that host, and enable NTP.'),
   QuorumGroup: failures('A quorum vote is missing', 'all-down', 'Start the hosts whose votes do not respond.'),
@@ -84,12 +84,12 @@ const advice: Readonly<Record<string, Advice>> = {
   NodeMaintenance: {
     title: 'A node is in maintenance',
     next: 'When the work is done and the node runs, Stop-NodeMaintenance returns it to service.',
-    page: 'docs/node-maintenance.md',
+    page: 'docs/operations/node-maintenance.md',
   },
   MailboxMoves: {
     title: 'A mailbox is stuck between two storage groups',
     next: 'Its user cannot log in, and its mail waits. The move is retried automatically: correct the cause.',
-    page: 'docs/storage-groups.md',
+    page: 'docs/operations/storage-groups.md',
   },
   SGCopySuspended: failures(
     'A copy is suspended',
@@ -115,17 +115,17 @@ const advice: Readonly<Record<string, Advice>> = {
   SGCopyDamage: {
     title: 'A copy is damaged',
     next: 'Test-StorageGroupCopy says what differs and what to do.',
-    page: 'docs/maintenance.md',
+    page: 'docs/operations/storage-maintenance.md',
   },
   SharedStorageLocks: {
     title: 'Shared storage does not enforce locks',
     next: 'Set a fence command, or mount the storage with working locks.',
-    page: 'docs/topologies.md',
+    page: 'docs/guide/topologies.md',
   },
   SGCopyQuarantine: {
     title: 'Mail is in quarantine',
     next: 'Get-QuarantinedChange lists it, with the reasons.',
-    page: 'docs/losses.md',
+    page: 'docs/operations/data-loss.md',
   },
   SGCopyDiskSpace: failures(
     'A disk is nearly full',
@@ -140,22 +140,22 @@ const advice: Readonly<Record<string, Advice>> = {
   LdapDirectory: {
     title: 'The LDAP directory does not answer',
     next: 'Users cached in the last hours keep working. Restore the directory, or correct its connection settings.',
-    page: 'docs/ldap.md',
+    page: 'docs/guide/ldap.md',
   },
   LdapEntries: {
     title: 'An LDAP entry is faulty',
     next: 'Other users are unaffected. Test-LdapDirectory with the address shows who is skipped; correct the entry.',
-    page: 'docs/ldap.md',
+    page: 'docs/guide/ldap.md',
   },
   SpamFilter: {
     title: 'The spam filter is failing',
     next: 'Start rspamd, or read its log. Until then mail is accepted or deferred, as Get-TransportConfig shows.',
-    page: 'docs/spam.md',
+    page: 'docs/guide/spam-and-viruses.md',
   },
   VirusScan: {
     title: 'Mail is not scanned for viruses',
     next: 'Start the scanner behind rspamd, or raise its limits. Until then mail is accepted or deferred, as Get-TransportConfig shows.',
-    page: 'docs/spam.md',
+    page: 'docs/guide/spam-and-viruses.md',
   },
   Certificates: failures(
     'A certificate is invalid or expires soon',
@@ -165,17 +165,17 @@ const advice: Readonly<Record<string, Advice>> = {
   AcmeRenewal: {
     title: 'A certificate cannot be obtained or renewed',
     next: 'Correct the cause, then run Enable-AcmeCertificate to retry at once.',
-    page: 'docs/certificates.md',
+    page: 'docs/guide/certificates.md',
   },
   DomainSetup: {
     title: 'DNS or a port is wrong for a domain',
     next: 'Test-Domain says what differs and what to publish.',
-    page: 'docs/dns.md',
+    page: 'docs/guide/dns.md',
   },
   HostConfiguration: {
     title: 'An edit of holdfast.yaml is not applied',
     next: 'Follow the error message, or make the file match what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',
-    page: 'docs/settings.md',
+    page: 'docs/reference/settings.md',
   },
   HostLog: failures('The log of a host cannot be written', 'hung', 'Check its disk. Mail is not affected.'),
   HostOverload: failures(
@@ -192,12 +192,12 @@ const advice: Readonly<Record<string, Advice>> = {
   SendingLimits: {
     title: 'A sending limit is reached or not set',
     next: 'Lock any compromised account. Set the limits with Set-TransportConfig.',
-    page: 'docs/outgoing.md',
+    page: 'docs/guide/outgoing-mail.md',
   },
   OrganizationSettings: {
     title: 'A storage group has outdated connectors or keys',
     next: 'Mount the storage group with the latest change. The others get it automatically.',
-    page: 'docs/storage-groups.md',
+    page: 'docs/operations/storage-groups.md',
   },
   ArchiveLag: failures(
     'The archive is behind',
@@ -222,7 +222,7 @@ const advice: Readonly<Record<string, Advice>> = {
   PostmasterMailbox: {
     title: 'Nobody can read postmaster mail',
     next: 'Give that mailbox a password, or name another one.',
-    page: 'docs/addresses.md',
+    page: 'docs/guide/addresses-and-logins.md',
   },
 };
 

@@ -1,5 +1,5 @@
 /**
- * The set of votes that a forced quorum creates (Q1 in docs/protocol.md).
+ * The set of votes that a forced quorum creates (Q1 in docs/internals/failover-protocol.md).
  *
  * The absent hosts may still form a majority of the old set, and go on raising epochs, versions and the incarnation of
  * their set. So incarnations are divided into terms. A forced set begins the next term, and no number of ordinary

@@ -1,5 +1,5 @@
 /**
- * The pure rules by which the register survives rolled-back votes (V1 to V3 in docs/protocol.md).
+ * The pure rules by which the register survives rolled-back votes (V1 to V3 in docs/internals/failover-protocol.md).
  *
  * Paxos assumes that a vote never forgets. If one does, a decision may survive on a single vote, and a majority without
  * that vote misses it. So a proposer in doubt hears all votes. If one stays silent the proposer continues unverified,

@@ -1,5 +1,5 @@
 /**
- * Whether one proposer may rely on one vote without hearing all the others (V1 in docs/protocol.md).
+ * Whether one proposer may rely on one vote without hearing all the others (V1 in docs/internals/failover-protocol.md).
  *
  * A vote cannot tell that it was rolled back. A proposer that watches it can: every host reads every vote several times
  * a second, and sees its ballots go back. So a vote is trusted from a comparison with the others until the observation

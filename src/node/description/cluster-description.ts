@@ -1,6 +1,6 @@
 /**
  * All that a new site needs besides the storage groups: the register, and what each host has of its own. It lies in the
- * archive and beside backups, and has secrets. docs/formats.md lists what is in it, and what is not.
+ * archive and beside backups, and has secrets. docs/internals/formats.md lists what is in it, and what is not.
  */
 
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';

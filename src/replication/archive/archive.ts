@@ -4,7 +4,7 @@
  *   HISTORY/                 what one cluster has written; a restored cluster begins another one
  *   HISTORY/streams/STREAM/  one storage group's log and bases (stream-names.ts)
  *
- * docs/formats.md has the whole layout.
+ * docs/internals/formats.md has the whole layout.
  */
 
 import { asBuffer } from '../../base/bytes.ts';

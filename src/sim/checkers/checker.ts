@@ -4,7 +4,7 @@ import type { AcceptorState } from '../../cluster/votes/acceptor-state.ts';
 import type { Serving } from '../../replication/copy-options.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 
-/** A promise of docs/guarantees.md or docs/invariants.md that was broken. */
+/** A promise of docs/guide/guarantees.md or docs/internals/invariants.md that was broken. */
 export class Violation extends Error {
   override name = 'Violation';
   readonly invariant: string;

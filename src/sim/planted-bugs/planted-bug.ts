@@ -91,7 +91,7 @@ export interface PlantedBug extends SeedWorld {
   readonly name: string;
   /** The bug in words. */
   readonly what: string;
-  /** What it breaks: a rule of docs/protocol.md, or an invariant of docs/invariants.md. */
+  /** What it breaks: a rule of docs/internals/failover-protocol.md, or an invariant of docs/internals/invariants.md. */
   readonly breaks: string;
   /** Seeds, from 1 on, within which it must be found. */
   readonly budgetSeeds: number;

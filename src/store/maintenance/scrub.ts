@@ -19,7 +19,7 @@ export interface ScrubPass {
   readonly logFiles: number;
 }
 
-/** What a copy keeps in such files (docs/formats.md); other names are not its own. */
+/** What a copy keeps in such files (docs/internals/formats.md); other names are not its own. */
 export const NOTE = /^(epoch|backup|damaged|seeded)\.json$/;
 
 const NO_BODIES = { findings: [], readBytes: 0, bodies: 0 } as const;

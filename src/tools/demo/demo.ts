@@ -84,7 +84,9 @@ async function withPorts(options: DemoOptions): Promise<DemoOptions> {
   const { addresses = [] } = newSpecification(options);
   if (await hasAddresses([...newPorts(options).map(({ address }) => address), ...addresses]))
     return await withFreePorts(options);
-  process.stdout.write('This machine lacks further loopback addresses, so all hosts use 127.0.0.1 (docs/start.md).\n');
+  process.stdout.write(
+    'This machine lacks further loopback addresses, so all hosts use 127.0.0.1 (docs/guide/demo.md).\n',
+  );
   return await withFreePorts({ ...options, isOnOneAddress: true });
 }
 

@@ -1,4 +1,4 @@
-/** Every operation that a sequence is drawn from. A new feature adds a line here (docs/testing.md). */
+/** Every operation that a sequence is drawn from. A new feature adds a line here (docs/internals/testing.md). */
 export { addAppPassword, convertToRegular, convertToShared, lock, revokeAccess, setQuota, unlock } from './account.ts';
 export { createGroup, createMailbox, createTwice, reuseAddress } from './create.ts';
 export { grantFullAccess, grantSendAs, revokeFullAccess, revokeSendAs } from './delegate.ts';

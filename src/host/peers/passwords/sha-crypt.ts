@@ -1,6 +1,6 @@
 /**
  * SHA-crypt (`$5$` and `$6$`), after Ulrich Drepper's "Unix crypt using SHA-256 and SHA-512", on the digests of
- * node:crypto. docs/dependencies.md says why no package does it.
+ * node:crypto. docs/internals/dependencies.md says why no package does it.
  */
 import { hash } from 'node:crypto';
 

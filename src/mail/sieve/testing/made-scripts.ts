@@ -1,6 +1,6 @@
 /**
  * Scripts made from a seed. Their keys are cut from a message, so that about half of their tests match it.
- * They avoid what Pigeonhole does otherwise than the RFCs (docs/rules.md).
+ * They avoid what Pigeonhole does otherwise than the RFCs (docs/guide/mail-rules.md).
  */
 import type { Random } from '../../../base/random.ts';
 import { sieveExtensions } from '../signatures.ts';
