@@ -31,3 +31,42 @@ test('links: between the pages: each leads to a file that is there, and to one o
     [],
   );
 });
+
+/** Released alerts, messages and plan files print these paths. Each must lead to a page with this title. */
+const printedPaths = {
+  addresses: 'Addresses',
+  certificates: 'TLS certificates',
+  dns: 'DNS records',
+  ldap: 'LDAP',
+  losses: 'Data loss',
+  machines: 'Form a cluster from a plan',
+  maintenance: 'Maintenance',
+  monitoring: 'Monitoring',
+  networks: 'Networks',
+  'node-maintenance': 'Node maintenance',
+  outgoing: 'Outgoing mail',
+  'server-address': 'Floating IP address',
+  settings: 'Server, storage group and cluster settings',
+  spam: 'Spam',
+  start: 'The demo cluster',
+  'storage-groups': 'Multiple storage groups',
+  topologies: 'Replication topologies',
+};
+
+test('links: paths that releases print: lead to the page on their topic', () => {
+  for (const [name, title] of Object.entries(printedPaths)) {
+    const [, target] = /^This page is now \[.+\]\((.+)\)\.\n$/.exec(pages.get(`docs/${name}.md`) ?? '') ?? [];
+    assert.ok(pages.get(`docs/${target}`)?.startsWith(`# ${title}`), name);
+  }
+});
+
+test('links: pages that the source and the packages name: exist', () => {
+  const named = readTexts('src/**/*.{ts,tsx}', 'packaging/*.*', 'docs/monitoring/*').flatMap(
+    ({ text }) => text.match(/docs\/[\w/-]+\.md/g) ?? [],
+  );
+  assert.ok(named.length > 50);
+  assert.deepEqual(
+    named.filter((path) => !pages.get(path)?.startsWith('# ')),
+    [],
+  );
+});
