@@ -4,7 +4,7 @@
  * since their start counts for neither.
  */
 import { readFileSync } from 'node:fs';
-import { clusterFiles } from '../src/host/config/cluster-files.ts';
+import { clusterFiles } from '../src/platform/config/cluster-files.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import type { PartOptions } from './part.ts';
 import { processorTimes } from './processes.ts';

@@ -5,7 +5,7 @@
  * Started by crowd.ts, with its task as JSON in the only argument.
  */
 import { connect, type Socket } from 'node:net';
-import { machineClock } from '../src/host/process/machine.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
 
 export interface CrowdTask {
   readonly address: string;

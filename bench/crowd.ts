@@ -4,7 +4,7 @@
  * moving address leads them.
  */
 import { type ChildProcess, fork } from 'node:child_process';
-import { machineClock } from '../src/host/process/machine.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
 import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import type { CrowdTask, CrowdWord } from './crowd-clients.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';

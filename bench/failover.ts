@@ -6,7 +6,7 @@
  *
  * The killed host is started again, and both copies are in sync, before the next round.
  */
-import { machineClock } from '../src/host/process/machine.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
 import { benchCrowds } from './crowd.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';

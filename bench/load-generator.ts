@@ -9,7 +9,7 @@
  * It is started by load.ts, with its task as JSON in the only argument, and answers by messages to its parent.
  */
 import { connect, type Socket } from 'node:net';
-import { machineClock } from '../src/host/process/machine.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
 import { PERCENTILES, percentiles } from './percentiles.ts';
 import { processorSeconds, workedSeconds } from './processes.ts';
 import { Prose } from './prose.ts';

@@ -7,10 +7,10 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger } from '../src/base/logger.ts';
-import { FileSystemDisk } from '../src/host/disk/disk.ts';
-import { ThreadLogDevice } from '../src/host/disk/log-device.ts';
-import { machineClock, machineRandom } from '../src/host/process/machine.ts';
 import { TransactionLog } from '../src/log/transaction-log.ts';
+import { FileSystemDisk } from '../src/platform/disk/disk.ts';
+import { ThreadLogDevice } from '../src/platform/disk/log-device.ts';
+import { machineClock, machineRandom } from '../src/platform/process/machine.ts';
 import { type DiskFigures, diskLine, measureBatches, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
 import { PERCENTILES, percentiles } from './percentiles.ts';

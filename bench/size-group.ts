@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { present } from '../src/base/assert.ts';
 import { HIGHEST_LEVEL } from '../src/base/format-levels.ts';
 import { silentLogger } from '../src/base/logger.ts';
-import { DATABASE_NAME } from '../src/host/disk/seed-files.ts';
-import { machineClock } from '../src/host/process/machine.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure-codec.ts';
-import { CONTENT_INDEX_NAME, ThreadContentIndex } from '../src/node/copy/content-index.ts';
+import { DATABASE_NAME } from '../src/platform/disk/seed-files.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
+import { CONTENT_INDEX_NAME, ThreadContentIndex } from '../src/processes/copy/content-index.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
 import { copyDurably, filesOf } from './copy-files.ts';
 import { pause } from './demo-cluster.ts';
@@ -39,7 +39,7 @@ const COMMIT_BYTES = 128 * MIB;
 const MAILBOXES_A_SYNC = 1_000;
 /** Every so many messages go to three people. */
 const SHARED_EVERY = 10;
-const INDEX_THREAD = new URL('../src/node/copy/testing/restless-index-thread.ts', import.meta.url);
+const INDEX_THREAD = new URL('../src/processes/copy/testing/restless-index-thread.ts', import.meta.url);
 const INDEX_LOOK_MS = 100;
 
 /** Everybody gets the password of `user`, who is there. Resolves to the number of messages. */

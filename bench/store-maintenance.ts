@@ -6,12 +6,12 @@
 
 import { closeSync, mkdirSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileSystemDisk } from '../src/host/disk/disk.ts';
-import { machineClock } from '../src/host/process/machine.ts';
 import { FLAG_DELETED } from '../src/mail/flags.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { UidSet } from '../src/mail/uid-set.ts';
-import { MaintenanceJobs } from '../src/node/copy/maintenance/maintenance-jobs.ts';
+import { FileSystemDisk } from '../src/platform/disk/disk.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
+import { MaintenanceJobs } from '../src/processes/copy/maintenance/maintenance-jobs.ts';
 import { defragmentOnline, type OnlineDefragmentation } from '../src/store/maintenance/defragment-online.ts';
 import { packName } from '../src/store/maintenance/pack-name.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';

@@ -3,11 +3,11 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../src/base/assert.ts';
-import { DatabaseCheckpoint } from '../src/host/disk/database-checkpoint.ts';
-import { FilePackDevice } from '../src/host/disk/pack-device.ts';
-import { machineClock, machineRandom } from '../src/host/process/machine.ts';
 import { readFrame } from '../src/log/record.ts';
 import type { TransactionLog } from '../src/log/transaction-log.ts';
+import { DatabaseCheckpoint } from '../src/platform/disk/database-checkpoint.ts';
+import { FilePackDevice } from '../src/platform/disk/pack-device.ts';
+import { machineClock, machineRandom } from '../src/platform/process/machine.ts';
 import { Packs } from '../src/store/bodies/packs.ts';
 import { Database } from '../src/store/database/database.ts';
 import { encodeFact } from '../src/store/facts.ts';

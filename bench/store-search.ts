@@ -12,13 +12,13 @@ import { UploadRoom } from '../src/access/imap/upload-room.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { openMemoryFile } from '../src/base/testing/memory-file.ts';
-import { machineClock, yieldTurn } from '../src/host/process/machine.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { Account } from '../src/mailbox/account/account.ts';
 import { accountLimits } from '../src/mailbox/account/limits.ts';
 import { SessionTurns } from '../src/mailbox/account/session-turns.ts';
-import { ThreadContentIndex } from '../src/node/copy/content-index.ts';
-import { ThreadSearchReader } from '../src/node/copy/search-reader.ts';
+import { machineClock, yieldTurn } from '../src/platform/process/machine.ts';
+import { ThreadContentIndex } from '../src/processes/copy/content-index.ts';
+import { ThreadSearchReader } from '../src/processes/copy/search-reader.ts';
 import type { NewMessage } from '../src/store/mail-store.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
 import { findCorpus, readMessage } from '../src/tools/demo/corpus.ts';
@@ -30,7 +30,7 @@ import { atMost, type Target } from './targets.ts';
 const SEARCHED_MESSAGES = 10_000;
 const WARM_ROUNDS = 15;
 const APPENDED_AT_ONCE = 100;
-const INDEX_THREAD = new URL('../src/node/copy/content-index-thread.ts', import.meta.url);
+const INDEX_THREAD = new URL('../src/processes/copy/content-index-thread.ts', import.meta.url);
 
 /** A session that has a mailbox's client at its other end, who waits for the tagged answer. */
 export class BenchClient {

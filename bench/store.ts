@@ -5,10 +5,10 @@
  * of 100,000 and a million messages: opened, listed, flagged.
  */
 import { join } from 'node:path';
-import { machineClock } from '../src/host/process/machine.ts';
 import { MAX_UID } from '../src/mail/limits.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure-codec.ts';
+import { machineClock } from '../src/platform/process/machine.ts';
 import { digestCopy } from '../src/store/maintenance/copy-digest.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
 import { openLog } from './log.ts';

@@ -5,8 +5,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
+import { noHistory, withReading } from '../src/admin/monitoring/history.ts';
 import { FakeCluster, GROUP, NOW_MS } from '../src/admin/testing/fake-cluster.ts';
-import { noHistory, withReading } from '../src/admin/watching/history.ts';
 import { HANG_LIMIT_MS } from '../src/base/testing/hang-limit.ts';
 import { openBrowser, serveConsole, TOKEN } from '../tests/support/console-page.ts';
 import { projectRoot } from './source-tree.ts';

@@ -3,7 +3,7 @@
  * a mail server. Whatever goes wrong ends as one line on stderr and an exit code that is not 0.
  */
 import { isProblem, messageOf } from './base/problem.ts';
-import { sendLastWords, sendPulses } from './host/process/pulse.ts';
+import { sendLastWords, sendPulses } from './platform/process/pulse.ts';
 import {
   checkRuntime,
   copyArguments,
@@ -31,13 +31,13 @@ async function run(words: readonly string[]): Promise<void> {
     case 'demo':
       return await (await import('./tools/demo/demo.ts')).runDemo(rest);
     case 'setup':
-      return await (await import('./tools/forming/setup.ts')).runSetup(rest, printLine);
+      return await (await import('./tools/setup/setup.ts')).runSetup(rest, printLine);
     case 'form-cluster':
-      return await (await import('./tools/forming/form.ts')).runFormCluster(rest, printLine);
+      return await (await import('./tools/setup/form.ts')).runFormCluster(rest, printLine);
     case 'init-host':
-      return await (await import('./tools/forming/init-host.ts')).runInitHost(rest, printLine);
+      return await (await import('./tools/setup/init-host.ts')).runInitHost(rest, printLine);
     case 'join':
-      return await (await import('./tools/forming/join.ts')).runJoin(rest, printLine);
+      return await (await import('./tools/setup/join.ts')).runJoin(rest, printLine);
     case 'host':
       return await (await import('./main/host-service.ts')).runHost(dataFolderOption(rest));
     case 'copy':
@@ -49,7 +49,7 @@ async function run(words: readonly string[]): Promise<void> {
     case 'restore':
       return await (await import('./tools/restore.ts')).runRestore(rest, printLine);
     case 'restore-cluster':
-      return await (await import('./tools/restoring/restore-cluster.ts')).runRestoreCluster(rest, printLine);
+      return await (await import('./tools/restore/restore-cluster.ts')).runRestoreCluster(rest, printLine);
     case 'access':
       return await (await import('./main/access-process.ts')).runAccess(dataFolderOption(rest));
     case 'eseutil':
@@ -68,7 +68,7 @@ function printLine(line: string): void {
 async function printTrace(error: unknown): Promise<void> {
   const [{ inspect }, { SourceLines }] = await Promise.all([
     import('node:util'),
-    import('./host/process/source-lines.ts'),
+    import('./platform/process/source-lines.ts'),
   ]);
   process.stderr.write(`${new SourceLines().in(inspect(error))}\n`);
 }
@@ -114,6 +114,6 @@ try {
   process.stderr.write(`${errorLine(error, hint)}\n`);
   if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) await printTrace(error);
   // What it had opened by then would keep it alive, and nobody would start another one.
-  if (isService) (await import('./host/process/end-process.ts')).endProcess(1);
+  if (isService) (await import('./platform/process/end-process.ts')).endProcess(1);
   process.exitCode = 1;
 }

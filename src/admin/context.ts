@@ -17,10 +17,10 @@ import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts
 import type { ListedHash } from '../mail/passwords/password-field.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../replication/archive/archive-facts.ts';
+import type { LogMarks } from '../replication/maintenance/log-marks.ts';
+import type { RoomFacts } from '../replication/maintenance/room-watch.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
-import type { LogMarks } from '../replication/upkeep/log-marks.ts';
-import type { RoomFacts } from '../replication/upkeep/room-watch.ts';
 import type { FileAlertSettings } from '../settings/alert-settings.ts';
 import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
 import type { DescriptionReport } from './archive/description-standing.ts';

@@ -1,6 +1,6 @@
 /**
  * What a host's service is asked: by the host that carries a command out, by the other services, and by its own front
- * ends. node/orders/admin-service.ts answers.
+ * ends. service/commands/admin-service.ts answers.
  */
 import * as v from 'valibot';
 import { commandHosts } from '../base/wire/callers.ts';
@@ -14,7 +14,7 @@ import { isEtcdSettings } from '../cluster/register/etcd-settings.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleSettingsSchema } from '../copy-api/settings-methods.ts';
 import type { CopyComparison, CopyReport, HostCondition, HostProbe } from './context.ts';
-import type { ClusterPicture } from './watching/cluster-picture.ts';
+import type { ClusterPicture } from './monitoring/cluster-picture.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
@@ -141,7 +141,7 @@ export const hostMethods = {
     question: v.object({ address: text }),
     answer: v.nullable(text),
   }),
-  /** As of node/organisation/organisation-keeper.ts, for all storage groups. */
+  /** As of service/organisation/organisation-keeper.ts, for all storage groups. */
   settleOrganisation: defineMethod('settle-organisation', {
     ...slowOrder,
     level: 7,

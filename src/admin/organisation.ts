@@ -1,5 +1,5 @@
 /**
- * How commands read and change the organisation's settings (node/organisation/organisation-keeper.ts). Below format
+ * How commands read and change the organisation's settings (service/organisation/organisation-keeper.ts). Below format
  * level 7 they have no home, and each storage group is told in turn.
  */
 import { neededLevel } from '../base/format-levels.ts';
@@ -14,8 +14,8 @@ import { type ClusterFacts, isServing } from './cluster-facts.ts';
 import type { AdminContext } from './context.ts';
 import { listEach, unlessSilent } from './each-storage-group.ts';
 import { hostMethods } from './host-methods.ts';
+import type { CheckResult } from './monitoring/replication-checks.ts';
 import { storageGroupsOf } from './objects.ts';
-import type { CheckResult } from './watching/replication-checks.ts';
 
 export function hasHome(document: RegisterDocument): boolean {
   return formatLevelOf(document) >= neededLevel.organisation;

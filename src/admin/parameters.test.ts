@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseArguments } from './arguments.ts';
 import { withoutBlanks } from './parameters.ts';
-import { setMailbox } from './people/commands/set-mailbox.ts';
+import { setMailbox } from './recipients/commands/set-mailbox.ts';
 
 test('parameters: a list with semicolons: has its items apart, unless they are those of Exchange', () => {
   const read = (...words: string[]) =>

@@ -18,16 +18,16 @@ import type { AdminContext, CommandCaller } from './context.ts';
 import * as domainCommands from './domains/commands.ts';
 import * as internetCommands from './internet/commands.ts';
 import * as mailflowCommands from './mailflow/commands.ts';
+import { testReplicationHealth } from './monitoring/commands/test-replication-health.ts';
 import { nearestNames } from './nearest-names.ts';
 import { parametersOf, withoutBlanks } from './parameters.ts';
-import * as peopleCommands from './people/commands.ts';
+import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
 import { noteNamedRecipients } from './security/audited-recipients.ts';
 import * as securityCommands from './security/commands.ts';
 import * as storageCommands from './storage/commands.ts';
 import { suggestCommands } from './suggest-commands.ts';
 import { isUnanswered, withNextStep } from './unanswered.ts';
-import { testReplicationHealth } from './watching/commands/test-replication-health.ts';
 
 const MAX_NAME_CHARACTERS = 80;
 

@@ -1,6 +1,6 @@
 /**
- * What the active copy is asked about who gets into a mailbox without its password (store/people/mailbox-access.ts).
- * Commands ask, and so may a front end for somebody who has logged in.
+ * What the active copy is asked about who gets into a mailbox without its password
+ * (store/recipients/mailbox-access.ts). Commands ask, and so may a front end for somebody who has logged in.
  */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';

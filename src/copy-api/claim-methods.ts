@@ -1,4 +1,4 @@
-/** The requests by which an address is reserved in all storage groups (store/people/address-claims.ts). */
+/** The requests by which an address is reserved in all storage groups (store/recipients/address-claims.ts). */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { list, mailAddress, text } from '../base/wire/schemas.ts';

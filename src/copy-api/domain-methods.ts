@@ -1,7 +1,7 @@
 /**
  * A domain's limits hold over all storage groups, and each copy knows its own mailboxes only. So whoever wants a change
  * asks the others what they have, and sends that with the change. The copy counts its own part and decides
- * (mailbox/within-room.ts). Commands and the directory both come this way.
+ * (mailbox/handlers/domain-limit-handlers.ts). Commands and the directory both come this way.
  */
 import * as v from 'valibot';
 import { Problem } from '../base/problem.ts';

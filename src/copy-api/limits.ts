@@ -131,7 +131,7 @@ export const directoryLimits = {
   maxReportedHeaderBytes: 64 * 1024,
   /** Messages of the outbox that one question of a hub reads after a takeover. */
   maxOutgoingRead: 500,
-  /** A domain to which more messages are due has a backlog (outgoing-pace.ts). */
+  /** A domain to which more messages are due has a backlog (backlog-throttle.ts). */
   backlogMessages: 100,
   /** So many of all backlogs one question of a hub gets, for so long after other mail has left. */
   backlogAtOnce: 2,

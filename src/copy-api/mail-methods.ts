@@ -134,7 +134,7 @@ export const mailMethods = {
     answer: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many']) }),
   }),
 
-  /** Whose mailboxes are in a directory of people (store/people/identities.ts). */
+  /** Whose mailboxes are in a directory of people (store/recipients/identities.ts). */
   holders: defineMethod('address-holders', {
     ...byFrontEnds,
     level: 7,

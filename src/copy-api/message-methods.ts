@@ -48,7 +48,7 @@ export const messageMethods = {
       isEnd: v.boolean(),
     }),
   }),
-  /** mailbox/mailbox-merge.ts */
+  /** mailbox/handlers/merge-handlers.ts */
   importMessages: defineMethod('import-messages', { ...merging, question: BYTES }),
   subscribe: defineMethod('subscribe', {
     ...merging,
@@ -84,7 +84,7 @@ export const messageMethods = {
     question: v.strictObject({ address }),
     answer: v.array(v.object({ path: v.array(v.string()), text: v.string() })),
   }),
-  /** mailbox/message-export.ts */
+  /** mailbox/handlers/export-handlers.ts */
   exportMessages: defineMethod('export-messages', {
     ...byNodes,
     level: 6,

@@ -7,7 +7,7 @@ import { neededLevel } from '../base/format-levels.ts';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
 import { MOVED_FIELDS } from '../store/data/mailbox-data.ts';
-import type { MovedMailbox } from '../store/moving/moving-mailbox.ts';
+import type { MovedMailbox } from '../store/moves/moving-mailbox.ts';
 import { byCommands, byNodes } from './copy-protocol.ts';
 import { removedMailboxSchema } from './people-methods.ts';
 
@@ -53,7 +53,7 @@ const deliveries = v.strictObject({
 
 const moving = { ...byNodes, level: 6 };
 const looking = { ...byCommands, level: 7 };
-/** A page of mailbox/mailbox-moving.ts. */
+/** A page of mailbox/handlers/move-handlers.ts. */
 const takingPage = { ...moving, question: BYTES, answer: v.strictObject({ throughUid: count }) };
 
 export const movingMethods = {

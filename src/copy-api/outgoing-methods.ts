@@ -82,7 +82,7 @@ export const outgoingMethods = {
       /** For so much more. */
       room: v.pipe(count, v.maxValue(limits.maxHeldMessages)),
       roomBytes: count,
-      /** As in mailbox/outgoing-places.ts. */
+      /** As in mailbox/outbox/domain-slots.ts. */
       places: v.strictObject({ perDomain: count, slow: list(domain, limits.maxHeldMessages), maxSlow: count }),
     }),
     answer: v.strictObject({

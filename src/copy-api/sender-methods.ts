@@ -29,7 +29,7 @@ export const senderMethods = {
     question: v.strictObject({ guids: list(mailboxGuid, directoryLimits.maxAccountsAtOnce) }),
     answer: v.array(v.nullable(accountState)),
   }),
-  /** As of RecipientCount in store/people/sender-accounts.ts. `closed`: the account cannot submit mail. */
+  /** As of RecipientCount in store/recipients/sender-accounts.ts. `closed`: the account cannot submit mail. */
   count: defineMethod('count-recipients', {
     ...byHubs,
     level,

@@ -5,7 +5,7 @@
  */
 import { isProblem } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
-import type { UnboundMailbox } from '../store/people/identities.ts';
+import type { UnboundMailbox } from '../store/recipients/identities.ts';
 import { askForUnbound, changeIdentity } from './identity-questions.ts';
 import { type MailboxOfPersonParts, mailboxOfPerson } from './mailbox-of-person.ts';
 import type { PeopleDirectory } from './people-directory.ts';

@@ -1,4 +1,6 @@
-/** A front end gives an address to a person's mailbox only while it has claimed it (store/people/address-claims.ts). */
+/**
+ * A front end gives an address to a person's mailbox only while it has claimed it (store/recipients/address-claims.ts).
+ */
 import { claimMethods } from '../copy-api/claim-methods.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { tryActive } from '../copy-api/try-active.ts';

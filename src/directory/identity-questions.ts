@@ -1,10 +1,10 @@
-/** What hubs and front ends ask the active copies about whose a mailbox is (store/people/identities.ts). */
+/** What hubs and front ends ask the active copies about whose a mailbox is (store/recipients/identities.ts). */
 import { isProblem } from '../base/problem.ts';
 import { call, type QuestionOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
-import type { AddressHolder, UnboundMailbox } from '../store/people/identities.ts';
+import type { AddressHolder, UnboundMailbox } from '../store/recipients/identities.ts';
 import type { FoundMailbox } from './locator.ts';
 
 export interface FoundHolder extends AddressHolder, FoundMailbox {}

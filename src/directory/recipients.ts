@@ -65,7 +65,7 @@ export type RecipientAnswer =
 const OUTCOMES = { MailboxUnknown: 'unknown', MailboxFull: 'full', MailboxTooSmall: 'too-small' } as const;
 
 export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' | 'place'>, LimitedDomains {
-  /** The first is the main one. Looked at each time: it changes in place (host/config/adopt-hosts.ts). */
+  /** The first is the main one. Looked at each time: it changes in place (platform/config/adopt-hosts.ts). */
   readonly acceptedDomains: readonly string[];
   /** Between a name and its tag; '' where there are no tags. */
   readonly tagSeparator?: string | undefined;

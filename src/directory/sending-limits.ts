@@ -10,7 +10,7 @@ import { senderMethods } from '../copy-api/sender-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
 import { addressIn } from '../mail/transit/recipient-reference.ts';
-import type { SendingVerdict } from '../store/people/plan-account.ts';
+import type { SendingVerdict } from '../store/recipients/plan-account.ts';
 import { listedMailbox } from './locator.ts';
 
 /**

@@ -8,7 +8,7 @@ import type { MailSite } from '../mail/transit/site.ts';
 import type { Track } from '../mail/transit/tracking.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
 import type { ChangeSource } from '../store/notices/notice-text.ts';
-import type { OutgoingWork } from './outgoing-work.ts';
+import type { OutgoingWork } from './outbox/outgoing-work.ts';
 
 /** Of a mounted storage group, what mail from outside and administrators touch. */
 export type CopyStore = Pick<
@@ -50,7 +50,7 @@ export interface Served {
   readonly outgoing: () => OutgoingWork;
   /** The host that asks. */
   readonly caller: string;
-  /** Only administrators send changes, unless the request is wrapped for the owner (owner-answers.ts). */
+  /** Only administrators send changes, unless the request is wrapped for the owner (owner-handlers.ts). */
   readonly source: ChangeSource;
   readonly track: Track;
   readonly site?: MailSite | undefined;

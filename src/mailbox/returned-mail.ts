@@ -25,7 +25,7 @@ import {
 import type { MailPlace } from '../store/delivery/divergent-tail.ts';
 import type { ReturnedMessage } from '../store/mail-store.ts';
 import { committed, mailboxAt } from './committed.ts';
-import { encodeImport, folderFor, messageImport } from './mailbox-merge.ts';
+import { encodeImport, folderFor, messageImport } from './handlers/merge-handlers.ts';
 
 export interface ReturnedMailOptions {
   readonly network: Network;

@@ -5,11 +5,11 @@
  */
 import { Rpc } from '../base/wire/rpc.ts';
 import { parseAcceptorRequest } from '../cluster/votes/acceptor-message.ts';
-import { ShareAcceptor } from '../host/disk/share-acceptor.ts';
-import { IpcChannel } from '../host/network/ipc-channel.ts';
-import { endProcess } from '../host/process/end-process.ts';
-import { machineClock } from '../host/process/machine.ts';
-import type { ShareQuestion } from '../node/votes/share-votes.ts';
+import { ShareAcceptor } from '../platform/disk/share-acceptor.ts';
+import { IpcChannel } from '../platform/network/ipc-channel.ts';
+import { endProcess } from '../platform/process/end-process.ts';
+import { machineClock } from '../platform/process/machine.ts';
+import type { ShareQuestion } from '../service/register/share-votes.ts';
 
 export function runShareProcess(): void {
   const shares = new Map<string, ShareAcceptor>();

@@ -27,6 +27,10 @@ import { putTailAside, QUARANTINE, type Tail } from './divergent-tails.ts';
 import { EpochFile } from './epoch-file.ts';
 import { checkIsKnown } from './format-gate.ts';
 import { replicationLimits } from './limits.ts';
+import { openUpToDamage } from './maintenance/damaged-rest.ts';
+import { DatabaseCheckpoints } from './maintenance/database-checkpoints.ts';
+import { LackNote } from './maintenance/lack-note.ts';
+import { countUnneeded, type LogNeed } from './maintenance/log-keeping.ts';
 import { databaseAhead, databaseIsAhead, decideContinuation, type SharedEnd } from './passive/continuation.ts';
 import { PendingRecords } from './passive/pending-records.ts';
 import { ReplaySlice } from './passive/replay-slice.ts';
@@ -34,10 +38,6 @@ import { splitFrames } from './passive/split-frames.ts';
 import type { SeedSnapshot } from './seeding/seed-manifest.ts';
 import { finishSeed } from './seeding/seed-place.ts';
 import { seededSignature } from './seeding/seeded-note.ts';
-import { openUpToDamage } from './upkeep/damaged-rest.ts';
-import { DatabaseCheckpoints } from './upkeep/database-checkpoints.ts';
-import { LackNote } from './upkeep/lack-note.ts';
-import { countUnneeded, type LogNeed } from './upkeep/log-keeping.ts';
 
 type SharedOptions =
   | 'circularLogging'

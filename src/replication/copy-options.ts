@@ -13,9 +13,9 @@ import type { StorageGroup } from '../store/storage-group.ts';
 import type { ArchiveSetup } from './archive/archive-facts.ts';
 import type { CopyHosts } from './copy-hosts.ts';
 import type { CopyStorage } from './copy-storage.ts';
+import type { CopyDamage } from './maintenance/copy-repair.ts';
+import type { LogBounds } from './maintenance/log-keeping.ts';
 import type { ReturnMail } from './passive/quarantine.ts';
-import type { CopyDamage } from './upkeep/copy-repair.ts';
-import type { LogBounds } from './upkeep/log-keeping.ts';
 
 export interface CopyOptions {
   readonly host: string;

@@ -12,9 +12,9 @@ import { BACKUP_FILE } from './backup/backup-note.ts';
 import type { RestorePoint } from './backup/time-search.ts';
 import type { CopyFiles } from './copy-files.ts';
 import { EPOCH_FILE } from './epoch-file.ts';
+import { LACK_FILE } from './maintenance/lack-note.ts';
 import { setBack } from './passive/set-back.ts';
 import { SEEDED_FILE } from './seeding/seeded-note.ts';
-import { LACK_FILE } from './upkeep/lack-note.ts';
 
 /** One step of the copy after the other: the copy is not closed or reseeded beside it. */
 export type InOrder = <T>(step: () => Promise<T>) => Promise<T>;

@@ -3,8 +3,8 @@ import { epochOf } from '../base/lsn.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { CopyHistory } from './history/copy-history.ts';
+import { fileFacts } from './maintenance/log-marks.ts';
 import type { Follower } from './passive/follower.ts';
-import { fileFacts } from './upkeep/log-marks.ts';
 
 export interface CopySituation {
   readonly state: CopyView['state'];

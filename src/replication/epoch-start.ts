@@ -14,7 +14,7 @@ import { type Publisher, publishFirstHint } from './active/hints.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, Serving } from './copy-options.ts';
 import { QUARANTINE } from './divergent-tails.ts';
-import { type RepairParts, repairMoves } from './upkeep/move-repairs.ts';
+import { type RepairParts, repairMoves } from './maintenance/move-repairs.ts';
 
 /** How many positions UIDNEXT moves on for each step of a gap: more than a folder gets in one epoch. */
 const UIDS_PER_STEP = 1_000_000;

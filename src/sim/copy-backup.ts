@@ -4,7 +4,7 @@
  * the disk that was lost, and no part of it.
  */
 import type { Disk } from '../log/disk.ts';
-import { noteRestored } from '../replication/upkeep/lack-note.ts';
+import { noteRestored } from '../replication/maintenance/lack-note.ts';
 import type { SimulatedDisk } from './machine/simulated-disk.ts';
 import type { DatabaseImages } from './machine/simulated-storage.ts';
 

@@ -8,7 +8,6 @@
  */
 import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
-import { leaveAnnotations } from './annotated/leave-annotations.ts';
 import { ComingMessages } from './bodies/coming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
@@ -16,23 +15,24 @@ import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import type { ImportedFact } from './imported/imported-facts.ts';
-import { RetainedWriter } from './keeping/apply-retained.ts';
-import { SettingsWriter } from './keeping/apply-settings.ts';
-import { TimeWriter } from './keeping/apply-time.ts';
-import { migrateRights } from './keeping/granted-rights.ts';
+import { leaveAnnotations } from './legacy-rows/leave-annotations.ts';
 import type { FolderEvent } from './mail-store.ts';
+import { SettingsWriter } from './mailbox-settings/apply-settings.ts';
 import { forgetUndoneCommand, noteCommand } from './messages/apply-commands.ts';
 import { FolderWriter } from './messages/apply-folders.ts';
 import { MessageWriter } from './messages/apply-messages.ts';
-import { MovingWriter } from './moving/apply-moving.ts';
-import type { MovingFact } from './moving/moving-facts.ts';
+import { MovingWriter } from './moves/apply-moving.ts';
+import type { MovingFact } from './moves/moving-facts.ts';
 import { OutgoingWriter } from './outbox/apply-outgoing.ts';
 import type { OutgoingFact } from './outbox/outgoing-facts.ts';
-import type { AccessFact } from './people/access-facts.ts';
-import { PeopleWriter } from './people/apply-people.ts';
-import type { PeopleFact } from './people/people-facts.ts';
-import { isAboutPeople } from './people/people-notes.ts';
 import type { Queries } from './queries.ts';
+import type { AccessFact } from './recipients/access-facts.ts';
+import { PeopleWriter } from './recipients/apply-people.ts';
+import type { PeopleFact } from './recipients/people-facts.ts';
+import { isAboutPeople } from './recipients/people-notes.ts';
+import { RetainedWriter } from './retention/apply-retained.ts';
+import { TimeWriter } from './retention/apply-time.ts';
+import { migrateRights } from './sharing/granted-rights.ts';
 
 export interface StoredRecord {
   readonly lsn: number;

@@ -2,12 +2,12 @@
 import { present as mustBe } from '../base/assert.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { ChangePort } from './database/change-port.ts';
-import { inheritedRights } from './keeping/folder-rights.ts';
-import { planFirstRemoval } from './keeping/plan-keeping.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
+import { planFirstRemoval } from './mailbox-settings/plan-keeping.ts';
 import { knownAnswer, noteOf, type Once, refuseDone } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
 import { folderNamed, type Present, planDelete, planFolder, planRename } from './messages/plan-folders.ts';
+import { inheritedRights } from './sharing/folder-rights.ts';
 
 interface Named {
   readonly mailboxId: number;

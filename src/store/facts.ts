@@ -15,15 +15,15 @@ import { pieceKinds } from './bodies/piece-facts.ts';
 import { type FactsOf, guid, id, type Kind, optionalString, uidOrZero } from './database/fact-fields.ts';
 import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
 import { importedKinds } from './imported/imported-facts.ts';
-import { keepingKinds } from './keeping/keeping-facts.ts';
+import { keepingKinds } from './mailbox-settings/keeping-facts.ts';
 import { type AppendCommand, appendedByCommand, appendedWithoutCommand } from './messages/append-facts.ts';
 import { commandKinds } from './messages/command-facts.ts';
 import { messageKinds, newFolder } from './messages/message-facts.ts';
-import { movingKinds } from './moving/moving-facts.ts';
+import { movingKinds } from './moves/moving-facts.ts';
 import { outgoingKinds } from './outbox/outgoing-facts.ts';
-import { accessKinds } from './people/access-facts.ts';
-import { accountKinds } from './people/account-facts.ts';
-import { peopleKinds } from './people/people-facts.ts';
+import { accessKinds } from './recipients/access-facts.ts';
+import { accountKinds } from './recipients/account-facts.ts';
+import { peopleKinds } from './recipients/people-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
 
 const kinds = {

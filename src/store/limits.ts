@@ -97,7 +97,7 @@ export const MAX_GROUP_PEOPLE = 10_000;
 export const EARLIER_DELIVERY_INBOXES = 2_000;
 export const EARLIER_GROUP_PEOPLE = 1_000;
 
-/** A claim of an address (people/address-claims.ts) that nobody releases ends after this time. */
+/** A claim of an address (recipients/address-claims.ts) that nobody releases ends after this time. */
 export const ADDRESS_CLAIM_MS = 2 * 60_000;
 export const MAX_ADDRESS_CLAIMS = 100_000;
 /** Users who have full access to one mailbox. */

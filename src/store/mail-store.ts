@@ -25,11 +25,11 @@ import type { FolderChanges } from './messages/folder-changes.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
 import type { StoredMessages } from './messages/stored-messages.ts';
 import type { ToldMessages } from './messages/told-messages.ts';
-import type { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
-import type { DepartingMailboxes } from './moving/departing-mailboxes.ts';
+import type { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
+import type { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
 import type { Outbox } from './outbox/outbox.ts';
-import type { People } from './people/people.ts';
+import type { People } from './recipients/people.ts';
 import type { Scripts } from './rules/scripts.ts';
 
 export interface Mailbox {

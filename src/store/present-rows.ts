@@ -1,13 +1,14 @@
 /** Where a database has its people, its commands and the states of its outbox: that depends on its schema. */
-import { AnnotatedCommands } from './annotated/annotated-commands.ts';
-import { AnnotatedOutgoing } from './annotated/annotated-outgoing.ts';
-import { AnnotatedPeople } from './annotated/annotated-people.ts';
+
 import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
+import { AnnotatedCommands } from './legacy-rows/annotated-commands.ts';
+import { AnnotatedOutgoing } from './legacy-rows/annotated-outgoing.ts';
+import { AnnotatedPeople } from './legacy-rows/annotated-people.ts';
 import { type CommandRows, CommandTable } from './messages/command-rows.ts';
 import { type OutgoingRows, OutgoingTable } from './outbox/outgoing-rows.ts';
-import type { PeopleRows } from './people/people-rows.ts';
-import { PeopleTables } from './people/people-tables.ts';
+import type { PeopleRows } from './recipients/people-rows.ts';
+import { PeopleTables } from './recipients/people-tables.ts';
 
 export interface PresentRows {
   readonly people: PeopleRows;

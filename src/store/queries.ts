@@ -15,19 +15,19 @@ import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
 import { ImportedRows } from './imported/imported-rows.ts';
-import { SettingRows } from './keeping/setting-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
+import { SettingRows } from './mailbox-settings/setting-rows.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
 import { IdentityTable } from './messages/identity-table.ts';
 import { SaveDates } from './messages/save-dates.ts';
-import { AccessRows } from './people/access-rows.ts';
-import { AccountRows } from './people/account-rows.ts';
-import { AddressChanges } from './people/address-changes.ts';
-import { IdentityRows } from './people/identity-rows.ts';
-import { inUse, isRemoved, MailboxRows, mailboxOf } from './people/mailbox-rows.ts';
-import type { RemovedMailbox } from './people/people.ts';
-import { SentCounts } from './people/sent-counts.ts';
 import { type PresentRows, presentRows } from './present-rows.ts';
+import { AccessRows } from './recipients/access-rows.ts';
+import { AccountRows } from './recipients/account-rows.ts';
+import { AddressChanges } from './recipients/address-changes.ts';
+import { IdentityRows } from './recipients/identity-rows.ts';
+import { inUse, isRemoved, MailboxRows, mailboxOf } from './recipients/mailbox-rows.ts';
+import type { RemovedMailbox } from './recipients/people.ts';
+import { SentCounts } from './recipients/sent-counts.ts';
 import { RuleRows } from './rules/rule-rows.ts';
 
 const MAILBOX = wholeRow('mailbox');
@@ -135,7 +135,7 @@ export class Queries {
     return this.#presentRows().outgoing;
   }
 
-  /** In one turn: not for a copy that serves (people/all-mailboxes.ts). */
+  /** In one turn: not for a copy that serves (recipients/all-mailboxes.ts). */
   mailboxes(): Mailbox[] {
     return inUse(this.#rows.all('mailbox', this.#sql.mailboxes));
   }

@@ -35,9 +35,6 @@ import { capacityFor } from './fact-capacity.ts';
 import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderAnswer, TextQuestion } from './index/content-index.ts';
-import { StoredDeletedItems } from './keeping/deleted-items.ts';
-import { KeepingQueries } from './keeping/keeping-queries.ts';
-import { StoredSettings } from './keeping/mailbox-settings.ts';
 import { MAX_TEXT_QUESTIONS, PIECE_SIZES } from './limits.ts';
 import type {
   AppendResult,
@@ -59,6 +56,8 @@ import type {
   SpecialUse,
 } from './mail-store.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
+import { KeepingQueries } from './mailbox-settings/keeping-queries.ts';
+import { StoredSettings } from './mailbox-settings/mailbox-settings.ts';
 import { appendMessages } from './messages/appended-messages.ts';
 import { changeFlags } from './messages/changed-flags.ts';
 import type { CommandAnswer } from './messages/command-facts.ts';
@@ -80,14 +79,15 @@ import {
 } from './messages/plan-folders.ts';
 import { StoredMessages } from './messages/stored-messages.ts';
 import { ToldMessages } from './messages/told-messages.ts';
-import { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
-import { DepartingMailboxes } from './moving/departing-mailboxes.ts';
+import { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
+import { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
 import { withNotice } from './notices/plan-notice.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
-import { refuseExpected } from './people/address-claims.ts';
-import { type People, StoredPeople } from './people/people.ts';
 import { Queries } from './queries.ts';
+import { refuseExpected } from './recipients/address-claims.ts';
+import { type People, StoredPeople } from './recipients/people.ts';
+import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
 
 export interface StorageGroupOptions {

@@ -2,10 +2,10 @@
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { Problem } from '../base/problem.ts';
-import { withCurrentCredentials } from '../host/archive/credentials.ts';
-import { readKeyFile } from '../host/archive/key-file.ts';
-import { type ArchiveAccess, openForDrill, openForRestore } from '../host/archive/open-archive.ts';
-import type { StoreAddress } from '../host/archive/open-store.ts';
+import { withCurrentCredentials } from '../platform/archive/credentials.ts';
+import { readKeyFile } from '../platform/archive/key-file.ts';
+import { type ArchiveAccess, openForDrill, openForRestore } from '../platform/archive/open-archive.ts';
+import type { StoreAddress } from '../platform/archive/open-store.ts';
 import type { Archive } from '../replication/archive/archive.ts';
 import {
   chooseHistory,

@@ -5,7 +5,7 @@ import { moveMailbox } from '../directory/testing/login-world.ts';
 import { withActive, withScript } from '../mail/sieve/script-set.ts';
 import { REQUIRE_ALL } from '../mail/sieve/testing/made-scripts.ts';
 import { encodeTrace } from '../mail/transit/delivery-trace.ts';
-import { holdQueue } from '../mailbox/outgoing-queues.ts';
+import { holdQueue } from '../mailbox/outbox/outgoing-queues.ts';
 import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
 import { makeMailbox } from '../store/testing/store-world.ts';
 import { ANNA, BO, CARLA, FIRST, SECOND, TwoStorageGroups } from './testing/two-storage-groups.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { hostFiles } from '../../src/host/config/cluster-files.ts';
+import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 import {
   ALL_ROLES,

@@ -12,7 +12,7 @@ import { commandsFor } from '../../src/admin/confinement/confinement.ts';
 import { parametersOf } from '../../src/admin/parameters.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { DnsServer } from '../../src/host/peers/mailauth/testing/dns-server.ts';
+import { DnsServer } from '../../src/integrations/mailauth/testing/dns-server.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 import { barriers, openBrowser } from '../support/console-page.ts';

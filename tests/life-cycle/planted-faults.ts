@@ -10,7 +10,7 @@ import { movingMethods } from '../../src/copy-api/moving-methods.ts';
 import { peopleMethods } from '../../src/copy-api/people-methods.ts';
 import { RecipientDirectory } from '../../src/directory/recipients.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
-import { PeopleTables } from '../../src/store/people/people-tables.ts';
+import { PeopleTables } from '../../src/store/recipients/people-tables.ts';
 import type { Mismatch } from './scene.ts';
 import { type Failure, type Plant, runSeed } from './sequence.ts';
 import { Cluster } from './world/cluster.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadConfig } from '../../src/host/config/config.ts';
+import { loadConfig } from '../../src/platform/config/config.ts';
 import { compileC } from '../support/compile-c.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';

@@ -13,7 +13,7 @@ import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { hostFiles } from '../../src/host/config/cluster-files.ts';
+import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import { barriers, openBrowser, withPageText } from '../support/console-page.ts';
 import { Demo, HUB, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { Joining } from '../support/joining.ts';

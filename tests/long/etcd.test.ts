@@ -10,7 +10,7 @@ import { parametersOf } from '../../src/admin/cluster/etcd.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { EtcdVote } from '../../src/cluster/etcd/etcd-vote.ts';
 import { NO_BALLOT } from '../../src/cluster/votes/acceptor.ts';
-import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
+import { EtcdGateway } from '../../src/integrations/etcd/etcd-gateway.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 import { Load } from '../support/load.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { hostFiles } from '../../src/host/config/cluster-files.ts';
+import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import type { Joining } from '../support/joining.ts';
 import {
   ALL_ROLES,

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { AUTHORITY_BYTES, parseJoinToken, printJoinToken } from '../../src/cluster/joining/join-token.ts';
+import { AUTHORITY_BYTES, parseJoinToken, printJoinToken } from '../../src/cluster/join/join-token.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { Joining } from '../support/joining.ts';
 import { runHoldfast } from '../support/program.ts';

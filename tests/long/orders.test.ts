@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { hostFiles } from '../../src/host/config/cluster-files.ts';
+import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 

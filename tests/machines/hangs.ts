@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { threadsOf } from '../../src/host/process/thread-effort.ts';
+import { threadsOf } from '../../src/platform/process/thread-effort.ts';
 import { compileC } from '../support/compile-c.ts';
 import { freezeDisk } from '../support/own-disk.ts';
 import { processOf, type Role, stopProcess } from '../support/role-processes.ts';

@@ -1,7 +1,7 @@
 /**
- * Two nodes and a third machine with cables of their own, made by a plan as docs/guide/cluster-plan.md has it, and a client on a
- * fourth one that sends and reads all the time. The nodes have a second network between them. Where they share storage,
- * the third machine has the files, and each node mounts them when it starts.
+ * Two nodes and a third machine with cables of their own, made by a plan as docs/guide/cluster-plan.md has it, and a
+ * client on a fourth one that sends and reads all the time. The nodes have a second network between them. Where they
+ * share storage, the third machine has the files, and each node mounts them when it starts.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * docs/guide/setup.md, line by line: three empty machines below systemd get Debian's package, and end as the mail server of a
- * domain that the outside world trusts. A line is typed on the machine of its prompt, and must print what the page
- * shows. Only dpkg stands for apt, and Pebble for Let's Encrypt.
+ * docs/guide/setup.md, line by line: three empty machines below systemd get Debian's package, and end as the mail
+ * server of a domain that the outside world trusts. A line is typed on the machine of its prompt, and must print what
+ * the page shows. Only dpkg stands for apt, and Pebble for Let's Encrypt.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { peopleWorld } from '../../src/directory/testing/people-world.ts';
-import { LdapPeople } from '../../src/host/peers/ldap/ldap-people.ts';
-import { ldapLimits } from '../../src/host/peers/ldap/limits.ts';
-import { machineClock } from '../../src/host/process/machine.ts';
+import { LdapPeople } from '../../src/integrations/ldap/ldap-people.ts';
+import { ldapLimits } from '../../src/integrations/ldap/limits.ts';
+import { machineClock } from '../../src/platform/process/machine.ts';
 import {
   DOMAIN_PASSWORD,
   DomainController,

@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import type { CheckPicture, ClusterPicture, CopyPicture } from '../../src/admin/monitoring/cluster-picture.ts';
+import { headlineOf } from '../../src/admin/monitoring/headline.ts';
+import { troublesOf } from '../../src/admin/monitoring/troubles.ts';
 import { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
-import type { CheckPicture, ClusterPicture, CopyPicture } from '../../src/admin/watching/cluster-picture.ts';
-import { headlineOf } from '../../src/admin/watching/headline.ts';
-import { troublesOf } from '../../src/admin/watching/troubles.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { barriers, openBrowser, serveConsole, TOKEN } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';

@@ -10,7 +10,7 @@ import { silentLogger } from '../../src/base/logger.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { addSecurityKey } from '../../src/cluster/register/administrators.ts';
 import { hashPassword, verifyPassword } from '../../src/directory/login/password-hash.ts';
-import { machineClock, machineRandom } from '../../src/host/process/machine.ts';
+import { machineClock, machineRandom } from '../../src/platform/process/machine.ts';
 import { AdministratorLogins } from '../../src/web/server/administrator-logins.ts';
 import { SecurityKeys } from '../../src/web/server/security-keys.ts';
 import { barriers, openBrowser, serveConsole, TOKEN } from '../support/console-page.ts';

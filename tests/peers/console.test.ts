@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 import type { CopyReport } from '../../src/admin/context.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { createAuthority } from '../../src/host/certificates/certificates.ts';
+import { createAuthority } from '../../src/platform/certificates/certificates.ts';
 import { barriers, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';

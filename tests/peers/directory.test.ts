@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { PeopleSettings } from '../../src/copy-api/settings-methods.ts';
-import { LdapPeople } from '../../src/host/peers/ldap/ldap-people.ts';
-import { machineClock } from '../../src/host/process/machine.ts';
+import { LdapPeople } from '../../src/integrations/ldap/ldap-people.ts';
+import { machineClock } from '../../src/platform/process/machine.ts';
 import { BASE_DN, baseEntries, DirectoryServer, personEntry, READER } from '../support/directory-server.ts';
 import { skipWithout } from '../support/skip-without.ts';
 

@@ -11,9 +11,9 @@ import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import type { Etcd, EtcdSettings, Transaction } from '../../src/cluster/etcd/etcd.ts';
 import { judgeEtcdSpace } from '../../src/cluster/etcd/etcd-space.ts';
 import { transact, WatchRecord } from '../../src/cluster/testing/etcd.port-suite.ts';
-import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
-import { EtcdSurveyor } from '../../src/host/peers/etcd/survey-etcd.ts';
-import { etcdWarnings } from '../../src/node/votes/etcd-warnings.ts';
+import { EtcdGateway } from '../../src/integrations/etcd/etcd-gateway.ts';
+import { EtcdSurveyor } from '../../src/integrations/etcd/survey-etcd.ts';
+import { etcdWarnings } from '../../src/service/register/etcd-warnings.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 import { waitFor } from '../support/wait.ts';
 

@@ -1,7 +1,7 @@
 /** The rules of the port to etcd, on a real member with a client certificate and a login. */
 import { after } from 'node:test';
 import { type EtcdWorld, etcdPortSuite } from '../../src/cluster/testing/etcd.port-suite.ts';
-import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
+import { EtcdGateway } from '../../src/integrations/etcd/etcd-gateway.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 
 const ends: (() => Promise<void>)[] = [];

@@ -2,8 +2,8 @@
 import { after } from 'node:test';
 import { etcdRegisterWorld } from '../../src/cluster/testing/etcd-register-world.ts';
 import { registerPortSuite } from '../../src/cluster/testing/register.port-suite.ts';
-import { EtcdGateway } from '../../src/host/peers/etcd/etcd-gateway.ts';
-import { machineClock } from '../../src/host/process/machine.ts';
+import { EtcdGateway } from '../../src/integrations/etcd/etcd-gateway.ts';
+import { machineClock } from '../../src/platform/process/machine.ts';
 import { EtcdCluster, withoutEtcd } from '../support/etcd.ts';
 
 const cluster = withoutEtcd ? undefined : await EtcdCluster.start({ after }, { hasLogin: true });

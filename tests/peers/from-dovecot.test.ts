@@ -1,6 +1,6 @@
 /**
- * docs/guide/migration-from-dovecot.md as typed, against a real Dovecot with hashed passwords and rules. mbsync and fetchmail sync with
- * Dovecot, and then continue with the cluster as if nothing had happened.
+ * docs/guide/migration-from-dovecot.md as typed, against a real Dovecot with hashed passwords and rules. mbsync and
+ * fetchmail sync with Dovecot, and then continue with the cluster as if nothing had happened.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -14,8 +14,8 @@ import { isProblem } from '../../src/base/problem.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { acceptorPortSuite } from '../../src/cluster/testing/acceptor.port-suite.ts';
 import { NO_BALLOT } from '../../src/cluster/votes/acceptor.ts';
-import { lockFolder } from '../../src/host/disk/folder-lock.ts';
-import { ShareAcceptor } from '../../src/host/disk/share-acceptor.ts';
+import { lockFolder } from '../../src/platform/disk/folder-lock.ts';
+import { ShareAcceptor } from '../../src/platform/disk/share-acceptor.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { cannotMount, SshfsMounts } from './sshfs-mounts.ts';
 
@@ -152,10 +152,10 @@ test('network share: its server hangs: the host that asks it ends at once, and l
   t.after(() => rmSync(folder, { recursive: true }));
   t.after(mounts.hangs());
   const program = `
-    const { lockFolder } = await import(${source('host/disk/folder-lock.ts')});
-    const { ShareVotes } = await import(${source('node/votes/share-votes.ts')});
-    const { endProcess } = await import(${source('host/process/end-process.ts')});
-    const { machineClock: clock } = await import(${source('host/process/machine.ts')});
+    const { lockFolder } = await import(${source('platform/disk/folder-lock.ts')});
+    const { ShareVotes } = await import(${source('service/register/share-votes.ts')});
+    const { endProcess } = await import(${source('platform/process/end-process.ts')});
+    const { machineClock: clock } = await import(${source('platform/process/machine.ts')});
     const { silentLogger: logger } = await import(${source('base/logger.ts')});
     lockFolder(${JSON.stringify(folder)});
     const question = { name: 'share', clusterId: 'c', path: ${JSON.stringify(path)}, request: { kind: 'peek', identity: { clusterId: 'c', incarnation: 1 } } };
@@ -198,8 +198,8 @@ test("network share: a second copy there: refused, for it is another machine's d
   t.after(() => rmSync(root, { recursive: true }));
   const name = freshShare();
   const said = await printedBy(`
-    const { prepareCopyPlace } = await import(${source('node/copy/copy-place.ts')});
-    const { configurationsOf } = await import(${source('node/forming/cluster-specification.ts')});
+    const { prepareCopyPlace } = await import(${source('processes/copy/copy-place.ts')});
+    const { configurationsOf } = await import(${source('service/formation/cluster-specification.ts')});
     const { demoSpecification } = await import(${source('tools/demo/specification.ts')});
     const [config] = configurationsOf(${JSON.stringify(root)}, demoSpecification(13_000, { mode: 'sync' }), '');
     const order = { storageGroup: 'First', copy: 'mbx01-node1:local', folder: ${JSON.stringify(join(here, name))} };
@@ -215,8 +215,8 @@ test("network share: a second copy there: refused, for it is another machine's d
 test('network share: locks of one mount are not seen by the other: it is said to forget them', { skip }, async () => {
   const name = freshShare();
   const held = await printedBy(`
-    const { StorageLocks } = await import(${source('node/copy/storage-lock.ts')});
-    const { machineClock } = await import(${source('host/process/machine.ts')});
+    const { StorageLocks } = await import(${source('processes/copy/storage-lock.ts')});
+    const { machineClock } = await import(${source('platform/process/machine.ts')});
     const [one, other] = [new StorageLocks(machineClock), new StorageLocks(machineClock)];
     const [here, there] = ${JSON.stringify([join(here, name), join(there, name)])};
     const answers = [

@@ -1,6 +1,6 @@
 /**
- * Our interpreter beside Pigeonhole's `sieve-test`, on the same scripts and the same real mail. docs/guide/mail-rules.md lists
- * where the two differ on purpose; the scripts avoid those.
+ * Our interpreter beside Pigeonhole's `sieve-test`, on the same scripts and the same real mail.
+ * docs/guide/mail-rules.md lists where the two differ on purpose; the scripts avoid those.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -9,7 +9,7 @@ import { after, before, test } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { RawClient } from '../../src/base/testing/raw-client.ts';
-import { identityFolders, readIdentity, writeIdentity } from '../../src/host/certificates/identity.ts';
+import { identityFolders, readIdentity, writeIdentity } from '../../src/platform/certificates/identity.ts';
 import { SERVER_ADDRESS, SERVER_NAME } from '../../src/tools/demo/specification.ts';
 import { Demo, HUB, NODES } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';

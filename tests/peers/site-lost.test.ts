@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadConfig } from '../../src/host/config/config.ts';
+import { loadConfig } from '../../src/platform/config/config.ts';
 import { codeLines } from '../support/documents.ts';
 import { endDemo } from '../support/end-demo.ts';
 import { freePortBase } from '../support/free-ports.ts';

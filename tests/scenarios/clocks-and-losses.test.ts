@@ -1,5 +1,6 @@
 /**
- * The fault catalogue of docs/internals/invariants.md: N18, clocks; N25, a takeover that loses records under the clients' eyes.
+ * The fault catalogue of docs/internals/invariants.md: N18, clocks; N25, a takeover that loses records under the
+ * clients' eyes.
  */
 
 import assert from 'node:assert/strict';

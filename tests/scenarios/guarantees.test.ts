@@ -1,5 +1,6 @@
 /**
- * What docs/guide/guarantees.md says, sentence by sentence: the sentences that are the same in every mode, and those of sync.
+ * What docs/guide/guarantees.md says, sentence by sentence: the sentences that are the same in every mode, and those of
+ * sync.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

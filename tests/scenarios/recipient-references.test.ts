@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { storageGroupsOf } from '../../src/admin/objects.ts';
-import { migrateReferences } from '../../src/admin/people/reference-migration.ts';
+import { migrateReferences } from '../../src/admin/recipients/reference-migration.ts';
 import { GROUP as FIRST } from '../../src/admin/testing/fake-cluster.ts';
 import { sleep } from '../../src/base/clock.ts';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
-import { ReferenceKeeper } from '../../src/node/organisation/reference-keeper.ts';
+import { ReferenceKeeper } from '../../src/service/organisation/reference-keeper.ts';
 import { redeliveryLimits } from '../../src/transport/limits.ts';
 import { subjectOf } from '../life-cycle/checks.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';

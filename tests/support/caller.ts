@@ -9,11 +9,11 @@ import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import type { Channel } from '../../src/base/wire/network.ts';
 import { Rpc } from '../../src/base/wire/rpc.ts';
 import { encodeHello } from '../../src/copy-api/copy-protocol.ts';
-import { identityFolders, readIdentity } from '../../src/host/certificates/identity.ts';
-import { loadConfig } from '../../src/host/config/config.ts';
-import { locateEndpoint } from '../../src/host/network/endpoints.ts';
-import { TlsNetwork } from '../../src/host/network/tls-network.ts';
-import { machineClock } from '../../src/host/process/machine.ts';
+import { identityFolders, readIdentity } from '../../src/platform/certificates/identity.ts';
+import { loadConfig } from '../../src/platform/config/config.ts';
+import { locateEndpoint } from '../../src/platform/network/endpoints.ts';
+import { TlsNetwork } from '../../src/platform/network/tls-network.ts';
+import { machineClock } from '../../src/platform/process/machine.ts';
 
 export class Caller {
   readonly #network: TlsNetwork;

@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAuthority, issueCertificate } from '../../src/host/certificates/certificates.ts';
+import { createAuthority, issueCertificate } from '../../src/platform/certificates/certificates.ts';
 import { freePort } from './free-ports.ts';
 import { runProgram } from './program.ts';
 import { waitFor } from './wait.ts';

@@ -12,7 +12,7 @@ import {
   memberEnvironment,
   membershipWords,
   memberWords,
-} from '../../src/host/peers/etcd/member-command.ts';
+} from '../../src/integrations/etcd/member-command.ts';
 import { Daemon, LOOPBACK, type Owner } from './daemon.ts';
 import { freeLowPorts } from './free-ports.ts';
 import { NetworkProxy } from './network-proxy.ts';

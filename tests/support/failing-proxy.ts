@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
-import { createAuthority, issueCertificate } from '../../src/host/certificates/certificates.ts';
-import { listenOnLoopback, tunnelProxy } from '../../src/host/http-client/testing/tunnel-proxy.ts';
+import { createAuthority, issueCertificate } from '../../src/platform/certificates/certificates.ts';
+import { listenOnLoopback, tunnelProxy } from '../../src/platform/http-client/testing/tunnel-proxy.ts';
 
 /** No resolver knows it, so only the CONNECT proxy leads there. */
 const NAME = 's3.example.test';

@@ -1,6 +1,6 @@
 /** Ports that nobody listens on, and that every client may connect to. */
 import { createServer } from 'node:net';
-import { configurationsOf, HIGHEST_PORT_OFFSET } from '../../src/node/forming/cluster-specification.ts';
+import { configurationsOf, HIGHEST_PORT_OFFSET } from '../../src/service/formation/cluster-specification.ts';
 import { etcdPortFrom, etcdPorts } from '../../src/tools/demo/demo-etcd.ts';
 import { portsOf, withAllPorts } from '../../src/tools/demo/ports.ts';
 import { demoSpecification } from '../../src/tools/demo/specification.ts';

@@ -1,4 +1,7 @@
-/** Debian's Roundcube on PHP's own web server, with the configuration of docs/guide/roundcube.md and a database of its own. */
+/**
+ * Debian's Roundcube on PHP's own web server, with the configuration of docs/guide/roundcube.md and a database of its
+ * own.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DnsServer } from '../../src/host/peers/mailauth/testing/dns-server.ts';
+import { DnsServer } from '../../src/integrations/mailauth/testing/dns-server.ts';
 import { freePort } from './free-ports.ts';
 import { waitFor } from './wait.ts';
 

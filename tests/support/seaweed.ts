@@ -2,9 +2,9 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { programPath } from '../../scripts/peers.ts';
-import { openStore, type StoreAddress } from '../../src/host/archive/open-store.ts';
-import { S3Bucket } from '../../src/host/archive/s3-bucket.ts';
-import { machineClock } from '../../src/host/process/machine.ts';
+import { openStore, type StoreAddress } from '../../src/platform/archive/open-store.ts';
+import { S3Bucket } from '../../src/platform/archive/s3-bucket.ts';
+import { machineClock } from '../../src/platform/process/machine.ts';
 import { Daemon, LOOPBACK, type Owner } from './daemon.ts';
 import { freePort } from './free-ports.ts';
 import { waitFor } from './wait.ts';

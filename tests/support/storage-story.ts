@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isProblem } from '../../src/base/problem.ts';
-import { openBackupFolder } from '../../src/host/disk/backup-folder.ts';
-import { machineClock } from '../../src/host/process/machine.ts';
+import { openBackupFolder } from '../../src/platform/disk/backup-folder.ts';
+import { machineClock } from '../../src/platform/process/machine.ts';
 import { StorageUnderTest } from './storage-under-test.ts';
 
 export interface Promises {

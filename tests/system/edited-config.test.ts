@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
-import { hostFiles } from '../../src/host/config/cluster-files.ts';
-import { loadConfig } from '../../src/host/config/config.ts';
+import { hostFiles } from '../../src/platform/config/cluster-files.ts';
+import { loadConfig } from '../../src/platform/config/config.ts';
 import { Demo, HUB, NODES } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 

@@ -23,7 +23,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { parse, stringify } from 'yaml';
-import { keyOfCertificate } from '../../src/host/certificates/identity.ts';
+import { keyOfCertificate } from '../../src/platform/certificates/identity.ts';
 import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { endDemo, hostGroups } from '../support/end-demo.ts';
 import { freePortBase } from '../support/free-ports.ts';

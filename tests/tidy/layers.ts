@@ -75,7 +75,7 @@ export function parseLayerTable(architecture: string): LayerRule[] {
 
 /** `src/log/record.ts` is of `log`, `src/main.ts` of `main`. A few folders further down are layers of their own. */
 export function layerOf(path: string): string {
-  return /^src\/(web\/[\w-]+|host\/peers|[\w-]+)/.exec(path)?.[1] ?? '';
+  return /^src\/(web\/[\w-]+|[\w-]+)/.exec(path)?.[1] ?? '';
 }
 
 function isTypeOnly(node: SyntaxNode): boolean {
@@ -110,7 +110,7 @@ export function importsOf(file: SourceFile): Import[] {
   return imports;
 }
 
-const wiredLayers = new Set(['host/peers', 'transfer', 'web/server', 'node', 'tools']);
+const wiredLayers = new Set(['integrations', 'transfer', 'web/server', 'processes', 'service', 'tools']);
 
 function importViolation(file: SourceFile, rule: LayerRule, item: Import): string | undefined {
   if (!item.specifier.startsWith('.')) return undefined;

@@ -1,5 +1,5 @@
 /**
- * Every file that can open a TLS connection uses the trust store (host/certificates/trusted-authorities.ts), or is
+ * Every file that can open a TLS connection uses the trust store (platform/certificates/trusted-authorities.ts), or is
  * listed.
  */
 import assert from 'node:assert/strict';
@@ -18,11 +18,11 @@ const STORE =
 const FETCH = /(await|return|void|[=>(,]|globalThis\.)\s*fetch\(/;
 
 const EXEMPT: Readonly<Record<string, string>> = {
-  'src/host/network/tls-network.ts': "it trusts the cluster's authority alone",
-  'src/tools/forming/ask-cluster.ts': 'it trusts the authority that the token names',
-  'src/host/network/probe-port.ts': 'its caller passes the store, if the certificate matters',
-  'src/host/peers/etcd/member-connections.ts': 'its context comes from credential-files.ts',
-  'src/node/drill/failover-drill.ts': "it connects to the cluster's own ports",
+  'src/platform/network/tls-network.ts': "it trusts the cluster's authority alone",
+  'src/tools/setup/ask-cluster.ts': 'it trusts the authority that the token names',
+  'src/platform/network/probe-port.ts': 'its caller passes the store, if the certificate matters',
+  'src/integrations/etcd/member-connections.ts': 'its context comes from credential-files.ts',
+  'src/service/failover-test/failover-drill.ts': "it connects to the cluster's own ports",
   'src/tools/demo/send-mail.ts': "it connects to the demo's own ports",
 };
 

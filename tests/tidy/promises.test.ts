@@ -1,6 +1,6 @@
 /**
- * Every sentence of docs/guide/guarantees.md that promises something is shown by a test: this is the table. A sentence that
- * is new, or begins otherwise, has no story until it is written down here.
+ * Every sentence of docs/guide/guarantees.md that promises something is shown by a test: this is the table. A sentence
+ * that is new, or begins otherwise, has no story until it is written down here.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ const DECISIONS = 'tests/scenarios/decisions.test.ts';
 const DELIVERY = 'src/transport/queue/delivery-story.test.ts';
 const SHADOW = 'src/transport/queue/shadow-story.test.ts';
 const DUMPSTERS = 'src/transport/queue/dumpster-story.test.ts';
-const HOST_CHECKS = 'src/admin/watching/commands/host-conditions.test.ts';
+const HOST_CHECKS = 'src/admin/monitoring/commands/host-conditions.test.ts';
 const FORCE = 'src/admin/cluster/commands/decisions.test.ts';
 const RULES = 'src/store/rules/rules.test.ts';
 const ARCHIVE = 'tests/scenarios/archive.test.ts';
@@ -31,7 +31,7 @@ const REAL_ETCD = 'tests/long/etcd.test.ts';
 const FORCED = 'tests/scenarios/forced-quorum.test.ts';
 const REAL_FORCED = 'tests/long/forced-quorum.test.ts';
 const REVERTED_VOTES = 'tests/scenarios/rolled-back-votes.test.ts';
-const ACCEPTORS = 'src/node/votes/acceptor-set.test.ts';
+const ACCEPTORS = 'src/service/register/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
 const table: readonly [sentence: string, file: string, story: string][] = [
@@ -77,7 +77,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'tests/system/front-ends.test.ts',
     'open front ends: a storage group, a domain and settings come:',
   ],
-  ['A hub rejects an address as', 'src/node/roles/hub-queues.test.ts', 'hub queues: nobody can say which'],
+  ['A hub rejects an address as', 'src/processes/hub/hub-queues.test.ts', 'hub queues: nobody can say which'],
   ['Nor does it reject a domain', 'tests/system/front-ends.test.ts', 'open front ends: their host has not heard of'],
   ['Clients see only', GUARANTEES, 'guarantee: Clients see only committed data:'],
   ['A read waits', GUARANTEES, 'guarantee: Clients see only committed data:'],
@@ -116,8 +116,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'tests/crash/settings-states.test.ts',
     'crash: limits, deleted items, retention, rights and metadata:',
   ],
-  ['A 250 for outgoing', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: one delivered, one refused:'],
-  ['A message is kept until', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: one delivered,'],
+  [
+    'A 250 for outgoing',
+    'src/mailbox/handlers/outbox-handlers.test.ts',
+    'outgoing service: one delivered, one refused:',
+  ],
+  ['A message is kept until', 'src/mailbox/handlers/outbox-handlers.test.ts', 'outgoing service: one delivered,'],
   ['This holds across every failover', 'tests/system/shared-failover.test.ts', 'outgoing: killed between DATA'],
   ['It is sent once', 'tests/system/shared-failover.test.ts', 'outgoing: killed between DATA'],
   [
@@ -126,7 +130,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'smtp sender: a server that cannot be reached',
   ],
   ['No two hubs send', 'tests/scenarios/outgoing.test.ts', 'outgoing mail: the nodes in a storm'],
-  ['Messages that a failed hub', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: two hubs:'],
+  ['Messages that a failed hub', 'src/mailbox/handlers/outbox-handlers.test.ts', 'outgoing service: two hubs:'],
   ['Nothing is sent until', 'tests/system/shared-failover.test.ts', 'outgoing: killed between DATA'],
   ['Unauthenticated clients', 'src/transport/way-out.test.ts', 'submission: other domains:'],
   ['Mail bounces after two days', 'src/mail/transit/outgoing.test.ts', 'outgoing: a clock jumps ahead'],
@@ -147,7 +151,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ],
   ['They also show how many changes', GUARANTEES, 'guarantee: degraded: how many changes'],
   ['A returning copy', ABSENCE, 'a copy is away for many log files'],
-  ['The log that it missed', 'src/replication/upkeep/log-keeping.test.ts', 'log keeping: the disk runs full'],
+  ['The log that it missed', 'src/replication/maintenance/log-keeping.test.ts', 'log keeping: the disk runs full'],
   ['A copy that missed more', ABSENCE, 'a copy is away for longer than its log is kept: it is reseeded'],
   ['A copy that missed more', ABSENCE, 'a copy is away for longer than its log is kept, and a takeover'],
   ['While no copy can accept', SHADOW, 'shadow: no copy serves: the message is on the disks of two hubs'],
@@ -222,8 +226,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['Its mail can be recovered', REAL_FORCED, 'its mail comes back once'],
   ['The floating address stays', 'tests/large/forced-quorum.test.ts', 'floating address: etcd has no majority:'],
   ['A cluster certificate permits', 'tests/system/who-may-call.test.ts', 'who may call: a copy, service by service:'],
-  ['No certificate lets a host', 'src/host/network/tls-network.test.ts', 'network of TLS: no certificate claims'],
-  ['The cluster identifies each host', 'src/node/service/host-keys.test.ts', 'host keys: a cluster that has none:'],
+  ['No certificate lets a host', 'src/platform/network/tls-network.test.ts', 'network of TLS: no certificate claims'],
+  ['The cluster identifies each host', 'src/service/security/host-keys.test.ts', 'host keys: a cluster that has none:'],
   [
     'So a certificate alone',
     'tests/system/who-may-call.test.ts',
@@ -232,7 +236,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['An evicted node loses all access', 'tests/system/who-may-call.test.ts', 'who may call: a node is evicted while'],
   [
     'An evicted node loses all access',
-    'src/node/hosts/host-list-watch.test.ts',
+    'src/service/host-config/host-list-watch.test.ts',
     'list of hosts: a host that missed two orders:',
   ],
   ['A message is filed once', RULES, 'rules: the log ends behind any record of a delivery'],

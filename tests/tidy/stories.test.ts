@@ -1,14 +1,16 @@
 /**
- * The documents say what the cluster does; a scenario shows it. Every case of docs/internals/failover-protocol.md, every row of the fault
- * catalogue that can be told in simulation and every promise that opens a point of docs/guide/guarantees.md in bold has a
- * scenario that bears its name.
+ * The documents say what the cluster does; a scenario shows it. Every case of docs/internals/failover-protocol.md,
+ * every row of the fault catalogue that can be told in simulation and every promise that opens a point of
+ * docs/guide/guarantees.md in bold has a scenario that bears its name.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 const root = new URL('../../', import.meta.url);
-/** The rows of docs/internals/invariants.md that the simulator can do; the others need real processes, disks or people. */
+/**
+ * The rows of docs/internals/invariants.md that the simulator can do; the others need real processes, disks or people.
+ */
 const simulatedFaults = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 18, 19, 22, 25].map((number) => `N${number}`);
 
 function read(path: string): string {

@@ -2,8 +2,8 @@
 import { Problem } from '../../base/problem.ts';
 import type { NodeMaintenance, RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
+import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { hostNotFound, sameName } from '../objects.ts';
-import type { CheckResult } from '../watching/replication-checks.ts';
 
 /** Problem('HostNotFound' | 'HostIsNoNode') */
 export function nodeCalled({ configuration: { hosts } }: AdminContext, identity: string): string {

@@ -10,8 +10,8 @@ import { domainOf } from '../../mail/transit/outgoing.ts';
 import { gatherFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { firstMailboxes } from '../people/mailbox-lists.ts';
 import { measureCluster } from '../placement/measure.ts';
+import { firstMailboxes } from '../recipients/mailbox-lists.ts';
 import { movableGroups } from './active-moves.ts';
 
 export interface Surveyed extends Survey {

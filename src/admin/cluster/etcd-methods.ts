@@ -1,4 +1,4 @@
-/** What a host is asked about etcd. node/votes/vote-orders.ts answers. */
+/** What a host is asked about etcd. service/register/vote-orders.ts answers. */
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';

@@ -1,4 +1,4 @@
-/** What Start-ClusterNode -ForceQuorum asks the surviving hosts. node/votes/forced-quorum.ts responds. */
+/** What Start-ClusterNode -ForceQuorum asks the surviving hosts. service/register/forced-quorum.ts responds. */
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';

@@ -119,7 +119,7 @@ class MortalCluster extends FakeCluster {
     return {};
   }
 
-  /** As node/service/copy-move.ts, which has a test of its own. */
+  /** As service/supervision/copy-move.ts, which has a test of its own. */
   #move({ step, to = null, from = this.#cameFrom[String(to)] }: Order): object {
     if (step === 'finish') {
       this.#files.add(String(to));
@@ -131,7 +131,7 @@ class MortalCluster extends FakeCluster {
     return { wasLeft: true };
   }
 
-  /** As node/copy/copy-place.ts, of which the rules have tests of their own. */
+  /** As processes/copy/copy-place.ts, of which the rules have tests of their own. */
   #prepare({ folder = '/data/copies', sharedToken, storageGroup }: Order): object {
     const isTaken =
       this.#files.has(folder) || Object.values(this.group.traits ?? {}).some((at) => at.folder === folder);

@@ -22,7 +22,7 @@ import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
-import type { Claim } from '../../store/people/address-claims.ts';
+import type { Claim } from '../../store/recipients/address-claims.ts';
 import { hostMethods } from '../host-methods.ts';
 import { addedTimes, currentDomainIds, domainsWithIds, isOfPresentOwner } from '../hosting/domain-owners.ts';
 import {
@@ -35,9 +35,9 @@ import {
 } from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
 import { findStorageGroup } from '../objects.ts';
-import { openSessionsMethod } from '../people/access/session-methods.ts';
-import { lastLoginsMethod } from '../people/login-methods.ts';
-import { connectRemoved } from '../people/removed-mailboxes.ts';
+import { openSessionsMethod } from '../recipients/access/session-methods.ts';
+import { lastLoginsMethod } from '../recipients/login-methods.ts';
+import { connectRemoved } from '../recipients/removed-mailboxes.ts';
 import { auditMethods } from '../security/audit-methods.ts';
 import { mustRespectLock } from './operator-lock.ts';
 

@@ -12,8 +12,8 @@ import type { AdminContext } from '../context.ts';
 import { unlessSilent } from '../each-storage-group.ts';
 import { useOfDomains } from '../hosting/domain-use.ts';
 import { storageGroupsOf } from '../objects.ts';
-import { type FoundMailbox, mailboxesIn } from '../people/mailboxes.ts';
 import { printSize } from '../quantities.ts';
+import { type FoundMailbox, mailboxesIn } from '../recipients/mailboxes.ts';
 import { settingColumns, shownSettings } from '../setting-parameters.ts';
 import { domainRefused, isIn } from './accepted-domains.ts';
 

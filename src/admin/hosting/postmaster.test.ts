@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { postmasterChecks } from '../people/postmaster.ts';
+import { postmasterChecks } from '../recipients/postmaster.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 

@@ -1,4 +1,4 @@
-/** How commands look at the cluster from outside: the port that node/internet implements with DNS and sockets. */
+/** How commands look at the cluster from outside: the port that service/internet implements with DNS and sockets. */
 import type { PublicPorts } from './public-services.ts';
 
 export type RecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'TXT' | 'SRV' | 'PTR';

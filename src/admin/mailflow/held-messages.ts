@@ -1,4 +1,4 @@
-/** Why queued messages are held (mailbox/held-mail.ts), for Get-Message. */
+/** Why queued messages are held (mailbox/outbox/held-mail.ts), for Get-Message. */
 import type { AnswerOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { outgoingMethods } from '../../copy-api/outgoing-methods.ts';

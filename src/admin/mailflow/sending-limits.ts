@@ -7,8 +7,8 @@ import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterFacts, isServing } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
+import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import type { CheckResult } from '../watching/replication-checks.ts';
 
 const MOST_NAMED = 10;
 

@@ -5,8 +5,8 @@ import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { HubSettings } from '../../cluster/register/register-document.ts';
 import type { AdminContext, FrontEndReport } from '../context.ts';
 import { adminLimits } from '../limits.ts';
+import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { password } from '../schemas.ts';
-import type { CheckResult } from '../watching/replication-checks.ts';
 
 export const spamPassword = password
   .refine(

@@ -4,9 +4,9 @@ import { defaultInternetSettings } from '../../settings/internet-settings.ts';
 import { withOpenPorts } from '../../settings/switched-protocols.ts';
 import type { HostCondition } from '../context.ts';
 import { publicPorts } from '../internet/public-services.ts';
+import { isServingMail } from '../monitoring/host-checks.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { isServingMail } from '../watching/host-checks.ts';
 
 const run = (cluster: FakeCluster, command: string, parameters: Record<string, unknown> = {}) =>
   execute(cluster, { command, parameters }, 'Server Administrator');

@@ -1,4 +1,4 @@
-/** What the filters of a tracking search mean for one event. Hosts scan their logs with these (node/tracking). */
+/** What the filters of a tracking search mean for one event. Hosts scan their logs with these (service/tracking). */
 import { domainToASCII } from 'node:url';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';

@@ -7,8 +7,8 @@ import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import type { AdminContext } from '../context.ts';
 import { notForDomains } from '../hosting/domain-view.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
-import { accessAfter, warnOfRemainingAccess } from '../people/access/remaining-access.ts';
-import { findMailbox } from '../people/mailboxes.ts';
+import { accessAfter, warnOfRemainingAccess } from '../recipients/access/remaining-access.ts';
+import { findMailbox } from '../recipients/mailboxes.ts';
 import { name } from '../schemas.ts';
 
 export const scriptName = name('The name of the script.');

@@ -1,4 +1,4 @@
-/** What hosts ask each other about the audit log. node/audit answers. */
+/** What hosts ask each other about the audit log. service/audit answers. */
 import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';

@@ -7,9 +7,9 @@ import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { adminLimits } from '../limits.ts';
 import { storageGroupsOf } from '../objects.ts';
-import { groupsIn } from '../people/groups.ts';
-import { addressesOf, mailboxesCalled, selectNamed } from '../people/mailboxes.ts';
-import { removedMailboxesIn } from '../people/people.ts';
+import { groupsIn } from '../recipients/groups.ts';
+import { addressesOf, mailboxesCalled, selectNamed } from '../recipients/mailboxes.ts';
+import { removedMailboxesIn } from '../recipients/people.ts';
 import { AUDIT_GUIDS, type AuditQuery } from './audit-methods.ts';
 
 /** Parameters whose names a command may pass on to a copy unresolved. `findOne` notes all others. */

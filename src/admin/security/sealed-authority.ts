@@ -5,7 +5,7 @@
  */
 import { createCipheriv, createDecipheriv, hkdfSync, X509Certificate } from 'node:crypto';
 import { sha256 } from '../../base/checksum.ts';
-import { AUTHORITY_BYTES } from '../../cluster/joining/join-token.ts';
+import { AUTHORITY_BYTES } from '../../cluster/join/join-token.ts';
 
 const ALGORITHM = 'aes-256-gcm';
 const KEY_BYTES = 32;

@@ -1,7 +1,8 @@
 /**
- * The files of a copy go to another folder of their host (node/service/copy-move.ts). The register says first that they
- * are on their way, so that nobody starts the copy, and then where they are. If the command is killed in between, the
- * host ends the move by itself (node/service/copy-moves.ts), unless the command is given again first.
+ * The files of a copy go to another folder of their host (service/supervision/copy-move.ts). The register says first
+ * that they are on their way, so that nobody starts the copy, and then where they are. If the command is killed in
+ * between, the host ends the move by itself (service/supervision/copy-moves.ts), unless the command is given again
+ * first.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';

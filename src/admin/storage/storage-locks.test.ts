@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Problem } from '../../base/problem.ts';
+import { runChecks } from '../monitoring/run-checks.ts';
 import { FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
-import { runChecks } from '../watching/run-checks.ts';
 
 const [FIRST, SECOND, FOLDER] = ['mbx01-node1', 'mbx01-node2', '/mnt/mail'];
 

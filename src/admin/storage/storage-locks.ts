@@ -8,8 +8,8 @@ import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { type ClusterFacts, isServing, reachableHosts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { storageMethods } from '../host-methods.ts';
+import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import type { CheckResult } from '../watching/replication-checks.ts';
 
 const REMEDY = 'mount it with working locks (NFS without local_lock, SMB without nobrl)';
 

@@ -15,7 +15,7 @@ import {
   type StorageGroupRecord,
 } from '../../cluster/register/register-document.ts';
 import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
-import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
+import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type {
   AcceptorReport,

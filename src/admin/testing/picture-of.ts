@@ -1,8 +1,8 @@
 /** The picture that a host would draw of a cluster of facts. */
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
-import type { ClusterPicture } from '../watching/cluster-picture.ts';
-import { ClusterWatch } from '../watching/cluster-watch.ts';
+import type { ClusterPicture } from '../monitoring/cluster-picture.ts';
+import { ClusterWatch } from '../monitoring/cluster-watch.ts';
 import type { FakeCluster } from './fake-cluster.ts';
 
 export function pictureOf(cluster: FakeCluster): Promise<ClusterPicture> {

@@ -1,6 +1,6 @@
 /**
  * The port to etcd: the little of its API that the register needs. Keys are relative to the cluster's prefix, and keys
- * and values are text. host/peers/etcd implements it over the JSON gateway, and the simulation in memory.
+ * and values are text. integrations/etcd implements it over the JSON gateway, and the simulation in memory.
  *
  * A call that fails rejects with a Problem whose message names etcd, the member and the cause. Its code is
  * 'EtcdNotAsked' only when the request has certainly not taken effect and never will (no connection, a refused

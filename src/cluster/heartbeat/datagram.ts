@@ -1,8 +1,8 @@
 /**
  * A heartbeat as it travels: one small datagram, authenticated with the cluster's key. Its layout stands in
- * docs/internals/formats.md. The code is checked before anything else is read, so that only hosts of this cluster reach the
- * parser; the parser takes any bytes all the same. Sender, receiver and network are inside, so that a datagram cannot
- * be sent back to where it came from, or played on another network.
+ * docs/internals/formats.md. The code is checked before anything else is read, so that only hosts of this cluster reach
+ * the parser; the parser takes any bytes all the same. Sender, receiver and network are inside, so that a datagram
+ * cannot be sent back to where it came from, or played on another network.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { assert } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * Copies that the cluster owes a storage group. The register says how many it is to have, written in the same change
- * that takes an evicted node's copy away, so no interruption loses the debt. Whoever pays it (node/placement/
+ * that takes an evicted node's copy away, so no interruption loses the debt. Whoever pays it (service/placement/
  * copy-maker.ts) keeps nothing of his own, and anybody can go on where he stopped.
  *
  * Nothing here removes a copy that has ever counted. The only one that may go is a new one before its seed is done.

@@ -1,5 +1,6 @@
 /**
- * The first register of a forced quorum (Q2 in docs/internals/failover-protocol.md), as a pure function of what the survivors know.
+ * The first register of a forced quorum (Q2 in docs/internals/failover-protocol.md), as a pure function of what the
+ * survivors know.
  *
  * Their newest document may be old: the absent hosts may have decided and acknowledged anything since. So its in-sync
  * sets prove nothing. Every storage group continues as after a takeover with a loss (C6), on the surviving copy with

@@ -1,6 +1,6 @@
 /**
- * Readmits votes that were rolled back to before a change of the set (V4 in docs/internals/failover-protocol.md). Such a vote refuses
- * every request, so no accept can heal it. The host does what Restore-ClusterVote would do.
+ * Readmits votes that were rolled back to before a change of the set (V4 in docs/internals/failover-protocol.md). Such
+ * a vote refuses every request, so no accept can heal it. The host does what Restore-ClusterVote would do.
  *
  * An empty vote is left to the administrator: it may be the mount point of a share that one host has not mounted.
  */

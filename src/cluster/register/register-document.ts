@@ -22,7 +22,7 @@ import type { SwitchedProtocols } from '../../settings/switched-protocols.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import type { FrontEndState } from '../addresses/front-end-state.ts';
 import { isOn } from '../copy-name.ts';
-import type { JoinRecord } from '../joining/join-records.ts';
+import type { JoinRecord } from '../join/join-records.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
@@ -229,7 +229,7 @@ export interface HostPlace {
 
 export type HubSettings = Partial<TransportSettings>;
 
-/** Of the settings that are too secret or too large for the register (node/organisation/organisation-keeper.ts). */
+/** Of the settings that are too secret or too large for the register (service/organisation/organisation-keeper.ts). */
 export interface OrganisationRecord {
   /** The storage group in whose log they are changed. */
   readonly home: string;

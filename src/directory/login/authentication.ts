@@ -21,7 +21,7 @@ import { type AnswerOf, call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
-import { hashOfAppPassword } from '../../store/people/app-password-text.ts';
+import { hashOfAppPassword } from '../../store/recipients/app-password-text.ts';
 import { askAboutAccounts } from '../account-questions.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
 import { askWhereItMayBe } from '../locator.ts';

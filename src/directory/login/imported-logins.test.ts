@@ -1,4 +1,4 @@
-/** The schemes themselves are tested in host/peers/passwords. Here a hash is the password after a prefix. */
+/** The schemes themselves are tested in integrations/passwords. Here a hash is the password after a prefix. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';

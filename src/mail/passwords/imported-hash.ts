@@ -1,5 +1,5 @@
 /**
- * Parses password hashes of other servers. It computes nothing: host/peers/passwords does that.
+ * Parses password hashes of other servers. It computes nothing: integrations/passwords does that.
  *
  * A hash is parsed at its import and again at each login, so the cost limits hold for whatever is stored. Scheme names
  * and encodings are Dovecot's. Hashes that begin with `$` describe themselves, whatever name precedes them.

@@ -72,7 +72,7 @@ export interface OutgoingMessage {
    * one under which the message came here, so nobody has it twice who was also named besides.
    */
   readonly originalId?: string;
-  /** The submitter's GUID, for held mail whose trace has none (mailbox/held-mail.ts). */
+  /** The submitter's GUID, for held mail whose trace has none (mailbox/outbox/held-mail.ts). */
   readonly submitter?: string;
   /** Of mail that groups, forwardings and redirects pass on, from format level 8 on. */
   readonly fallbacks?: readonly Fallback[];

@@ -2,8 +2,8 @@
 import { isProblem } from '../../base/problem.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyOptions, Serving } from '../copy-options.ts';
-import type { DeletedItemPurge } from '../upkeep/deleted-item-purge.ts';
-import { migrate } from '../upkeep/migrate.ts';
+import type { DeletedItemPurge } from '../maintenance/deleted-item-purge.ts';
+import { migrate } from '../maintenance/migrate.ts';
 import type { ActiveCopy } from './active-copy.ts';
 import { publishHint } from './hints.ts';
 

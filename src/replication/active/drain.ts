@@ -4,7 +4,7 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import { replicationLimits } from '../limits.ts';
-import { WATCH_INTERVAL_MS } from '../upkeep/paced-watch.ts';
+import { WATCH_INTERVAL_MS } from '../maintenance/paced-watch.ts';
 
 export interface DrainState {
   readonly endLsn: number;

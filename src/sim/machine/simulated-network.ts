@@ -1,8 +1,8 @@
 /**
  * The network between the hosts of a simulated world. Each direction between two hosts can be cut, healed, and slowed
  * on its own. A cut is not noticed as such: frames stop arriving, and a side that hears nothing for the silence limit
- * gives the connection up, as the real network's heartbeats do (host/network/tls-network.ts). A process that is killed
- * has its connections closed by its machine; a machine without power says nothing any more.
+ * gives the connection up, as the real network's heartbeats do (platform/network/tls-network.ts). A process that is
+ * killed has its connections closed by its machine; a machine without power says nothing any more.
  *
  * Between nodes there may be several networks, the preferred one first; everybody else is on the last one only. One of
  * them can be cut alone. A connection stays on the network that it was made over.

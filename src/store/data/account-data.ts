@@ -6,12 +6,12 @@ import { count, matching } from '../../base/wire/schemas.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { idFor } from '../delivery/further-recipients.ts';
 import type { Fact } from '../facts.ts';
-import { tiedFolderCount } from '../keeping/folder-rights.ts';
-import { planMailboxSettings } from '../keeping/setting-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
+import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import { planEndOfSessions, planLock } from '../people/plan-account.ts';
-import { recipientsSet, referencesTo } from '../people/plan-recipients.ts';
+import { planEndOfSessions, planLock } from '../recipients/plan-account.ts';
+import { recipientsSet, referencesTo } from '../recipients/plan-recipients.ts';
+import { tiedFolderCount } from '../sharing/folder-rights.ts';
 import { BY_MAILBOX, type DataKind, ONLY_MOVED, part, type Revocation } from './data-kind.ts';
 
 const text = v.string();

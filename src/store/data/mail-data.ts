@@ -4,11 +4,11 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
 import type { Fact } from '../facts.ts';
 import { isOf } from '../imported/imported-rows.ts';
-import { grantsOn, planRevocations } from '../keeping/folder-rights.ts';
-import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
-import { sendersNote } from '../people/people-notes.ts';
+import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import { sendersNote } from '../recipients/people-notes.ts';
+import { grantsOn, planRevocations } from '../sharing/folder-rights.ts';
 import {
   BY_MAILBOX,
   type DataKind,

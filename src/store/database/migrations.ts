@@ -62,9 +62,9 @@ const created = (name: MigratedTable, columns: string): string =>
   `CREATE TABLE ${name} (${columns}, ${checksumOf(name)}, PRIMARY KEY (${MIGRATED_TABLES[name].key.join(', ')}))
   STRICT, WITHOUT ROWID;`;
 
-/** The step that also moves rows: from `annotation` into its tables (annotated/leave-annotations.ts). */
+/** The step that also moves rows: from `annotation` into its tables (legacy-rows/leave-annotations.ts). */
 export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
-/** The step that moves users' rights out of `folder_right` (keeping/granted-rights.ts). */
+/** The step that moves users' rights out of `folder_right` (sharing/granted-rights.ts). */
 export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
 export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
 
@@ -216,7 +216,7 @@ CREATE TRIGGER granted_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM gran
     version: SCHEMA_VERSION_WITH_RECIPIENT_GUIDS,
     level: neededLevel.recipientGuids,
     tables: [],
-    // Only other storage groups know whose these addresses are: admin/people/reference-migration.ts asks them.
+    // Only other storage groups know whose these addresses are: admin/recipients/reference-migration.ts asks them.
     sql: `
 UPDATE recipient_elsewhere SET address = '? ' || address;
 `,

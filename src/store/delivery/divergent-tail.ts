@@ -18,8 +18,8 @@ import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts'
 import type { MergedMessage } from '../messages/message-facts.ts';
 import { isAboutToldMessages } from '../messages/told-messages.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
-import type { AccessFact } from '../people/access-facts.ts';
 import type { Queries } from '../queries.ts';
+import type { AccessFact } from '../recipients/access-facts.ts';
 import { returnedTo } from './plan-return.ts';
 import { sameOrSuccessor, TailMailboxes, type TailTarget } from './tail-mailboxes.ts';
 

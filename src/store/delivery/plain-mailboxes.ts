@@ -6,9 +6,9 @@
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { Fact, FactType } from '../facts.ts';
-import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import { PLAIN_ADDRESSES_KEPT } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
+import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
 import type { Queries } from '../queries.ts';
 import { mailboxFor } from './further-recipients.ts';
 

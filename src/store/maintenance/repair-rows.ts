@@ -18,7 +18,7 @@ import {
   UID_TOTAL_MASK,
 } from '../database/schema.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import { PEOPLE } from '../people/people-notes.ts';
+import { PEOPLE } from '../recipients/people-notes.ts';
 import type { LostMessage } from './repair.ts';
 import type { LostRange } from './salvage.ts';
 

@@ -1,4 +1,4 @@
-/** The rows of command-memory.ts: the table `command`, and before its migration annotated/annotated-commands.ts. */
+/** The rows of command-memory.ts: the table `command`, and before its migration legacy-rows/annotated-commands.ts. */
 import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
 import { COMMANDS_PURGED_AT_ONCE } from '../limits.ts';

@@ -22,9 +22,9 @@ import {
 import type { Tally } from '../database/database.ts';
 import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
 import type { Fact, FactOf } from '../facts.ts';
-import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
 import type { Folder, SpecialUse } from '../mail-store.ts';
+import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
 import type { Queries } from '../queries.ts';
 import type { NewFolder } from './message-facts.ts';
 

@@ -6,8 +6,8 @@ import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
-import { ELSEWHERE, isAboutPeople, type RecipientsElsewhere } from '../people/people-notes.ts';
 import type { Queries } from '../queries.ts';
+import { ELSEWHERE, isAboutPeople, type RecipientsElsewhere } from '../recipients/people-notes.ts';
 
 export interface AccessChange {
   /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */

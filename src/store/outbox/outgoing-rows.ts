@@ -1,6 +1,6 @@
 /**
  * How each message of the outbox stands: the table `outgoing_state`, and before its migration
- * annotated/annotated-outgoing.ts.
+ * legacy-rows/annotated-outgoing.ts.
  */
 import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';

@@ -368,7 +368,7 @@ class ActionPlan {
     if (recipients.length === 0) return undefined;
     const purpose = ['notification', isOwners, ...wanted.to, ...wanted.cc].join('\n');
     const written = this.#written(purpose, (stamp) => printNotification(about, this.#answerer(), notification, stamp));
-    // As a redirect, its external recipients count for whoever submitted the message (mailbox/held-mail.ts).
+    // As a redirect, its external recipients count for whoever submitted the message (mailbox/outbox/held-mail.ts).
     const { submitter } = decodeTrace(this.#surroundings.delivery.trace);
     const trace = encodeTrace({ received: '', names: new Map(), submitter, redirects: this.#landing.hops + 1 });
     const held = isOwners ? recipients.filter((address) => !this.#isOurs(address)) : [];

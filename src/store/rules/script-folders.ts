@@ -6,10 +6,10 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { areSeparated } from '../../mail/customers.ts';
 import { isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
-import { rightsOf } from '../keeping/folder-rights.ts';
 import type { Folder } from '../mail-store.ts';
 import { ALL_RIGHTS } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
+import { rightsOf } from '../sharing/folder-rights.ts';
 import { type FolderPlace, placeOfName } from '../sharing/other-users.ts';
 import { hasAll } from '../sharing/rights.ts';
 

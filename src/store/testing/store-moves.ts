@@ -1,7 +1,7 @@
 /** A move between two stores of one process, in the steps that transfer/mailbox-moves.ts takes. */
 import assert from 'node:assert/strict';
 import { MAX_UID } from '../../mail/limits.ts';
-import type { DescribedMailbox } from '../moving/departing-mailboxes.ts';
+import type { DescribedMailbox } from '../moves/departing-mailboxes.ts';
 import type { StorageGroup } from '../storage-group.ts';
 
 export const THERE = 'Second Storage Group';

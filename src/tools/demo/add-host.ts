@@ -4,13 +4,13 @@
  */
 import { existsSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
-import { readIdentity } from '../../host/certificates/identity.ts';
-import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
-import { type ClusterMarker, writeMarker } from '../../host/config/cluster-marker.ts';
-import type { HostConfig } from '../../host/config/config.ts';
-import { hostEntry, loadConfig } from '../../host/config/config.ts';
-import { PROGRAM_NAME } from '../../host/config/own-name.ts';
-import { makeNodeFolder, type NewNode } from '../../node/forming/make-node.ts';
+import { readIdentity } from '../../platform/certificates/identity.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
+import { type ClusterMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { hostEntry, loadConfig } from '../../platform/config/config.ts';
+import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { makeNodeFolder, type NewNode } from '../../service/formation/make-node.ts';
 import { parseHostOptions } from './options.ts';
 import {
   type DemoNode,

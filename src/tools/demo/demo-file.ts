@@ -6,9 +6,9 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
-import type { ClientPorts } from '../../host/config/config.ts';
-import { replaceFile } from '../../host/disk/synced-files.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
+import type { ClientPorts } from '../../platform/config/config.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
 
 export interface DemoDescription {
   readonly ports: Readonly<Record<string, number>>;

@@ -7,11 +7,11 @@ import { readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { MAX_ACCEPTORS } from '../../cluster/limits.ts';
-import { clusterFiles } from '../../host/config/cluster-files.ts';
-import { type ClusterMarker, readMarker, writeMarker } from '../../host/config/cluster-marker.ts';
-import { type ClientPorts, type HostConfig, hostEntry, loadConfig } from '../../host/config/config.ts';
-import { type FolderLock, lockFolder } from '../../host/disk/folder-lock.ts';
-import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
+import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { type ClusterMarker, readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
+import { type ClientPorts, type HostConfig, hostEntry, loadConfig } from '../../platform/config/config.ts';
+import { type FolderLock, lockFolder } from '../../platform/disk/folder-lock.ts';
+import { type ClusterSpecification, configurationsOf } from '../../service/formation/cluster-specification.ts';
 import {
   forgetCluster,
   foundCluster,
@@ -19,7 +19,7 @@ import {
   inspectFolder,
   networkFindings,
   writeConfiguration,
-} from '../../node/forming/form-cluster.ts';
+} from '../../service/formation/form-cluster.ts';
 import { type SwitchedProtocols, withOpenPorts } from '../../settings/switched-protocols.ts';
 import { AdminClient, findCluster } from '../shell/admin-client.ts';
 import { explainSystemError } from '../shell/error-line.ts';

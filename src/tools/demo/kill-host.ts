@@ -1,8 +1,8 @@
 /** `holdfast demo kill-host NAME`: the plug of one machine is pulled. Where storage is shared, hosts do it by this. */
 import { sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
-import { clusterFiles } from '../../host/config/cluster-files.ts';
-import { machineClock } from '../../host/process/machine.ts';
+import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import { demoLimits } from './limits.ts';
 import { parseHostOptions } from './options.ts';
 import { runningGroup, signalHost } from './processes.ts';

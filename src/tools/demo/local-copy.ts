@@ -1,7 +1,7 @@
 /** The demo's second copy on one host: in a folder that stands for another disk. */
 import { join } from 'node:path';
 import { placeOf } from '../../cluster/copy-name.ts';
-import { clusterFiles } from '../../host/config/cluster-files.ts';
+import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import type { AdminClient } from '../shell/admin-client.ts';
 import { firstGroup } from './first-group.ts';
 

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { ReplicationMode } from '../../cluster/register/register-document.ts';
-import { DEFAULT_DATA_FOLDER } from '../../host/config/default-data-folder.ts';
-import { HIGHEST_PORT_OFFSET } from '../../node/forming/cluster-specification.ts';
+import { DEFAULT_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
+import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specification.ts';
 import { demoLimits } from './limits.ts';
 import { MAX_NODES } from './specification.ts';
 

@@ -1,6 +1,6 @@
 /** A host's configuration with every port moved by the same number: what else stands in it has its own story by now. */
-import type { HostConfig } from '../../host/config/config.ts';
-import { NO_OWN_PORT } from '../../host/network/endpoints.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { NO_OWN_PORT } from '../../platform/network/endpoints.ts';
 
 export function onOtherPorts(config: HostConfig, by: number): HostConfig {
   const hosts = config.hosts.map((host) => ({

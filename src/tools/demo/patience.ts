@@ -1,7 +1,7 @@
 /** Trying again while the cluster is between two states: only what is temporary, and never for ever. */
 import { sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
-import { machineClock } from '../../host/process/machine.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 
 /** The first success of `attempt`, or its last failure once `withinMs` are over or `stopped()` says so. */
 export async function untilDone<T>(

@@ -1,8 +1,8 @@
 /** Whether every port is free, looked at before anything is made or started. */
 import { createServer, type Server } from 'node:net';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
-import { locateEndpoint } from '../../host/network/endpoints.ts';
+import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
+import { locateEndpoint } from '../../platform/network/endpoints.ts';
 import { switchedPortsOf } from '../../settings/switched-protocols.ts';
 
 export interface ListenedPort {

@@ -6,8 +6,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Problem } from '../../base/problem.ts';
-import { hostFiles } from '../../host/config/cluster-files.ts';
-import { mallocEnvironmentFor, nodeOptionsFor, roleMemory } from '../../host/process/role-memory.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { mallocEnvironmentFor, nodeOptionsFor, roleMemory } from '../../platform/process/role-memory.ts';
 import { readProcessGroup, writeProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 

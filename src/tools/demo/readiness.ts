@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import { machineClock } from '../../host/process/machine.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import type { AdminClient } from '../shell/admin-client.ts';
 import { demoLimits } from './limits.ts';
 import type { ListenedPort } from './ports.ts';

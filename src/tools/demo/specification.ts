@@ -5,7 +5,7 @@
  * network may be lost.
  */
 import { defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
-import type { ClusterSpecification } from '../../node/forming/cluster-specification.ts';
+import type { ClusterSpecification } from '../../service/formation/cluster-specification.ts';
 import { demoEtcdSettings, etcdPortFrom } from './demo-etcd.ts';
 
 export const MAIL_DOMAIN = 'example.test';

@@ -2,11 +2,11 @@
 import { sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
-import { clusterFiles } from '../../host/config/cluster-files.ts';
-import { type ClusterMarker, readMarker } from '../../host/config/cluster-marker.ts';
-import { loadConfig } from '../../host/config/config.ts';
-import { START_COMMAND } from '../../host/config/own-name.ts';
-import { machineClock } from '../../host/process/machine.ts';
+import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { type ClusterMarker, readMarker } from '../../platform/config/cluster-marker.ts';
+import { loadConfig } from '../../platform/config/config.ts';
+import { START_COMMAND } from '../../platform/config/own-name.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import { hostAnswers } from '../shell/admin-client.ts';
 import { etcdAnswers, findEtcd, spawnEtcd } from './demo-etcd.ts';
 import { updateProcessGroup } from './demo-file.ts';

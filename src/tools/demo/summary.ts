@@ -1,10 +1,10 @@
 /** What the demo prints when it is up: what listens where, how to log in, what to try next. */
 import { resolve } from 'node:path';
 import { isOn } from '../../cluster/copy-name.ts';
-import { clusterFiles } from '../../host/config/cluster-files.ts';
-import type { ClientPorts } from '../../host/config/config.ts';
-import { DEFAULT_DATA_FOLDER } from '../../host/config/default-data-folder.ts';
-import { PROGRAM_NAME } from '../../host/config/own-name.ts';
+import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import type { ClientPorts } from '../../platform/config/config.ts';
+import { DEFAULT_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
+import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
 import { PASSWORD, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
 
 export interface Summary {

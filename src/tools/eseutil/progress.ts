@@ -1,6 +1,6 @@
 /** How far a long command is: a line for every tenth of the way, with the rate and the time left, on standard error. */
 import { ByteProgress } from '../../base/byte-progress.ts';
-import { machineClock } from '../../host/process/machine.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import type { Pace } from '../../store/maintenance/finding.ts';
 
 /** Less work than this is done before anybody has read a line. */

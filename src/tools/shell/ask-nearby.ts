@@ -9,8 +9,8 @@ import { isatty } from 'node:tty';
 import { outcomeUnknown } from '../../admin/admin-protocol.ts';
 import type { AdminAnswer } from '../../admin/registry.ts';
 import { unreachable } from '../../base/assert.ts';
-import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
-import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
+import { nearestDataFolder } from '../../platform/config/default-data-folder.ts';
 import { formatAnswer } from './format.ts';
 import { loginName } from './login-name.ts';
 import {

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
-import { textOf } from '../../host/config/yaml-text.ts';
+import { textOf } from '../../platform/config/yaml-text.ts';
 
 /** As .xlsx and .ods begin, and .xls. */
 const WORKBOOKS = [Buffer.from('PK\x03\x04'), Buffer.from('d0cf11e0', 'hex')];

@@ -6,8 +6,8 @@ import { lstatSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isProblem } from '../../base/problem.ts';
-import { makeKeyFile, readKeyFile } from '../../host/archive/key-file.ts';
-import { machineRandom } from '../../host/process/machine.ts';
+import { makeKeyFile, readKeyFile } from '../../platform/archive/key-file.ts';
+import { machineRandom } from '../../platform/process/machine.ts';
 import { keyFileText, newKey } from '../../replication/archive/archive-key.ts';
 import { escapeControl } from './format.ts';
 

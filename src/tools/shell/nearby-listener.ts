@@ -11,7 +11,7 @@ import { isApiToken } from '../../admin/security/api-token.ts';
 import { unreachable } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { removeFile } from '../../host/disk/folders.ts';
+import { removeFile } from '../../platform/disk/folders.ts';
 import { answerTimeoutMs } from './admin-client.ts';
 import { escapeControl } from './format.ts';
 import { nearbyLimits, type Said, splitLines, type Typed } from './nearby-protocol.ts';

@@ -7,7 +7,7 @@
  * An empty line says that the service still works on it.
  */
 import type { Column, Format } from '../../admin/command.ts';
-import { hostFiles } from '../../host/config/cluster-files.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
 
 /**
  * Made by scripts/build.mjs from all sources. A service of another build has other commands, or other words for them:

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
-import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { askNearby } from './ask-nearby.ts';
 import { NearbyListener, type NearbyListenerOptions } from './nearby-listener.ts';
 import { nearbySocket } from './nearby-protocol.ts';

@@ -11,7 +11,7 @@ import { nearestNames } from '../../admin/nearest-names.ts';
 import { type ParameterInfo, parametersOf } from '../../admin/parameters.ts';
 import { type AdminAnswer, executeLocally, registry } from '../../admin/registry.ts';
 import { Problem } from '../../base/problem.ts';
-import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
+import { nearestDataFolder } from '../../platform/config/default-data-folder.ts';
 import { AdminClient, findCluster } from './admin-client.ts';
 import { subCommands } from './command-line.ts';
 import { fileParameter } from './file-parameter.ts';

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
-import { freshFolder } from '../../host/disk/folders.ts';
+import { freshFolder } from '../../platform/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';
 import { nameInRequests } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';

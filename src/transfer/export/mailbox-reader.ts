@@ -4,7 +4,7 @@ import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
-import { type ExportedMessage, exportedPage } from '../../mailbox/message-export.ts';
+import { type ExportedMessage, exportedPage } from '../../mailbox/handlers/export-handlers.ts';
 import type { ExportedFile } from '../../store/data/data-kind.ts';
 import { plainUidl } from '../../store/imported/imported-rows.ts';
 import { folderIdsOf, heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';

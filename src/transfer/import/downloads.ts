@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statfsSync, w
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { crc32, sha256 } from '../../base/checksum.ts';
-import { replaceFile } from '../../host/disk/synced-files.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { importLimits } from './limits.ts';
 import { type KnownContent, readNotes } from './read-before.ts';
 

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import * as v from 'valibot';
-import { replaceFile } from '../../host/disk/synced-files.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
 
 const known = v.strictObject({ sizeBytes: v.number(), crc32: v.number(), internalDateMs: v.number() });
 const schema = v.strictObject({ format: v.literal(1), messages: v.record(v.string(), known) });

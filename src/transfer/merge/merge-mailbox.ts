@@ -8,7 +8,7 @@ import { call, type Peer } from '../../base/wire/method.ts';
 import { importMethods } from '../../copy-api/import-methods.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { encodeImport, type MailboxContents } from '../../mailbox/mailbox-merge.ts';
+import { encodeImport, type MailboxContents } from '../../mailbox/handlers/merge-handlers.ts';
 import type { WantedIds } from '../../store/imported/imported-mail.ts';
 import type { MessageSource } from '../../store/mail-store.ts';
 import { folderOf, type HeldMessage, missingMessages } from './merge-plan.ts';

@@ -10,7 +10,7 @@ import { Rpc } from '../../base/wire/rpc.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
-import { startThread, threadLimits } from '../../host/process/threads.ts';
+import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { ThreadQuestion, ToThread } from './merge-thread.ts';
 import { resultOf } from './thread-result.ts';
 

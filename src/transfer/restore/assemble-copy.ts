@@ -8,11 +8,6 @@ import { copyFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
-import { openBackupFolder } from '../../host/disk/backup-folder.ts';
-import { FileSystemDisk } from '../../host/disk/disk.ts';
-import { inOurWords } from '../../host/disk/disk-problem.ts';
-import { freshFolder } from '../../host/disk/folders.ts';
-import { machineClock } from '../../host/process/machine.ts';
 import {
   closedGeneration,
   closedName,
@@ -23,6 +18,11 @@ import {
   OPEN_NAME,
 } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
+import { openBackupFolder } from '../../platform/disk/backup-folder.ts';
+import { FileSystemDisk } from '../../platform/disk/disk.ts';
+import { inOurWords } from '../../platform/disk/disk-problem.ts';
+import { freshFolder } from '../../platform/disk/folders.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import { type BackupManifest, planRestore } from '../../replication/backup/backup-manifest.ts';
 import { retryDiskErrors } from '../../replication/backup/disk-retries.ts';
 import { type RestorePoint, TimeSearch } from '../../replication/backup/time-search.ts';

@@ -6,9 +6,9 @@
 import { rmSync } from 'node:fs';
 import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
 import { Problem } from '../../base/problem.ts';
-import { FileSystemDisk } from '../../host/disk/disk.ts';
-import { freeBytesIn, freshFolder } from '../../host/disk/folders.ts';
-import { machineClock } from '../../host/process/machine.ts';
+import { FileSystemDisk } from '../../platform/disk/disk.ts';
+import { freeBytesIn, freshFolder } from '../../platform/disk/folders.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { type BaseFiles, type FileRange, sizeOfFiles } from '../../replication/archive/reading/base-files.ts';
 import { type CopyFetch, type FetchedCopy, fetchCopy } from '../../replication/archive/reading/fetch-copy.ts';

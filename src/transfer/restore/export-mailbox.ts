@@ -4,14 +4,14 @@
  */
 import { join } from 'node:path';
 import { Problem } from '../../base/problem.ts';
-import { FilePackDevice } from '../../host/disk/pack-device.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
+import { FilePackDevice } from '../../platform/disk/pack-device.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { exportedFiles } from '../../store/data/mailbox-data.ts';
 import { Database } from '../../store/database/database.ts';
-import { KeepingQueries } from '../../store/keeping/keeping-queries.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
+import { KeepingQueries } from '../../store/mailbox-settings/keeping-queries.ts';
 import { Queries } from '../../store/queries.ts';
 import { writeExportedFiles } from '../export/exported-files.ts';
 import { type ExportedMailbox, MaildirWriter } from '../export/maildir-writer.ts';

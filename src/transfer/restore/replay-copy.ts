@@ -2,11 +2,11 @@
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import type { LogPosition } from '../../cluster/register/register-document.ts';
-import { CopyFolder } from '../../host/disk/copy-folder.ts';
-import { databaseIn } from '../../host/disk/database-location.ts';
-import { machineClock, machineRandom, yieldTurn } from '../../host/process/machine.ts';
+import { CopyFolder } from '../../platform/disk/copy-folder.ts';
+import { databaseIn } from '../../platform/disk/database-location.ts';
+import { machineClock, machineRandom, yieldTurn } from '../../platform/process/machine.ts';
 import { CopyFiles } from '../../replication/copy-files.ts';
-import { noteRestored } from '../../replication/upkeep/lack-note.ts';
+import { noteRestored } from '../../replication/maintenance/lack-note.ts';
 import { Database, openReader } from '../../store/database/database.ts';
 import { type Digest, digestOf } from '../../store/digest.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';

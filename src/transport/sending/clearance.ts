@@ -1,7 +1,7 @@
 /**
  * The hub's checks before a message leaves for external recipients: no account that is responsible for it may be
  * locked, and recipients that groups, forwardings and redirects have added must fit into the submitter's limits. The
- * copy that hands out the message says what to check (mailbox/held-mail.ts).
+ * copy that hands out the message says what to check (mailbox/outbox/held-mail.ts).
  */
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';

@@ -184,7 +184,7 @@ export class OutgoingSender {
       const task = this.#work(item, ways).finally(() => this.#underWay.delete(task));
       this.#underWay.add(task);
     }
-    // The copy may have held more back (mailbox/outgoing-pace.ts).
+    // The copy may have held more back (mailbox/outbox/backlog-throttle.ts).
     if (work.length >= directoryLimits.backlogAtOnce) this.wake();
   }
 

@@ -1,6 +1,6 @@
 /** What has happened between two pictures of the cluster, in sentences: so a takeover can be followed as it goes. */
 
-import type { ClusterPicture, GroupPicture } from '../../admin/watching/cluster-picture.ts';
+import type { ClusterPicture, GroupPicture } from '../../admin/monitoring/cluster-picture.ts';
 import { someOf } from './words.ts';
 
 export interface Happening {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HistoryPoint } from '../../admin/watching/history.ts';
+import type { HistoryPoint } from '../../admin/monitoring/history.ts';
 import { lineOf, loneValues, storyOf } from './plot-line.ts';
 
 test('console: a plot: nobody looked, or nothing was measured: a gap, and a dot for what stands alone', () => {

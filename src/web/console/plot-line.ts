@@ -1,5 +1,5 @@
 /** What a plot draws of one measure, apart from the drawing: a line that is broken wherever nothing is known. */
-import type { HistoryPoint, Measure } from '../../admin/watching/history.ts';
+import type { HistoryPoint, Measure } from '../../admin/monitoring/history.ts';
 
 export type Line = [timesMs: number[], values: (number | null)[]];
 

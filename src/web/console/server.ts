@@ -1,8 +1,8 @@
 /** What the page asks of the host that it came from, always with the token or the session that it has. */
 import type { TakeOverStory } from '../../admin/cluster/past-takeovers.ts';
 import type { Permission, Row } from '../../admin/command.ts';
-import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
-import type { HistoryPoint, Period } from '../../admin/watching/history.ts';
+import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
 import { ask, Refusal, type Request } from '../parts/request.ts';
 import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
 import { Patience } from './patience.ts';

@@ -1,5 +1,5 @@
 /** Numbers and times as people read them. */
-import type { CopyPicture } from '../../admin/watching/cluster-picture.ts';
+import type { CopyPicture } from '../../admin/monitoring/cluster-picture.ts';
 
 const MINUTE_SECONDS = 60;
 const HOUR_SECONDS = 3_600;

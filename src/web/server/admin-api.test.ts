@@ -10,10 +10,10 @@ import { after, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
-import { identityFolders, readIdentity } from '../../host/certificates/identity.ts';
-import { clusterFiles } from '../../host/config/cluster-files.ts';
-import { type ClientPorts, loadConfig } from '../../host/config/config.ts';
-import { formClusterIn } from '../../node/forming/form-cluster.ts';
+import { identityFolders, readIdentity } from '../../platform/certificates/identity.ts';
+import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { type ClientPorts, loadConfig } from '../../platform/config/config.ts';
+import { formClusterIn } from '../../service/formation/form-cluster.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
 import { apiPlaces, startAdminApi } from './admin-api.ts';
 

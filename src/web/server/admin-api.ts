@@ -7,9 +7,9 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
-import type { Identity } from '../../host/certificates/identity.ts';
-import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
-import type { ListeningPort } from '../../host/network/further-listeners.ts';
+import type { Identity } from '../../platform/certificates/identity.ts';
+import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
+import type { ListeningPort } from '../../platform/network/further-listeners.ts';
 import { protocolLabels, switchedPortsOf } from '../../settings/switched-protocols.ts';
 import { type AdminApiOptions, createAdminApi, createPublicApi } from './http.ts';
 import { HttpPort, type HttpPortOptions } from './http-port.ts';

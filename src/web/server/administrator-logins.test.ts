@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
+import { noHistory } from '../../admin/monitoring/history.ts';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { pictureOf } from '../../admin/testing/picture-of.ts';
-import { noHistory } from '../../admin/watching/history.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';

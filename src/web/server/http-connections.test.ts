@@ -6,7 +6,7 @@ import { request as tlsRequest } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { after, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
-import { createAuthority, issueCertificate } from '../../host/certificates/certificates.ts';
+import { createAuthority, issueCertificate } from '../../platform/certificates/certificates.ts';
 import { createAdminApi, type ServerCertificate } from './http.ts';
 
 const TOKEN = 'a-token';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
+import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
+import { LivePictures } from '../../admin/monitoring/live-pictures.ts';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster, IDENTITY } from '../../admin/testing/fake-cluster.ts';
-import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
-import { LivePictures } from '../../admin/watching/live-pictures.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';

@@ -1,7 +1,7 @@
 /** A host that was down when the alert settings changed catches up, and no secret gets into the audit log. */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { hostFiles } from '../../../src/host/config/cluster-files.ts';
+import { hostFiles } from '../../../src/platform/config/cluster-files.ts';
 import { HUB, NODES } from '../../support/demo.ts';
 import { waitFor } from '../../support/wait.ts';
 import type { Feature } from './feature.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { folderFor } from '../../../mailbox/mailbox-merge.ts';
+import { folderFor } from '../../../mailbox/handlers/merge-handlers.ts';
 import { Client, type ImapWorld, literal, makeWorld } from '../testing/imap-world.ts';
 
 const ANN = 'ann@example.org';

@@ -4,7 +4,7 @@ import { DIAL_LOG_FILES } from '../../../cluster/decisions/estimate-loss.ts';
 import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { findServer, shownNameOf } from '../../objects.ts';
-import { postmasterAddress } from '../../people/postmaster.ts';
+import { postmasterAddress } from '../../recipients/postmaster.ts';
 import { name } from '../../schemas.ts';
 
 export const getMailboxServer = declareCommand({

@@ -18,8 +18,8 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { customersOf } from '../../hosting/domain-owners.ts';
 import { findServer, refuseServerName } from '../../objects.ts';
-import { findMailbox } from '../../people/mailboxes.ts';
 import { parseDuration } from '../../quantities.ts';
+import { findMailbox } from '../../recipients/mailboxes.ts';
 import { name, nameOfHost } from '../../schemas.ts';
 
 /** From one full hour to another, UTC. */

@@ -8,8 +8,8 @@ import type { AdminContext } from '../../context.ts';
 import { changeKey, listKeys } from '../../mailflow/dkim-keys.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { storageGroupsOf } from '../../objects.ts';
-import { groupsIn } from '../../people/groups.ts';
-import { addressesOf, mailboxNamesIn } from '../../people/mailboxes.ts';
+import { groupsIn } from '../../recipients/groups.ts';
+import { addressesOf, mailboxNamesIn } from '../../recipients/mailboxes.ts';
 import {
   acceptedDomain,
   boundAdministrator,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ruleMethods } from '../../../copy-api/rule-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { isoTime } from '../../objects.ts';
-import { findMailbox } from '../../people/mailboxes.ts';
+import { findMailbox } from '../../recipients/mailboxes.ts';
 import { name } from '../../schemas.ts';
 
 export const getMailboxAutoReplyConfiguration = declareCommand({

@@ -7,10 +7,10 @@ import { shown } from '../../../mail/sieve/script-error.ts';
 import { type Absence, simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { printable } from '../../people/access/access-rows.ts';
-import { accessAfter, warnOfRemainingAccess } from '../../people/access/remaining-access.ts';
-import { findMailbox } from '../../people/mailboxes.ts';
 import { DAY_MS, parseDay, parseTime } from '../../quantities.ts';
+import { printable } from '../../recipients/access/access-rows.ts';
+import { accessAfter, warnOfRemainingAccess } from '../../recipients/access/remaining-access.ts';
+import { findMailbox } from '../../recipients/mailboxes.ts';
 import { lineOfText, name } from '../../schemas.ts';
 
 const TIME_FORMS = "a time with its zone such as '2026-12-24 18:00+01:00', or a day in UTC";

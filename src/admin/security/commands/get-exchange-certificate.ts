@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { declareCommand, type Row } from '../../command.ts';
 import type { CertificateReport, HostCondition } from '../../context.ts';
+import { certificateFault } from '../../monitoring/host-checks.ts';
 import { hostNotFound, isoTime, sameName } from '../../objects.ts';
 import { name } from '../../schemas.ts';
-import { certificateFault } from '../../watching/host-checks.ts';
 
 export const getExchangeCertificate = declareCommand({
   name: 'Get-ExchangeCertificate',

@@ -1,6 +1,6 @@
 /** Remove-ClusterToken: a token that fell into wrong hands, or is not needed, opens nothing any more. */
 import { z } from 'zod';
-import { removeJoinRecord } from '../../../cluster/joining/join-records.ts';
+import { removeJoinRecord } from '../../../cluster/join/join-records.ts';
 import { declareCommand } from '../../command.ts';
 import { name } from '../../schemas.ts';
 import { tokenCalled } from '../cluster-tokens.ts';

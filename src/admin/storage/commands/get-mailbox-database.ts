@@ -4,7 +4,7 @@ import { limitSettings } from '../../../settings/mailbox-settings.ts';
 import { provisioningSettings } from '../../../settings/provisioning-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { selectStorageGroups } from '../../objects.ts';
-import { defaultLimits } from '../../people/mailboxes.ts';
+import { defaultLimits } from '../../recipients/mailboxes.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';
 

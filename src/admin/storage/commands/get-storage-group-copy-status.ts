@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { type SummaryCopyStatus, summaryCopyStatus } from '../../../cluster/copy-status.ts';
 import { traitsOf } from '../../../cluster/register/register-document.ts';
-import type { LogMark } from '../../../replication/upkeep/log-marks.ts';
+import type { LogMark } from '../../../replication/maintenance/log-marks.ts';
 import { type ClusterFacts, copyFactsAt, gatherFacts, passiveHosts, reportOf } from '../../cluster-facts.ts';
 import { type Column, declareCommand, type Row } from '../../command.ts';
 import type { HostCondition } from '../../context.ts';

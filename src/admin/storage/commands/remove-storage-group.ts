@@ -13,8 +13,8 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
 import { hasHome, homeOutside } from '../../organisation.ts';
-import { firstMailboxes } from '../../people/mailbox-lists.ts';
-import { moveSourcesIn, unfinishedMovesTo } from '../../people/removed-mailboxes.ts';
+import { firstMailboxes } from '../../recipients/mailbox-lists.ts';
+import { moveSourcesIn, unfinishedMovesTo } from '../../recipients/removed-mailboxes.ts';
 import { force, storageGroupIdentity } from '../../schemas.ts';
 import { refused, unlistStorageGroup } from '../storage-group-list.ts';
 

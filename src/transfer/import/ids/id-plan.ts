@@ -8,7 +8,7 @@
  * then vacated, and means no message here. If local mail has such a UID, the whole folder stops keeping its UIDs.
  */
 import { INBOX } from '../../../mail/mailbox-name.ts';
-import type { MailboxContents } from '../../../mailbox/mailbox-merge.ts';
+import type { MailboxContents } from '../../../mailbox/handlers/merge-handlers.ts';
 import type { ImportedMessage } from '../../../store/imported/imported-facts.ts';
 import { plainUidl } from '../../../store/imported/imported-rows.ts';
 import type { SourceMessage } from '../../merge/merge-mailbox.ts';

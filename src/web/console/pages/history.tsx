@@ -1,6 +1,6 @@
 /** The last failovers and their tests, and plots of what the host that serves the console has recorded. */
 import { useEffect, useState } from 'preact/hooks';
-import type { HistoryPoint, Measure, Period } from '../../../admin/watching/history.ts';
+import type { HistoryPoint, Measure, Period } from '../../../admin/monitoring/history.ts';
 import { Fault, PageHead, Panel } from '../../parts/layout.tsx';
 import { size } from '../../parts/sizes.ts';
 import { List } from '../parts/list.tsx';

@@ -4,7 +4,7 @@
  */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import UPlot from 'uplot';
-import type { HistoryPoint, Measure } from '../../../admin/watching/history.ts';
+import type { HistoryPoint, Measure } from '../../../admin/monitoring/history.ts';
 import { type Line, lineOf, loneValues, storyOf } from '../plot-line.ts';
 
 const HEIGHT_PIXELS = 140;

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot';
 import { publicPorts } from '../../../admin/internet/public-services.ts';
-import { type LastLogin, type LoginAccount, recentLogins } from '../../../admin/people/login-methods.ts';
+import { type LastLogin, type LoginAccount, recentLogins } from '../../../admin/recipients/login-methods.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import type { Checked } from '../../../base/wire/method.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';

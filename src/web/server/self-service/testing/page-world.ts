@@ -1,6 +1,6 @@
 /** The self-service page in front of the two real storage groups of login-world.ts, asked without a socket. */
 import assert from 'node:assert/strict';
-import type { LastLogin } from '../../../../admin/people/login-methods.ts';
+import type { LastLogin } from '../../../../admin/recipients/login-methods.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import { SeededRandom } from '../../../../base/random.ts';
 import { loginCredential } from '../../../../directory/login/login-credential.ts';

@@ -1,0 +1,52 @@
+/** Every check that there is, on the facts of this moment. */
+
+import { isProblem } from '../../base/problem.ts';
+import { maintenanceChecks } from '../balancing/nodes-in-maintenance.ts';
+import { gatherServiceFacts } from '../cluster/service-state.ts';
+import { servedGroups } from '../cluster-facts.ts';
+import type { AcceptorReport, AdminContext, HostCondition } from '../context.ts';
+import { sendingLimitChecks } from '../mailflow/sending-limits.ts';
+import { organisationChecks } from '../organisation.ts';
+import { postmasterChecks } from '../recipients/postmaster.ts';
+import { storageLockChecks } from '../storage/storage-locks.ts';
+import { backupChecks } from './backup-checks.ts';
+import { hostChecks } from './host-checks.ts';
+import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
+
+export interface Looked {
+  readonly acceptors: readonly AcceptorReport[];
+  readonly conditions: readonly HostCondition[];
+}
+
+/** What takes longest: every vote writes, every front end greets. */
+export async function lookAround(context: AdminContext): Promise<Looked> {
+  const [acceptors, conditions] = await Promise.all([context.acceptorReports(), context.hostConditions()]);
+  return { acceptors, conditions };
+}
+
+/** Without a quorum only what can be said without the register is checked. */
+export async function runChecks(context: AdminContext, looked?: Looked): Promise<readonly CheckResult[]> {
+  const [hosts, { acceptors, conditions }] = await Promise.all([context.hostReports(), looked ?? lookAround(context)]);
+  try {
+    const facts = await gatherServiceFacts(context);
+    const nowMs = conditions.find(({ host }) => host === context.hostName)?.wallMs ?? Date.now();
+    return [
+      ...quorumChecks(context.hostName, hosts, acceptors, undefined, context.networks),
+      ...serverChecks(facts),
+      ...machineChecks(facts),
+      ...maintenanceChecks(facts.document),
+      ...hostChecks(hosts, conditions, servedGroups(facts)),
+      ...(await postmasterChecks(context, facts)),
+      ...(await sendingLimitChecks(context, facts)),
+      ...(await organisationChecks(context, facts)),
+      ...(await storageLockChecks(context, facts)),
+      ...backupChecks(facts, conditions, nowMs),
+    ];
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return [
+      ...quorumChecks(context.hostName, hosts, acceptors, error.message, context.networks),
+      ...hostChecks(hosts, conditions, new Set()),
+    ];
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * The configured postmaster, and whether somebody can read what is sent to postmaster. Mail for it is always taken
+ * (mail/transit/recipient-names.ts), so nobody else notices when it lies in a mailbox that has no password: senders
+ * who report a fault hear nothing, and no answer comes.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem } from '../../base/problem.ts';
+import { configuredPostmaster, setPostmaster } from '../../cluster/register/configuration-changes.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { accessMethods } from '../../copy-api/access-methods.ts';
+import { MAX_POSTMASTER_DOMAINS } from '../../mail/limits.ts';
+import { POSTMASTER, recipientNames } from '../../mail/transit/recipient-names.ts';
+import { type ClusterFacts, isServing } from '../cluster-facts.ts';
+import type { AdminContext } from '../context.ts';
+import { askEach } from '../each-storage-group.ts';
+import { customersOf } from '../hosting/domain-owners.ts';
+import type { CheckResult } from '../monitoring/replication-checks.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { askDirectoryFrom, directorySettings } from './ldap-directory.ts';
+import { type FoundMailbox, mailboxesCalled, mayLogIn, selectNamed } from './mailboxes.ts';
+
+/**
+ * Records the GUID of a postmaster that the register names only by address: one from below format level 8, or from the
+ * plan of a new cluster. It runs before a command can take that address away. Problem('NoQuorum')
+ */
+export async function bindPostmaster(context: AdminContext): Promise<void> {
+  const document = await context.register();
+  if (formatLevelOf(document) < neededLevel.postmasterGuid) return;
+  for (const [server, { postmaster, postmasterGuid }] of Object.entries(document.clusteredMailboxServers)) {
+    if (postmaster === undefined || postmasterGuid !== undefined) continue;
+    const { found } = await lookUp(context, postmaster);
+    if (found === undefined) continue;
+    await context.changeRegister((current) => {
+      const record = current.clusteredMailboxServers[server];
+      const isUnchanged = record?.postmaster === postmaster && record.postmasterGuid === undefined;
+      return isUnchanged ? setPostmaster(current, server, postmaster, found.mailbox.guid) : undefined;
+    });
+  }
+}
+
+/** Undefined: none is configured, or its mailbox was removed. While that cannot be known, the recorded address. */
+export async function postmasterAddress(
+  context: AdminContext,
+  { address, guid }: { readonly address?: string | undefined; readonly guid?: string | undefined } = {},
+): Promise<string | undefined> {
+  if (guid === undefined) return address;
+  const { found, isComplete } = await lookUp(context, guid);
+  return found?.mailbox.address ?? (isComplete ? undefined : address);
+}
+
+async function lookUp(context: AdminContext, name: string) {
+  const groups = storageGroupsOf(await context.register());
+  const { answers, silent } = await askEach(groups, (group) => mailboxesCalled([name])(context, [group]));
+  const found: FoundMailbox | undefined = selectNamed(answers.flat(), name)[0];
+  return { found, isComplete: silent.length === 0 };
+}
+
+/** One for each clustered mailbox server. What cannot be asked now is no fault of this check. */
+export async function postmasterChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
+  const servers = Object.entries(facts.document.clusteredMailboxServers);
+  const fault = await postmasterFault(context, facts);
+  return servers.map(([server]) => {
+    const help = `give that mailbox a password with Set-Mailbox or a delegate with Add-MailboxPermission, or name who reads it with Set-MailboxServer ${server} -Postmaster`;
+    return { server, check: 'PostmasterMailbox', error: fault && `${fault}: ${help}` };
+  });
+}
+
+async function postmasterFault(context: AdminContext, facts: ClusterFacts): Promise<string | undefined> {
+  const groups = storageGroupsOf(facts.document);
+  if (!groups.every((group) => isServing(facts, group))) return undefined;
+  const domains = context.acceptedDomains.slice(0, MAX_POSTMASTER_DOMAINS);
+  try {
+    const named = await postmasterAddress(context, configuredPostmaster(facts.document));
+    const customers = customersOf(facts.document);
+    const rules = { tagSeparator: '', postmaster: () => named, administrators: () => customers, domains };
+    const namesOf = (domain: string) => recipientNames({ localPart: POSTMASTER, domain }, rules);
+    const isRead = await readers(context, groups, new Set(domains.flatMap(namesOf)));
+    // The first mailbox that exists takes the mail.
+    const unread = domains.find(
+      (domain) => isRead.get(namesOf(domain).find((name) => isRead.has(name)) ?? '') !== true,
+    );
+    if (unread === undefined || (await isReadBySomebodyElse(context, namesOf(unread)))) return undefined;
+    return `nobody can read mail to ${POSTMASTER}@${unread}`;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
+}
+
+/** Whether one of them has his password in the LDAP directory. While that does not answer, nobody is blamed. */
+async function isReadBySomebodyElse(context: AdminContext, names: readonly string[]): Promise<boolean> {
+  const settings = await directorySettings(context);
+  if (settings === null) return false;
+  for (const name of names) {
+    const { fault, found } = await askDirectoryFrom(context, context.hostName, settings, name);
+    if (fault !== null || found !== null) return true;
+  }
+  return false;
+}
+
+/** For each name that has a mailbox: whether a user can read its mail. */
+async function readers(
+  context: AdminContext,
+  groups: readonly StorageGroup[],
+  names: ReadonlySet<string>,
+): Promise<ReadonlyMap<string, boolean>> {
+  const found = new Map<string, boolean>();
+  // One after the other: each question looks at the register, which must stay free for leases.
+  for (const name of names) {
+    const answers = await Promise.all(groups.map((group) => mayLogIn(context, group, name)));
+    const group = groups[answers.findIndex((each) => each !== undefined)];
+    if (group !== undefined) found.set(name, answers.includes(true) || (await hasDelegate(context, group, name)));
+  }
+  return found;
+}
+
+/** One that still exists and is not locked. */
+async function hasDelegate(context: AdminContext, group: StorageGroup, address: string): Promise<boolean> {
+  const document = await context.register();
+  if (formatLevelOf(document) < neededLevel.mailboxAccess) return false;
+  const guids = await context.askActiveCopy(group.name, accessMethods.delegates, { address }).catch((error) => {
+    // A distribution group has none.
+    if (isProblem(error, 'MailboxNotFound')) return [];
+    throw error;
+  });
+  const delegates = guids.length === 0 ? [] : await mailboxesCalled(guids)(context, storageGroupsOf(document));
+  return delegates.some(({ mailbox }) => mailbox.lockedMs === undefined && mailbox.isShared !== true);
+}

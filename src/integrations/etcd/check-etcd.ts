@@ -1,0 +1,35 @@
+/** Single questions to an etcd that does not hold the register yet. Each has a connection of its own. */
+import { isProblem } from '../../base/problem.ts';
+import type { EtcdSettings, Transaction, TransactionResult } from '../../cluster/etcd/etcd.ts';
+import { EtcdGateway } from './etcd-gateway.ts';
+
+/** The first request logs in, which takes etcd a while. */
+const ANSWER_TIMEOUT_MS = 10_000;
+
+/** For a transaction that changes nothing. A member that hangs takes all the time of one try; the next asks another. */
+export async function askEtcd(
+  settings: EtcdSettings,
+  transaction: Transaction,
+  tries: number,
+): Promise<TransactionResult> {
+  const etcd = new EtcdGateway(settings);
+  try {
+    for (let tried = 1; ; tried++) {
+      try {
+        return await etcd.transact(transaction, ANSWER_TIMEOUT_MS);
+      } catch (error) {
+        if (!isProblem(error) || tried >= tries) throw error;
+      }
+    }
+  } finally {
+    etcd.close();
+  }
+}
+
+/**
+ * Rejects unless this machine may write below the prefix. etcd checks that right before it compares, so nothing is
+ * written to a prefix that may be somebody else's.
+ */
+export async function checkEtcd(settings: EtcdSettings, tries = 1): Promise<void> {
+  await askEtcd(settings, { expected: [['check', 'never']], writes: [['check', '']], reads: [], otherwise: [] }, tries);
+}

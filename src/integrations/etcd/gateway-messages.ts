@@ -1,0 +1,215 @@
+/**
+ * The messages of etcd's JSON gateway. Keys and values are base64, 64-bit numbers are strings, and a field with its
+ * default value is left out: a lost comparison has no `succeeded`. etcd ignores a field that it does not know.
+ */
+import { z } from 'zod';
+import { assert } from '../../base/assert.ts';
+import type {
+  KeyValue,
+  MemberStatus,
+  Read,
+  StoredKey,
+  Transaction,
+  TransactionResult,
+} from '../../cluster/etcd/etcd.ts';
+import type { MemberSpace } from '../../cluster/etcd/etcd-space.ts';
+import { etcdLimits } from './limits.ts';
+
+const encode = (text: string): string => Buffer.from(text).toString('base64');
+
+const count = z
+  .string()
+  .regex(/^\d{1,15}$/)
+  .transform(Number);
+const text = z.string().transform((base64) => Buffer.from(base64, 'base64').toString());
+const header = z.object({ revision: count });
+const keyValue = z.object({ key: text, value: text.default(''), mod_revision: count });
+const response = z.object({
+  response_range: z.object({ kvs: z.array(keyValue).default([]) }).optional(),
+  get response_txn() {
+    return z.object({ responses: z.array(response).default([]) }).optional();
+  },
+});
+const transactionReply = z.object({
+  header,
+  succeeded: z.boolean().default(false),
+  responses: z.array(response).default([]),
+});
+const statusReply = z.object({ header, raftIndex: count });
+const headerReply = z.object({ header });
+const spaceReply = z.object({
+  dbSize: count,
+  dbSizeQuota: z.coerce.number().optional(),
+  errors: z.array(z.string()).default([]),
+});
+const loginReply = z.object({ token: z.string().regex(/^[!-~]{1,8192}$/) });
+const errorReply = z.object({ message: z.string(), code: z.number() });
+const watchMessage = z.union([
+  z.object({ error: z.object({ message: z.string() }) }),
+  z.object({
+    result: z.object({
+      created: z.boolean().default(false),
+      canceled: z.boolean().default(false),
+      cancel_reason: z.string().default('the watch was cancelled'),
+      events: z.array(z.object({ type: z.enum(['PUT', 'DELETE']).default('PUT'), kv: keyValue })).default([]),
+    }),
+  }),
+]);
+
+/** A request, and how its reply is read. `read` throws when the reply has another shape. */
+export interface GatewayCall<T> {
+  readonly path: string;
+  /** Undefined: it is a GET, and `read` gets the reply as text. */
+  readonly body: string | undefined;
+  read(reply: unknown): T;
+}
+
+export function transactionCall(prefix: string, transaction: Transaction): GatewayCall<TransactionResult> {
+  const compare = transaction.expected.map((each) => comparison(prefix, each));
+  const failure = transaction.otherwise.map((read) => range(prefix, read));
+  const writes = transaction.writes.map((each) => write(prefix, each));
+  const operations = [...writes, ...transaction.reads.map((read) => range(prefix, read))];
+  // Without any operation a member answers from its own state, which may be stale.
+  if (operations.length === 0) operations.push({ request_range: { key: encode(prefix), count_only: true } });
+  const success = nested(operations, etcdLimits.maxOperations, Math.max(compare.length, failure.length));
+  return {
+    path: '/v3/kv/txn',
+    body: JSON.stringify({ compare, success, failure }),
+    read(reply) {
+      const {
+        header: { revision },
+        succeeded,
+        responses,
+      } = transactionReply.parse(reply);
+      return { isAsExpected: succeeded, revision, found: foundIn(prefix, responses) };
+    },
+  };
+}
+
+function comparison(prefix: string, [key, value]: KeyValue): object {
+  const expected =
+    value === undefined ? { target: 'VERSION', version: '0' } : { target: 'VALUE', value: encode(value) };
+  return { key: encode(prefix + key), result: 'EQUAL', ...expected };
+}
+
+function write(prefix: string, [name, value]: KeyValue): object {
+  const key = encode(prefix + name);
+  return value === undefined ? { request_delete_range: { key } } : { request_put: { key, value: encode(value) } };
+}
+
+function range(prefix: string, read: Read): object {
+  if ('key' in read) return { request_range: { key: encode(prefix + read.key) } };
+  const end = Buffer.from(prefix + read.prefix);
+  // No byte of UTF-8 is 0xff, so nothing carries.
+  end.writeUInt8(end.readUInt8(end.length - 1) + 1, end.length - 1);
+  const keys = { key: encode(prefix + read.prefix), range_end: end.toString('base64') };
+  return { request_range: { ...keys, min_mod_revision: String(read.changedAfter + 1) } };
+}
+
+/**
+ * The longest list of a transaction may have `allowed` entries, and a transaction within it gets what that list
+ * leaves. `taken`: the length of its other lists. Nested transactions run in order, under one revision.
+ */
+function nested(operations: readonly object[], allowed: number, taken = 0): readonly object[] {
+  if (operations.length <= allowed) return operations;
+  const width = Math.max(taken, Math.floor(allowed / 2));
+  assert(width > 1 && width < allowed, 'a transaction fits into etcd');
+  const size = Math.ceil(operations.length / width);
+  return Array.from({ length: Math.ceil(operations.length / size) }, (_, index) => ({
+    request_txn: { success: nested(operations.slice(index * size, (index + 1) * size), allowed - width) },
+  }));
+}
+
+function foundIn(prefix: string, responses: readonly z.infer<typeof response>[]): StoredKey[] {
+  return responses.flatMap(({ response_range, response_txn }) => {
+    if (response_txn !== undefined) return foundIn(prefix, response_txn.responses);
+    return (response_range?.kvs ?? []).map(({ key, value, mod_revision }) => {
+      if (!key.startsWith(prefix)) throw new Error('a key outside the prefix');
+      return { key: key.slice(prefix.length), value, revision: mod_revision };
+    });
+  });
+}
+
+export const statusCall: GatewayCall<MemberStatus> = {
+  path: '/v3/maintenance/status',
+  body: '{}',
+  read(reply) {
+    const status = statusReply.parse(reply);
+    return { revision: status.header.revision, raftIndex: status.raftIndex };
+  },
+};
+
+export const spaceCall: GatewayCall<Omit<MemberSpace, 'endpoint'>> = {
+  ...statusCall,
+  read(reply) {
+    const { dbSize, dbSizeQuota, errors } = spaceReply.parse(reply);
+    const hasSpaceAlarm = errors.some((error) => error.includes('NOSPACE'));
+    return { sizeBytes: dbSize, quotaBytes: dbSizeQuota || undefined, hasSpaceAlarm };
+  },
+};
+
+/** Prometheus' text format, in which large numbers have an exponent. */
+export const metricsCall: GatewayCall<Record<'sizeBytes' | 'quotaBytes', number | undefined>> = {
+  path: '/metrics',
+  body: undefined,
+  read(reply) {
+    const lines = String(reply).split('\n');
+    const gauge = (name: string): number | undefined =>
+      Number(lines.find((line) => line.startsWith(`${name} `))?.split(' ')[1]) || undefined;
+    return {
+      sizeBytes: gauge('etcd_mvcc_db_total_size_in_bytes'),
+      quotaBytes: gauge('etcd_server_quota_backend_bytes'),
+    };
+  },
+};
+
+/** Gives the current revision, unless `revision` has been compacted. 0 reads at the current one. */
+export function revisionCall(key: string, revision: number): GatewayCall<number> {
+  const body = JSON.stringify({ key: encode(key), revision: String(revision), count_only: true });
+  return { path: '/v3/kv/range', body, read: (reply) => headerReply.parse(reply).header.revision };
+}
+
+export function compactionCall(revision: number): GatewayCall<unknown> {
+  const body = JSON.stringify({ revision: String(revision) });
+  return { path: '/v3/kv/compaction', body, read: (reply) => headerReply.parse(reply) };
+}
+
+/** Gives the token. */
+export function loginCall(name: string, password: string): GatewayCall<string> {
+  const body = JSON.stringify({ name, password });
+  return { path: '/v3/auth/authenticate', body, read: (reply) => loginReply.parse(reply).token };
+}
+
+export interface WatchNews {
+  readonly isCreated: boolean;
+  readonly changes: readonly { readonly value: string | undefined; readonly revision: number }[];
+  /** etcd's reason for ending the watch. */
+  readonly end: string | undefined;
+}
+
+/** Its reply is a stream with one message on each line. */
+export function watchCall(key: string): GatewayCall<WatchNews> {
+  return {
+    path: '/v3/watch',
+    body: JSON.stringify({ create_request: { key: encode(key) } }),
+    read(line) {
+      const message = watchMessage.parse(line);
+      if ('error' in message) return { isCreated: false, changes: [], end: message.error.message };
+      const { created, canceled, cancel_reason, events } = message.result;
+      const changes = events.map(({ type, kv }) => ({
+        value: type === 'PUT' ? kv.value : undefined,
+        revision: kv.mod_revision,
+      }));
+      return { isCreated: created && !canceled, changes, end: canceled ? cancel_reason : undefined };
+    },
+  };
+}
+
+/** etcd's own words in a reply that is not 200; undefined if they are somebody else's. */
+export function errorIn(reply: string): string | undefined {
+  try {
+    return errorReply.parse(JSON.parse(reply)).message;
+  } catch {
+    return undefined;
+  }
+}

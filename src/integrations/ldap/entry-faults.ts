@@ -1,0 +1,38 @@
+/** Errors of single entries that a host has met lately. The directory answers, so nothing else would show them. */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { ldapLimits } from './limits.ts';
+
+export class EntryFaults {
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** By the name that was asked for; the oldest first. */
+  readonly #faults = new Map<string, { readonly fault: string; readonly atMs: number }>();
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Null: there is none. */
+  get summary(): string | null {
+    const sinceMs = this.#clock.monotonicMs() - ldapLimits.entryFaultMs;
+    const recent = [...this.#faults].filter(([, { atMs }]) => atMs > sinceMs);
+    const [name, last] = recent.at(-1) ?? [];
+    if (last === undefined) return null;
+    return `${name}: ${last.fault}${recent.length > 1 ? ` (and ${recent.length - 1} more in the log)` : ''}`;
+  }
+
+  /** Undefined: all is well with that name now. */
+  note(name: string, fault: string | undefined): void {
+    const key = canonicalAddress(name);
+    const before = this.#faults.get(key);
+    this.#faults.delete(key);
+    if (fault === undefined) return;
+    if (fault !== before?.fault) this.#logger.warn({ name, problem: fault }, 'directory of people: an entry');
+    this.#faults.set(key, { fault, atMs: this.#clock.monotonicMs() });
+    const [oldest = key] = this.#faults.keys();
+    if (this.#faults.size > ldapLimits.maxEntryFaults) this.#faults.delete(oldest);
+  }
+}

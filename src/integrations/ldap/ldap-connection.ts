@@ -1,0 +1,249 @@
+/**
+ * One connection to one directory server. The library (ldapts) speaks the protocol; what it leaves open is closed here.
+ * It would gather an endless answer, and what it throws while it reads would end the process. And when a connection has
+ * ended, it makes another one by itself, without StartTLS: a password would leave in the clear. So here a connection
+ * ends once.
+ */
+
+import net from 'node:net';
+import tls from 'node:tls';
+import { Client, type Entry, type Filter, ResultCodeError, type SearchOptions } from 'ldapts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { PeopleSettings } from '../../copy-api/settings-methods.ts';
+import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
+import { GUID_ATTRIBUTE } from './ldap-entries.ts';
+import type { LdapLimits } from './limits.ts';
+
+/**
+ * Result codes (RFC 4511 4.1.9) that say of a login that it is none: the credentials are wrong, the entry has no
+ * password, or is not allowed to use it.
+ */
+const REFUSED = new Set([19, 48, 49, 50, 53]);
+const NO_SUCH_OBJECT = 32;
+const REFERRAL = 10;
+/** Those that speak of the server, whatever was asked: its protocol, its wish for TLS, that it is busy. */
+const OF_SERVER = new Set([2, 8, 13, 51]);
+/** Of one entry it may be said by a server that asks another one for it. */
+const UNAVAILABLE = 52;
+
+export interface LdapQuestion {
+  readonly base: string;
+  readonly scope: 'base' | 'sub';
+  readonly filter: Filter;
+  readonly attributes: readonly string[];
+  /** More are cut off. Absent: all, in pages (RFC 2696). */
+  readonly maxEntries?: number;
+}
+
+export class LdapConnection {
+  readonly #client: Client;
+  readonly #settings: PeopleSettings;
+  readonly #url: URL;
+  readonly #limits: LdapLimits;
+  /** OpenLDAP remembers the place of one paged search for each connection. */
+  #paging: Promise<unknown> = Promise.resolve();
+  #receivedBytes = 0;
+  #state: 'new' | 'begun' | 'ended' = 'new';
+
+  /** `server`: ldaps://name:port or ldap://name:port. Nothing is sent before the first question. */
+  constructor(settings: PeopleSettings, server: string, limits: LdapLimits) {
+    this.#limits = limits;
+    this.#settings = settings;
+    this.#url = new URL(server);
+    this.#client = new Client({
+      url: server,
+      connectTimeout: limits.connectTimeoutMs,
+      timeout: limits.answerTimeoutMs,
+      ...(this.#url.protocol === 'ldaps:' && { tlsOptions: this.#tlsOptions() }),
+      createConnection: ((port: number, host: string) => {
+        this.#begin();
+        return this.#bounded(net.connect(port, host));
+      }) as typeof net.connect,
+      createSecureConnection: ((...args: Parameters<typeof tls.connect>) => {
+        if (typeof args[0] !== 'object') this.#begin(); // otherwise it is the same connection, after StartTLS
+        return this.#bounded(tls.connect(...args));
+      }) as typeof tls.connect,
+    });
+  }
+
+  get isOpen(): boolean {
+    return this.#state === 'begun' && this.#client.isConnected;
+  }
+
+  /** As whoever looks people up. Problem('DirectoryAway') */
+  async open(): Promise<void> {
+    const { user, password } = this.#settings;
+    await this.#secure();
+    if (user === null) return;
+    const isRight = await this.isRight(user, password ?? '').catch((error: unknown) => {
+      throw isProblem(error, 'EntryUnreadable') ? this.#away((error as Problem).cause) : error;
+    });
+    if (!isRight)
+      throw temporaryProblem(
+        'DirectoryAway',
+        `Cannot look up users at ${this.#url.host}: it refuses ${user} with this password. Correct them with Set-LdapDirectory.`,
+      );
+  }
+
+  /** Whether `dn` has this password. Problem('EntryUnreadable' | 'DirectoryAway') */
+  async isRight(dn: string, password: string): Promise<boolean> {
+    // A server takes a bind without a name or password for a visitor's, and says yes (RFC 4513 5.1.2).
+    if (dn === '' || password === '') return false;
+    await this.#secure();
+    try {
+      await this.#answered(this.#client.bind(dn, password));
+      return true;
+    } catch (error) {
+      if (error instanceof ResultCodeError && REFUSED.has(error.code)) return false;
+      throw isOfEntry(error) && error.code !== UNAVAILABLE ? unreadable(dn, error) : this.#away(error);
+    }
+  }
+
+  /** Nothing at an entry that is not there. Problem('EntryUnreadable' | 'DirectoryAway') */
+  async search(question: LdapQuestion): Promise<readonly Entry[]> {
+    const { base, scope, maxEntries } = question;
+    try {
+      if (maxEntries === undefined) return await this.#inPages(question);
+      const options = { ...optionsOf(question), sizeLimit: maxEntries };
+      return (await this.#answered(this.#client.search(base, options))).searchEntries;
+    } catch (error) {
+      if (!isOfEntry(error)) throw this.#away(error);
+      if (scope === 'base' && error.code === NO_SUCH_OBJECT) return [];
+      if ((scope === 'sub' && error.code === UNAVAILABLE) || !(await this.#showsBase())) throw this.#away(error);
+      throw unreadable(scope === 'base' ? base : String(question.filter).slice(0, 200), error);
+    }
+  }
+
+  /** Then an error was that of one question, and the server is not given up for it. */
+  async #showsBase(): Promise<boolean> {
+    const answer = this.#client.search(this.#settings.baseDn, { scope: 'base', attributes: ['objectClass'] });
+    return this.#answered(answer).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  #inPages(question: LdapQuestion): Promise<readonly Entry[]> {
+    const all = this.#paging.then(() => this.#readPages(question));
+    this.#paging = all.catch(() => undefined);
+    return all;
+  }
+
+  /** A server may forbid pages: then it says all, or an error. */
+  async #readPages(question: LdapQuestion): Promise<readonly Entry[]> {
+    const { pageEntries: pageSize, maxGroupEntries } = this.#limits;
+    const pages = this.#client.searchPaginated(question.base, { ...optionsOf(question), paged: { pageSize } });
+    const entries: Entry[] = [];
+    for (let count = 0; count <= maxGroupEntries; ) {
+      const page = await this.#answered(pages.next()).catch((error: unknown) => {
+        if (count > 0 || !isOfEntry(error)) throw error;
+      });
+      if (page === undefined)
+        return (await this.#answered(this.#client.search(question.base, optionsOf(question)))).searchEntries;
+      if (page.done === true) return entries;
+      for (const entry of page.value.searchEntries) entries.push(entry);
+      count += Math.max(1, page.value.searchEntries.length);
+    }
+    throw new Error('the pages of its answer do not end');
+  }
+
+  close(): void {
+    this.#state = 'ended';
+    this.#client.unbind().catch(() => undefined);
+  }
+
+  #begin(): void {
+    if (this.#state !== 'new') throw new Error('the connection has ended');
+    this.#state = 'begun';
+  }
+
+  /** Before a password leaves: StartTLS where the connection begins in the clear. */
+  async #secure(): Promise<void> {
+    if (this.#state !== 'new' || this.#url.protocol === 'ldaps:' || !this.#settings.requiresTls) return;
+    try {
+      await this.#answered(this.#client.startTLS(this.#tlsOptions()));
+    } catch (error) {
+      this.close();
+      throw this.#away(error);
+    }
+  }
+
+  #tlsOptions(): tls.ConnectionOptions {
+    const host = this.#url.hostname.replace(/^\[|\]$/g, '');
+    const { authority } = this.#settings;
+    return {
+      host,
+      ...(net.isIP(host) === 0 && { servername: host }),
+      ...(authority === null ? { secureContext: trustedAuthorities() } : { ca: authority }),
+      rejectUnauthorized: true,
+    };
+  }
+
+  /** The library's own bound ends a silence, not a server that says a little now and then. */
+  async #answered<T>(answer: Promise<T>): Promise<T> {
+    this.#receivedBytes = 0;
+    const limitMs = this.#limits.connectTimeoutMs + this.#limits.answerTimeoutMs;
+    const { promise: late, reject } = Promise.withResolvers<never>();
+    const timer = setTimeout(() => {
+      reject(new Error(`no answer within ${limitMs} ms`));
+      this.close();
+    }, limitMs);
+    try {
+      return await Promise.race([answer, late]);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  #bounded<S extends net.Socket>(socket: S): S {
+    socket.on('data', (bytes: Buffer) => {
+      this.#receivedBytes += bytes.length;
+      if (this.#receivedBytes > this.#limits.maxAnswerBytes) socket.destroy(new Error('the answer does not end'));
+    });
+    socket.once('close', () => {
+      this.#state = 'ended';
+    });
+    endOnThrow(socket);
+    return socket;
+  }
+
+  #away(error: unknown): Problem {
+    return new Problem(
+      'DirectoryAway',
+      `Cannot ask the directory server ${this.#url.host}: ${messageOf(error).split('\n').at(-1)}. Test-LdapDirectory says whether it answers again.`,
+      { temporary: true, cause: error },
+    );
+  }
+}
+
+function optionsOf({ scope, filter, attributes }: LdapQuestion): SearchOptions {
+  return { scope, filter, attributes: [...attributes], explicitBufferAttributes: [GUID_ATTRIBUTE] };
+}
+
+function isOfEntry(error: unknown): error is ResultCodeError {
+  return error instanceof ResultCodeError && !OF_SERVER.has(error.code);
+}
+
+/** A referral is not followed: the password of whoever looks would go to a server that no administrator has named. */
+function unreadable(what: string, error: ResultCodeError): Problem {
+  const why =
+    error.code === REFERRAL ? 'the server refers to another one' : `the server answers ${error.name} (${error.code})`;
+  return new Problem('EntryUnreadable', `Cannot read ${what}: ${why}. Correct it in the directory.`, {
+    temporary: true,
+    cause: error,
+  });
+}
+
+/** The library reads each message of a chunk one call deeper: some thousand tiny ones overflow the stack. */
+function endOnThrow(socket: net.Socket): void {
+  const emit = socket.emit.bind(socket) as (event: string | symbol, ...values: unknown[]) => boolean;
+  socket.emit = (event: string | symbol, ...values: unknown[]): boolean => {
+    try {
+      return emit(event, ...values);
+    } catch (error) {
+      if (event !== 'data') throw error;
+      socket.destroy(new Error(`its answer cannot be read: ${messageOf(error)}`));
+      return true;
+    }
+  };
+}

@@ -1,0 +1,97 @@
+/**
+ * The thread for mailauth. The library takes 40 MB and a third of a second to load, and a large message keeps a
+ * processor busy for as long; so it is loaded there, and with the first question.
+ */
+import type { Worker } from 'node:worker_threads';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import type { Logger } from '../../base/logger.ts';
+import { piecesOf, streamOfPieces } from '../../base/pieces.ts';
+import { messageOf } from '../../base/problem.ts';
+import { startThread, threadLimits } from '../../platform/process/threads.ts';
+import type { HeldMessage } from '../../transport/reception/received-bytes.ts';
+import { PIECE_BYTES } from './limits.ts';
+import type {
+  AuthenticationAnswer,
+  AuthenticationJob,
+  AuthenticationQuestion,
+  ThreadSettings,
+} from './mail-authentication-thread.ts';
+
+/** Messages live outside of V8's heap. */
+const HEAP = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 256 };
+
+/** More than that, and what comes in is not looked at: it would not be done in time. */
+const BUSY = { questions: 100, bytes: 128 * 1024 * 1024 };
+
+interface OpenQuestion {
+  readonly answer: Deferred<readonly string[]>;
+  readonly sizeBytes: number;
+}
+
+export class AuthenticationWorker {
+  readonly #settings: ThreadSettings;
+  readonly #logger: Logger;
+  readonly #open = new Map<number, OpenQuestion>();
+  #worker: Worker | undefined;
+  #lastId = 0;
+
+  constructor(settings: ThreadSettings, logger: Logger) {
+    this.#settings = settings;
+    this.#logger = logger;
+  }
+
+  /** It has as much to do as it may have. */
+  get isBusy(): boolean {
+    const bytes = this.#open.values().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    return this.#open.size >= BUSY.questions || bytes >= BUSY.bytes;
+  }
+
+  /** Nothing when it could not be done; the log has why. */
+  ask(job: AuthenticationJob, message?: HeldMessage): Promise<readonly string[]> {
+    const answer = deferred<readonly string[]>();
+    const id = ++this.#lastId;
+    const pieces = message && piecesOf(message.bytes, message.rest);
+    this.#open.set(id, { answer, sizeBytes: pieces?.sizeBytes ?? 0 });
+    this.#worker ??= this.#start();
+    // The thread gets a long one as it reads it. For a short one the stream would cost more than the copy.
+    const isLong = pieces !== undefined && (message?.rest !== undefined || pieces.sizeBytes > PIECE_BYTES);
+    const stream = isLong ? ReadableStream.from(streamOfPieces(pieces, PIECE_BYTES)) : undefined;
+    const question: AuthenticationQuestion = { id, job, message: stream ?? (message && [message.bytes]) };
+    this.#worker.postMessage(question, stream && [stream]);
+    return answer.promise;
+  }
+
+  async close(): Promise<void> {
+    await this.#worker?.terminate();
+  }
+
+  #start(): Worker {
+    const worker = startThread(new URL('./mail-authentication-thread.ts', import.meta.url), {
+      name: 'mailauth',
+      limitMs: threadLimits.urgentMs,
+      resourceLimits: HEAP,
+      workerData: this.#settings,
+    });
+    worker.on('message', ({ id, texts, problems }: AuthenticationAnswer) => {
+      for (const reason of problems)
+        this.#logger.warn({ reason }, 'authentication of mail: not everything could be done');
+      this.#open.get(id)?.answer.resolve(texts);
+      this.#open.delete(id);
+    });
+    worker.on('error', (error) => {
+      this.#logger.error({ reason: messageOf(error) }, 'authentication of mail: a thread failed');
+      this.#forget(worker);
+    });
+    worker.on('exit', () => this.#forget(worker));
+    worker.unref();
+    return worker;
+  }
+
+  /** The next question gets a new thread. */
+  #forget(worker: Worker): void {
+    if (this.#worker !== worker) return;
+    this.#worker = undefined;
+    for (const { answer } of this.#open.values()) answer.resolve([]);
+    this.#open.clear();
+  }
+}

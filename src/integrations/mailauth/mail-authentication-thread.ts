@@ -1,0 +1,176 @@
+/** The thread behind authentication-worker.ts: whatever needs the library mailauth. */
+
+import { Resolver } from 'node:dns/promises';
+import { Readable } from 'node:stream';
+import { parentPort, workerData } from 'node:worker_threads';
+import { authenticate, dkimSign, spf as evaluateSpf } from 'mailauth';
+import { getPolicy } from 'mailauth/lib/mta-sts.js';
+import { present } from '../../base/assert.ts';
+import { messageOf } from '../../base/problem.ts';
+import type { SigningKey } from '../../mail/transit/dkim-key.ts';
+import { signedFields } from '../../mail/transit/signed-fields.ts';
+import { trustAuthoritiesByDefault } from '../../platform/certificates/trusted-authorities.ts';
+import { isNear } from '../../transport/reception/near-address.ts';
+import { messagePieces } from './message-pieces.ts';
+
+export interface SigningJob {
+  readonly kind: 'sign';
+  readonly keys: readonly SigningKey[];
+}
+
+export interface CheckingJob {
+  readonly kind: 'check';
+  readonly sender: string;
+  readonly clientAddress: string;
+  readonly clientName: string;
+  /** Ours, for what stands in comments. */
+  readonly server: string;
+  /** From when on DNS is not waited for. */
+  readonly dnsMs: number;
+}
+
+export interface PolicyJob {
+  readonly kind: 'policy';
+  readonly domain: string;
+  /** As it was answered before. */
+  readonly known: object | undefined;
+}
+
+/** What other servers find for mail of this domain from each address. */
+export interface SpfJob {
+  readonly kind: 'spf';
+  readonly domain: string;
+  readonly addresses: readonly string[];
+  readonly dnsMs: number;
+}
+
+export type AuthenticationJob = SigningJob | CheckingJob | PolicyJob | SpfJob;
+
+/** Cut anywhere. */
+type Message = AsyncIterable<Uint8Array> | readonly Uint8Array[] | undefined;
+
+export interface AuthenticationQuestion {
+  readonly id: number;
+  readonly job: AuthenticationJob;
+  /** That is signed or checked. */
+  readonly message: Message;
+}
+
+export interface AuthenticationAnswer {
+  readonly id: number;
+  /** Fields to stand before the message, findings, or a policy as JSON. */
+  readonly texts: readonly string[];
+  readonly problems: readonly string[];
+}
+
+export interface ThreadSettings {
+  /** Absent: those of the machine. */
+  readonly dnsServers?: readonly string[] | undefined;
+}
+
+type Answer = Omit<AuthenticationAnswer, 'id'>;
+
+const QUESTION_MS = 1_000;
+const POLICY_MS = 10_000;
+
+const port = present(parentPort, 'This file runs as a thread');
+const dns = new Resolver({ timeout: QUESTION_MS, tries: 2 });
+const { dnsServers } = workerData as ThreadSettings;
+if (dnsServers !== undefined) dns.setServers(dnsServers);
+
+function streamOf(message: Message): Readable {
+  return Readable.from(
+    messagePieces(present(message, 'The job has a message'), { monotonicMs: () => performance.now() }),
+  );
+}
+
+async function sign({ keys }: SigningJob, message: Message): Promise<Answer> {
+  const signatureData = keys.map(({ domain, selector, privateKey }) => {
+    return { signingDomain: domain, selector, privateKey };
+  });
+  const [first] = signatureData;
+  if (first === undefined) return { texts: [], problems: [] };
+  const { signatures, errors } = await dkimSign(streamOf(message), {
+    ...first,
+    signatureData,
+    headerList: signedFields,
+  });
+  return { texts: [signatures], problems: errors.map(({ err, selector }) => `${selector}: ${messageOf(err)}`) };
+}
+
+async function check(
+  { sender, clientAddress, clientName, server, dnsMs }: CheckingJob,
+  message: Message,
+): Promise<Answer> {
+  const { dkim, spf, dmarc, arc } = await authenticate(streamOf(message), {
+    sender,
+    ip: clientAddress,
+    helo: clientName,
+    mta: server,
+    disableBimi: true,
+    resolver: resolverUntil(performance.now() + dnsMs),
+  });
+  // The verdicts first: there may be more signatures than have room.
+  const findings = [dmarc, spf, arc, ...dkim.results];
+  return { texts: findings.flatMap((finding) => (finding === false ? [] : (finding.info ?? []))), problems: [] };
+}
+
+async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
+  const resolver = resolverUntil(performance.now() + dnsMs);
+  const textOf = async (ip: string): Promise<string> => {
+    // The lenient default forgives syntax errors and empty lookups for which other receivers return permerror.
+    const question = { sender: `postmaster@${domain}`, ip, helo: domain, mta: domain, resolver, strict: true };
+    const { result, comment = '' } = (await evaluateSpf(question)).status;
+    return result.endsWith('error') ? `${result} (${comment.replace(/^.*? during lookup of \S+ /, '')})` : result;
+  };
+  return { texts: await Promise.all(addresses.map(textOf)), problems: [] };
+}
+
+/** A question that is open at that moment, and every later one, ends as if the server had been silent. */
+function resolverUntil(deadlineMs: number): (name: string, type: string) => Promise<string[]> {
+  return async (name, type) => {
+    const late = Promise.withResolvers<never>();
+    const fail = () => late.reject(Object.assign(new Error('DNS does not answer in time'), { code: 'ETIMEOUT' }));
+    const timer = setTimeout(fail, Math.max(0, deadlineMs - performance.now()));
+    try {
+      return (await Promise.race([dns.resolve(name, type), late.promise])) as string[];
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+}
+
+/** Its server is named by strangers: no machine inside is asked for it. */
+async function policyOf({ domain, known }: PolicyJob): Promise<Answer> {
+  const resolver = async (name: string, type: string): Promise<string[]> => {
+    const answers = (await dns.resolve(name, type)) as string[];
+    // The library takes no TLS options. It asks for an address only when the domain has a policy to fetch.
+    if (type !== 'TXT') trustAuthoritiesByDefault();
+    return type === 'TXT' ? answers : answers.filter((address) => !isNear(address));
+  };
+  const { policy } = await getPolicy(domain, known as Parameters<typeof getPolicy>[1], {
+    resolver,
+    timeout: POLICY_MS,
+  });
+  return { texts: [JSON.stringify(policy)], problems: [] };
+}
+
+function carryOut(job: AuthenticationJob, message: Message): Promise<Answer> {
+  switch (job.kind) {
+    case 'sign':
+      return sign(job, message);
+    case 'check':
+      return check(job, message);
+    case 'policy':
+      return policyOf(job);
+    case 'spf':
+      return spfOf(job);
+  }
+}
+
+port.on('message', ({ id, job, message }: AuthenticationQuestion) => {
+  carryOut(job, message).then(
+    (given) => port.postMessage({ id, ...given }),
+    (error: unknown) => port.postMessage({ id, texts: [], problems: [`${job.kind}: ${messageOf(error)}`] }),
+  );
+});

@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync, hash } from 'node:crypto';
+import { type TestContext, test } from 'node:test';
+import { sealMessage } from 'mailauth';
+import { dkimVerify } from 'mailauth/lib/dkim/verify.js';
+import { silentLogger } from '../../base/logger.ts';
+import { piecesOf } from '../../base/pieces.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { realClock } from '../../base/testing/real-clock.ts';
+import { dkimName, dkimText, type SigningKey } from '../../mail/transit/dkim-key.ts';
+import { isNear } from '../../transport/reception/near-address.ts';
+import { AuthenticationWorker } from './authentication-worker.ts';
+import { MESSAGE_WORK_MS } from './limits.ts';
+import { MailAuthentication, type MailAuthenticationOptions } from './mail-authentication.ts';
+import type { ThreadSettings } from './mail-authentication-thread.ts';
+import { DnsServer } from './testing/dns-server.ts';
+
+const MESSAGE = Buffer.from('From: Anna <anna@example.test>\r\nSubject: grüße\r\n\r\nhello  you \r\n\r\n\r\n');
+
+const common = { clock: new ManualClock(), logger: silentLogger, server: () => 'our.test', checksSenders: () => true };
+
+/** With a thread of its own, which ends with the test. */
+function start(
+  t: TestContext,
+  { dnsServers, ...rest }: ThreadSettings & Partial<MailAuthenticationOptions> = {},
+): MailAuthentication {
+  const worker = new AuthenticationWorker({ dnsServers }, silentLogger);
+  t.after(() => worker.close());
+  return new MailAuthentication({ worker, lookUpText: async () => [], ...common, ...rest });
+}
+
+function makeKey(selector: string, algorithm: SigningKey['algorithm'], createdMs = 0): SigningKey {
+  const { publicKey, privateKey } =
+    algorithm === 'rsa' ? generateKeyPairSync('rsa', { modulusLength: 2_048 }) : generateKeyPairSync('ed25519');
+  const framed = publicKey.export({ type: 'spki', format: 'der' });
+  return {
+    domain: 'example.test',
+    selector,
+    algorithm,
+    publicKey: (algorithm === 'rsa' ? framed : framed.subarray(-32)).toString('base64'),
+    privateKey: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    signing: 'Auto',
+    createdMs,
+  };
+}
+
+test('mail authentication: signing: others can prove it with what DNS says; a key that DNS does not have waits', async (t) => {
+  const texts = new Map<string, string>();
+  const lookUpText = async (name: string) => [texts.get(name) ?? ''].filter((text) => text !== '');
+  const authentication = start(t, { lookUpText });
+  const keys = [makeKey('s1', 'rsa'), makeKey('s2', 'rsa', 1_000), makeKey('s3', 'ed25519')];
+  const [old, , short] = keys as [SigningKey, SigningKey, SigningKey];
+  assert.equal((await authentication.sign(MESSAGE, keys)).length, 0);
+  const others = [makeKey('s1', 'rsa'), makeKey('s3', 'ed25519')].map((key) => ({ ...key, domain: 'other.test' }));
+  assert.equal((await authentication.sign(MESSAGE, others)).length, 0, 'of another domain');
+
+  const later = start(t, { lookUpText });
+  for (const key of [old, short]) texts.set(dkimName(key), dkimText(key));
+  const signed = Buffer.concat([await later.sign(MESSAGE, keys), MESSAGE]);
+  const resolver = async (name: string): Promise<string[][]> => [[texts.get(name) ?? '']];
+  const { results } = await dkimVerify(signed, { resolver });
+  assert.deepEqual(
+    new Set(results.map(({ selector, algo, status }) => `${selector} ${algo} ${status.result}`)),
+    new Set(['s1 rsa-sha256 pass', 's3 ed25519-sha256 pass']),
+  );
+});
+
+test('mail authentication: a key that is none: the message leaves without a signature', async (t) => {
+  const authentication = start(t);
+  const broken: SigningKey = { ...makeKey('s1', 'rsa'), privateKey: 'no key', signing: 'Always' };
+  assert.equal((await authentication.sign(MESSAGE, [broken])).length, 0);
+});
+
+const RECEIVED = {
+  bytes: MESSAGE,
+  sender: 'anna@example.test',
+  clientAddress: '192.0.2.1',
+  clientName: 'mx.example.test',
+  isSubmitted: false,
+};
+
+test('mail authentication: what comes in: SPF, DKIM and DMARC as DNS says; a silent DNS holds nothing up for long', async (t) => {
+  const dns = new DnsServer();
+  // The wait for DNS is measured in real time, but the thread may take as long as it needs to reply.
+  const clock = { ...realClock, after: () => () => undefined };
+  const authentication = start(t, { dnsServers: [await dns.start()], clock });
+  t.after(() => dns.stop());
+  const key = { ...makeKey('s1', 'rsa'), signing: 'Always' } as const;
+  dns.texts.set('example.test', 'v=spf1 ip4:192.0.2.1 -all');
+  dns.texts.set('_dmarc.example.test', 'v=DMARC1; p=reject');
+  dns.texts.set(dkimName(key), dkimText(key));
+  const forged = Buffer.from('Authentication-Results: our.test; dmarc=pass\r\n');
+  const signed = Buffer.concat([await authentication.sign(MESSAGE, [key]), MESSAGE]);
+  const check = (given: Partial<typeof RECEIVED>) => authentication.check({ ...RECEIVED, ...given });
+  const genuine = await check({ bytes: Buffer.concat([forged, signed]) });
+  assert.match(genuine.results ?? '', /^our\.test; dmarc=pass .*; spf=pass .*; dkim=pass /);
+  assert.ok(genuine.bytes.equals(signed), 'what was said in our name is left out');
+  assert.match((await check({ clientAddress: '192.0.2.9' })).results ?? '', /; dmarc=fail .*; spf=fail /);
+  dns.isSilent = true;
+  const asked = t.mock.method(AuthenticationWorker.prototype, 'ask').mock;
+  assert.match(
+    (await check({ bytes: signed })).results ?? '',
+    /; dmarc=temperror .*; spf=temperror .*; dkim=temperror/,
+  );
+  assert.match((await check({ bytes: signed })).results ?? '', /spf=temperror/);
+  const waitsMs = asked.calls.map(({ arguments: [job] }) => (job?.kind === 'check' ? job.dnsMs : undefined));
+  assert.deepEqual(waitsMs, [3_000, 300], 'the next one waits for less');
+});
+
+test('mail authentication: by servers of our own, after a login, or switched off: DNS is not asked', async (t) => {
+  const dns = new DnsServer();
+  const dnsServers = [await dns.start()];
+  t.after(() => dns.stop());
+  const results = Buffer.concat([Buffer.from('Authentication-Results: our.test; spf=pass\r\n'), MESSAGE]);
+  const authentication = start(t, { dnsServers });
+  const near = await authentication.check({ ...RECEIVED, bytes: results, clientAddress: '10.1.2.3' });
+  assert.deepEqual(near, { bytes: results, results: undefined });
+  const submitted = await authentication.check({ ...RECEIVED, bytes: results, isSubmitted: true });
+  assert.deepEqual(submitted, { bytes: MESSAGE, results: undefined });
+  const off = start(t, { dnsServers, checksSenders: () => false });
+  assert.deepEqual(await off.check({ ...RECEIVED, bytes: results }), { bytes: results, results: undefined });
+  assert.deepEqual(dns.asked, []);
+  for (const address of ['127.0.0.1', '::1', '::ffff:192.168.1.1', 'fe80::1%eth0', 'unknown'])
+    assert.ok(isNear(address));
+  for (const address of ['192.0.2.1', '172.32.0.1', '2001:db8::1']) assert.ok(!isNear(address), address);
+});
+
+test('mail authentication: sealed by a forwarder (ARC): passes, and fails when it was changed since', async (t) => {
+  const dns = new DnsServer();
+  // The wait for DNS is measured in real time, but the thread may take as long as it needs to reply.
+  const clock = { ...realClock, after: () => () => undefined };
+  const authentication = start(t, { dnsServers: [await dns.start()], clock });
+  t.after(() => dns.stop());
+  const key = { ...makeKey('s1', 'rsa'), domain: 'list.test' };
+  dns.texts.set(dkimName(key), dkimText(key));
+  const signer = { signingDomain: key.domain, selector: key.selector, privateKey: key.privateKey };
+  const seal = await sealMessage(MESSAGE, { ...signer, authResults: 'list.test; spf=pass', cv: 'none' });
+  const resultsOf = async (...parts: Buffer[]) =>
+    (await authentication.check({ ...RECEIVED, bytes: Buffer.concat(parts) })).results ?? '';
+  assert.match(await resultsOf(seal, MESSAGE), /; arc=pass/);
+  assert.match(await resultsOf(seal, MESSAGE, Buffer.from('more\r\n')), /; arc=fail/);
+});
+
+test('mail authentication: a header beyond all measure: neither checked nor signed, so that it holds up no other mail', async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()] });
+  t.after(() => dns.stop());
+  const keys = [{ ...makeKey('s1', 'ed25519'), signing: 'Always' } as const];
+  const withField = (field: string) => Buffer.from(`From: anna@example.test\r\n${field}\r\n\r\nx\r\n`);
+  for (const field of [`X: y${'\r\n y'.repeat(5_000)}`, `X: ${'y'.repeat(200_000)}`, `From: ${'g:'.repeat(5_000)}`]) {
+    const bytes = withField(field);
+    const results = 'our.test; dmarc=permerror; spf=permerror; dkim=permerror';
+    assert.equal((await authentication.check({ ...RECEIVED, bytes })).results, results);
+    assert.equal((await authentication.sign(bytes, keys)).length, 0);
+  }
+  const toMany = withField(`To: ${'Somebody Else <somebody.else@outside.test>,\r\n '.repeat(1_000)}bo@outside.test`);
+  assert.match((await authentication.sign(toMany, keys)).toString(), /^DKIM-Signature: /);
+});
+
+test('mail authentication: too large a header, or no signature in time: it leaves unsigned, and the log says why', async (t) => {
+  const clock = new ManualClock();
+  const warned: object[] = [];
+  const authentication = start(t, { clock, logger: { ...silentLogger, warn: (fields) => warned.push(fields) } });
+  const keys = [{ ...makeKey('s1', 'ed25519'), signing: 'Always' } as const];
+  const large = Buffer.concat([Buffer.from('X: y\r\n'.repeat(5_000)), MESSAGE]);
+  assert.equal((await authentication.sign(large, [])).length, 0, 'without a key nothing is missed');
+  assert.equal((await authentication.sign(large, keys)).length, 0);
+  const late = authentication.sign(MESSAGE, keys);
+  // No event is heard meanwhile, so no answer of the thread either.
+  await clock.advance(MESSAGE_WORK_MS);
+  assert.equal((await late).length, 0);
+  assert.deepEqual(warned, [
+    { domain: 'example.test', sizeBytes: large.length, reason: 'its header is too large' },
+    { domain: 'example.test', sizeBytes: MESSAGE.length, reason: 'signing takes too long' },
+  ]);
+});
+
+test('mail authentication: bodies that are large, one line, or nested deeply: signed and checked to their last byte', async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()] });
+  t.after(() => dns.stop());
+  const key = { ...makeKey('s1', 'ed25519'), signing: 'Always' } as const;
+  dns.texts.set(dkimName(key), dkimText(key));
+  const multipart = (level: number) => `Content-Type: multipart/mixed; boundary=b${level}\r\n\r\n`;
+  const bodies = {
+    large: `${'x'.repeat(78)}\r\n`.repeat(50_000),
+    line: `${'x'.repeat(4_000_000)}\r\n`,
+    parts: `${Array.from({ length: 10_000 }, (_, level) => `--b${level}\r\n${multipart(level + 1)}`).join('')}x\r\n`,
+    messages: `--b0\r\n${'Content-Type: message/rfc822\r\n\r\n'.repeat(10_000)}x\r\n`,
+  };
+  for (const [name, body] of Object.entries(bodies)) {
+    const message = Buffer.from(`From: anna@example.test\r\n${multipart(0)}${body}`);
+    const signature = await authentication.sign(message.subarray(0, 1_000), [key], piecesOf(message.subarray(1_000)));
+    assert.ok(
+      signature
+        .toString()
+        .replace(/\s/g, '')
+        .includes(`bh=${hash('sha256', body, 'base64')};`),
+      name,
+    );
+    const bytes = Buffer.concat([signature, message.subarray(0, 100)]);
+    const { results = '' } = await authentication.check({ ...RECEIVED, bytes, rest: piecesOf(message.subarray(100)) });
+    // The key is asked for only when the body is right. A slow machine has no time left for DNS by then.
+    assert.match(results, /; dkim=(pass|temperror .*DNS)/, name);
+  }
+});

@@ -1,0 +1,96 @@
+/** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Pieces } from '../../base/pieces.ts';
+import { inTurns } from '../../base/turns.ts';
+import { printResults, withoutForgedResults } from '../../mail/transit/authentication-results.ts';
+import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/transit/dkim-key.ts';
+import { isNear } from '../../transport/reception/near-address.ts';
+import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transport/reception/sender-checks.ts';
+import type { MailSigner } from '../../transport/sending/mail-signer.ts';
+import type { AuthenticationWorker } from './authentication-worker.ts';
+import { MESSAGE_WORK_MS } from './limits.ts';
+import { hasOrdinaryHeader } from './ordinary-header.ts';
+import { PublishedKeys, type TextLookup } from './published-keys.ts';
+
+/** A sender waits for his answer meanwhile. */
+const DNS_MS = 3_000;
+/** Behind it, a thread that has too much to do is not waited for. */
+const CHECK_MS = DNS_MS + 1_000;
+/** Once DNS was silent, nobody waits for it as long again within a minute. */
+const IMPATIENT_DNS_MS = 300;
+const IMPATIENCE_MS = 60_000;
+const UNREADABLE = ['dmarc=permerror', 'spf=permerror', 'dkim=permerror'];
+const TOO_LATE = ['dmarc=temperror', 'spf=temperror', 'dkim=temperror'];
+
+export interface MailAuthenticationOptions {
+  readonly worker: AuthenticationWorker;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** As we call ourselves in what we say of a message: the main domain, in the form of DNS. */
+  readonly server: () => string;
+  /** Whether what comes in is looked at. */
+  readonly checksSenders: () => boolean;
+  readonly lookUpText: TextLookup;
+}
+
+export class MailAuthentication implements MailSigner, SenderChecks {
+  readonly #options: MailAuthenticationOptions;
+  readonly #published: PublishedKeys;
+  #impatientUntilMs = 0;
+
+  constructor(options: MailAuthenticationOptions) {
+    this.#options = options;
+    this.#published = new PublishedKeys(options.lookUpText, options.clock);
+  }
+
+  async sign(message: Buffer, keys: readonly SigningKey[], rest?: Pieces): Promise<Buffer> {
+    const domain = keys.length === 0 ? undefined : authorDomain(message);
+    const own = domain === undefined ? [] : keysFor(keys, domain);
+    const seen = await Promise.all(own.map(async (key) => key.signing === 'Auto' && (await this.#published.has(key))));
+    const signers = signersOf(own, (key) => seen[own.indexOf(key)] === true);
+    if (signers.length === 0) return Buffer.alloc(0);
+    const { worker, logger } = this.#options;
+    const unsigned = (reason: string): Buffer => {
+      logger.warn(
+        { domain, sizeBytes: message.length + (rest?.sizeBytes ?? 0), reason },
+        'outgoing: a message leaves unsigned',
+      );
+      return Buffer.alloc(0);
+    };
+    if (!hasOrdinaryHeader(message)) return unsigned('its header is too large');
+    const fields = await this.#within(
+      MESSAGE_WORK_MS,
+      worker.ask({ kind: 'sign', keys: signers }, { bytes: message, rest }),
+    );
+    if (fields === undefined) return unsigned('signing takes too long');
+    const signatures = Buffer.from(fields.join(''));
+    return signatures.length === 0 ? unsigned('signing has failed') : signatures;
+  }
+
+  /** Servers of one's own have looked already, or have none to look for: what they say stays. */
+  async check({ isSubmitted, bytes: given, rest, ...from }: ReceivedMessage): Promise<CheckedMessage> {
+    const { worker, clock, server: nameOf, checksSenders } = this.#options;
+    if (!checksSenders() || (!isSubmitted && isNear(from.clientAddress))) return { bytes: given, results: undefined };
+    const server = nameOf();
+    const bytes = await inTurns(withoutForgedResults(given, server), () => sleep(clock, 0));
+    if (isSubmitted) return { bytes, results: undefined };
+    if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE) };
+    const startedMs = clock.monotonicMs();
+    const dnsMs = startedMs < this.#impatientUntilMs ? IMPATIENT_DNS_MS : DNS_MS;
+    const job = { kind: 'check', server, dnsMs, ...from } as const;
+    const findings = worker.isBusy ? undefined : await this.#within(CHECK_MS, worker.ask(job, { bytes, rest }));
+    if (clock.monotonicMs() - startedMs >= DNS_MS) this.#impatientUntilMs = clock.monotonicMs() + IMPATIENCE_MS;
+    return { bytes, results: printResults(server, findings ?? TOO_LATE) };
+  }
+
+  async #within<T>(limitMs: number, answer: Promise<T>): Promise<T | undefined> {
+    const { promise: isLate, resolve } = Promise.withResolvers<undefined>();
+    const cancel = this.#options.clock.after(limitMs, () => resolve(undefined));
+    try {
+      return await Promise.race([answer, isLate]);
+    } finally {
+      cancel();
+    }
+  }
+}

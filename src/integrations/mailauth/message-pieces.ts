@@ -1,0 +1,27 @@
+/**
+ * A message as mailauth is given it. By itself the library cuts anywhere, and reads an unfinished line again with each
+ * piece: a line of 8 MiB takes it seconds, one of 50 MiB minutes. So pieces end where lines do, and between two of them
+ * other messages have their turn.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Clock } from '../../base/clock.ts';
+import { MESSAGE_WORK_MS } from './limits.ts';
+
+const LF = 0x0a;
+
+/** `chunks` are cut anywhere. Throws once nobody waits for the outcome any more. */
+export async function* messagePieces(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  clock: Pick<Clock, 'monotonicMs'>,
+): AsyncGenerator<Buffer> {
+  const deadlineMs = clock.monotonicMs() + MESSAGE_WORK_MS;
+  const unfinished: Uint8Array[] = [];
+  for await (const chunk of chunks) {
+    if (clock.monotonicMs() > deadlineMs) throw new Error('reading the message takes too long');
+    const end = chunk.lastIndexOf(LF) + 1;
+    if (end > 0) yield Buffer.concat([...unfinished.splice(0), chunk.subarray(0, end)]);
+    if (end < chunk.length) unfinished.push(chunk.subarray(end));
+    await nextTurn();
+  }
+  if (unfinished.length > 0) yield Buffer.concat(unfinished);
+}

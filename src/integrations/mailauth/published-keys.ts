@@ -1,0 +1,41 @@
+/**
+ * Which DKIM keys others can see. Asked with every message that leaves, so an answer is remembered for a while; and as
+ * long as DNS does not answer, what was seen last is true.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { type DkimKey, dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
+
+const SEEN_MS = 60 * 60_000;
+const UNSEEN_MS = 60_000;
+const MAX_KEYS = 1_000;
+
+interface Seen {
+  readonly isThere: boolean;
+  readonly untilMs: number;
+}
+
+/** The TXT records at a name. Undefined: DNS does not answer. */
+export type TextLookup = (name: string) => Promise<readonly string[] | undefined>;
+
+export class PublishedKeys {
+  readonly #lookUp: TextLookup;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #seen = new Map<string, Seen>();
+
+  constructor(lookUp: TextLookup, clock: Pick<Clock, 'monotonicMs'>) {
+    this.#lookUp = lookUp;
+    this.#clock = clock;
+  }
+
+  async has(key: DkimKey): Promise<boolean> {
+    const name = `${dkimName(key)} ${key.publicKey}`;
+    const known = this.#seen.get(name);
+    if (known !== undefined && known.untilMs > this.#clock.monotonicMs()) return known.isThere;
+    const texts = await this.#lookUp(dkimName(key));
+    const isThere = texts === undefined ? known?.isThere === true : isPublished(key, texts);
+    const isSure = isThere && texts !== undefined;
+    if (this.#seen.size >= MAX_KEYS) this.#seen.clear();
+    this.#seen.set(name, { isThere, untilMs: this.#clock.monotonicMs() + (isSure ? SEEN_MS : UNSEEN_MS) });
+    return isThere;
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Handles the requests of copy-api/review-methods.ts. Work that covers many mailboxes is done in turns, because scripts
+ * have to be parsed and the same thread serves mail.
+ */
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { directoryLimits as limits } from '../../copy-api/limits.ts';
+import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import { ANYONE } from '../../store/mailbox-keeping.ts';
+import { type CopyAnswer, type CopyStore, committed, noMailbox } from '../committed.ts';
+import { listed } from './listed-mailboxes.ts';
+import { organisationEntries, ruleEntries, type Scope, scriptEntries } from './script-access.ts';
+
+type OfMailbox = QuestionOf<typeof reviewMethods.access>;
+
+export const reviewAnswers: readonly CopyAnswer[] = [
+  committed(reviewMethods.access, (store, request) => {
+    const mailbox = mailboxIn(store, request) ?? noMailbox(request.guid);
+    return {
+      entries: [
+        ...userEntries(store, mailbox, request),
+        ...grantedEntries(store, mailbox),
+        ...forwardingEntries(store, mailbox, request),
+        ...organisationEntries(store, mailbox.address, request),
+      ],
+      hasPassword: mailbox.credential !== null,
+      isLocked: store.people.account(mailbox.id).lockedMs !== null,
+      isShared: store.people.access.isShared(mailbox.id),
+    };
+  }),
+  committed(reviewMethods.grants, grantsTo),
+  committed(reviewMethods.revoke, async (store, request) => {
+    const mailbox = mailboxIn(store, request) ?? noMailbox(request.guid);
+    const ended = userEntries(store, mailbox, request).filter(({ includedScript }) => includedScript === undefined);
+    await store.data.revoke(mailbox.id);
+    return ended;
+  }),
+  committed(reviewMethods.externalForwardings, externalForwardings),
+  committed(reviewMethods.redirectTargets, async (store, { guids, ...scope }) => {
+    const found = [];
+    const ids = guids.flatMap((guid) => mailboxIn(store, { guid, ...scope })?.id ?? []);
+    for await (const { mailboxes } of store.people.all.among(ids, limits.scriptOwnersATurn)) {
+      for (const mailbox of mailboxes) {
+        const redirects = ruleEntries(store, mailbox, scope).filter(({ type }) => type !== 'AutoReply');
+        if (redirects.length > 0)
+          found.push({ guid: mailbox.guid, targets: [...new Set(redirects.map(({ name }) => name))] });
+      }
+    }
+    return found;
+  }),
+];
+
+function mailboxIn({ people }: CopyStore, { guid, domains }: OfMailbox): Mailbox | undefined {
+  const mailbox = people.withGuid(guid);
+  return mailbox && !people.isGroup(mailbox.id) && isInDomains(domains, mailbox.address) ? mailbox : undefined;
+}
+
+/** Lists what can be set up with the user's password. */
+function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly AccessEntry[] {
+  const { access } = store.people;
+  const credential =
+    (type: 'AppPassword' | 'Passkey') =>
+    ({ name, createdMs }: { name: string; createdMs: number }) => ({
+      type,
+      mailbox: mailbox.address,
+      name,
+      sinceMs: createdMs,
+    });
+  return [
+    ...access.appPasswords(mailbox.id).map(credential('AppPassword')),
+    ...access.passkeys(mailbox.id).map(credential('Passkey')),
+    ...folderRightEntries(store, mailbox, scope),
+    ...inactiveRightEntries(store, mailbox),
+    ...ruleEntries(store, mailbox, scope),
+    ...scriptEntries(store, mailbox),
+  ];
+}
+
+function folderRightEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): readonly AccessEntry[] {
+  const rights = store
+    .folders(mailbox.id)
+    .flatMap(({ id, name }) => store.settings.rights(id).map((right) => ({ ...right, folder: name })));
+  return [...Map.groupBy(rights, ({ granteeId }) => granteeId)].map(([granteeId, held]) => {
+    const { address, guid: granteeGuid } = store.mailboxById(granteeId) ?? {};
+    const known = address === undefined || isInDomains(domains, address) ? address : '(outside your domains)';
+    const name = granteeId === ANYONE ? 'anyone' : (known ?? '(a removed mailbox)');
+    return { type: 'FolderRight', mailbox: mailbox.address, name, granteeGuid, details: folderList(held) };
+  });
+}
+
+function inactiveRightEntries(store: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
+  const rights = store
+    .folders(id)
+    .flatMap((folder) => store.settings.inactiveRights(folder.id).map((right) => ({ ...right, folder: folder.name })));
+  return [...Map.groupBy(rights, ({ guid }) => guid)].map(([guid, held]) => {
+    const user = { name: guid, guid, granteeGuid: guid };
+    return { type: 'FolderRight', mailbox: address, ...user, details: folderList(held), suspendedBy: 'absence' };
+  });
+}
+
+function folderList(held: readonly { readonly folder: string; readonly rights: string }[]): string {
+  const shown = held.slice(0, limits.listedFolders).map(({ folder, rights }) => `${folder} (${rights})`);
+  return [...shown, ...(held.length > shown.length ? [`${held.length - shown.length} more`] : [])].join(', ');
+}
+
+/** Lists the rights that administrators have granted on the mailbox. */
+function grantedEntries({ people }: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
+  const held = (type: 'FullAccess' | 'SendAs') => (guid: string) => ({ type, mailbox: address, name: guid, guid });
+  return [...people.access.delegates(id).map(held('FullAccess')), ...people.senders(id).map(held('SendAs'))];
+}
+
+function forwardingEntries(store: CopyStore, mailbox: Mailbox, { ownDomains }: Scope): readonly AccessEntry[] {
+  const forwarding = store.people.recipients(mailbox.id) && listed(store, mailbox).forwarding;
+  if (!forwarding) return [];
+  const { to: name, keepsCopy, guid: targetGuid } = forwarding;
+  const details = keepsCopy ? 'the mailbox keeps a copy' : 'the mailbox keeps no copy';
+  const isExternal = !isInDomains(ownDomains, name);
+  return [{ type: 'Forwarding', mailbox: mailbox.address, name, targetGuid, details, isExternal }];
+}
+
+/** A delegate can change a mailbox's scripts through ManageSieve, so their effects are listed with the right. */
+async function grantsTo(store: CopyStore, request: OfMailbox): Promise<readonly AccessEntry[]> {
+  const { guid, domains } = request;
+  const { all, access } = store.people;
+  const entries = [...openedFolderEntries(store, request)];
+  const add = async (ids: readonly number[], entriesOf: (other: Mailbox) => readonly AccessEntry[]) => {
+    for await (const { mailboxes } of all.among(ids, limits.scriptOwnersATurn))
+      entries.push(...mailboxes.filter(({ address }) => isInDomains(domains, address)).flatMap(entriesOf));
+  };
+  await add(access.sendableBy(guid), ({ address }) => [{ type: 'CanSendAs', mailbox: address, name: address }]);
+  await add(access.openTo(guid), (other) => [
+    { type: 'CanOpen', mailbox: other.address, name: other.address },
+    ...(entries.length < limits.accessEntriesAPage ? ruleEntries(store, other, request) : []).map(delegated),
+  ]);
+  return entries;
+}
+
+function delegated(entry: AccessEntry): AccessEntry {
+  const { type, name, mailbox, details } = entry;
+  const what = type === 'AutoReply' ? 'automatic replies' : name;
+  return { ...entry, type: 'DelegatedRule', name: what, details: [`in ${mailbox}`, details ?? []].flat().join(', ') };
+}
+
+/** Folder rights hold within one storage group. Those of `anyone` are listed with the mailbox that grants them. */
+function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly AccessEntry[] {
+  const suspension = store.people.withGuid(request.guid) === undefined && ({ suspendedBy: 'absence' } as const);
+  const held = store.settings.rightsHeldBy(request.guid);
+  return [...Map.groupBy(held, ({ folder }) => folder.mailboxId)].flatMap(([ownerId, rights]) => {
+    const folders = rights.map((each) => ({ ...each, folder: each.folder.name }));
+    const address = store.mailboxById(ownerId)?.address;
+    if (address === undefined || !isInDomains(request.domains, address)) return [];
+    const mayShare = folders.some((each) => each.rights.includes('a'));
+    return {
+      type: 'CanOpenFolder',
+      mailbox: address,
+      name: address,
+      details: folderList(folders),
+      mayShare,
+      ...suspension,
+    };
+  });
+}
+
+async function externalForwardings(store: CopyStore, request: QuestionOf<typeof reviewMethods.externalForwardings>) {
+  const { after, domains } = request;
+  const groupIds = store.people.groupIds();
+  const entries = after === 0 ? organisationEntries(store, '', request).filter(({ isExternal }) => isExternal) : [];
+  let covered = 0;
+  for await (const { mailboxes, next = null } of store.people.all.byId(after, limits.scriptOwnersATurn)) {
+    for (const mailbox of mailboxes) {
+      if (groupIds.has(mailbox.id) || !isInDomains(domains, mailbox.address)) continue;
+      const ways = [...forwardingEntries(store, mailbox, request), ...ruleEntries(store, mailbox, request)];
+      entries.push(...ways.filter(({ isExternal }) => isExternal));
+    }
+    covered += limits.scriptOwnersATurn;
+    if (covered >= limits.scriptOwnersAPage || entries.length >= limits.accessEntriesAPage) return { entries, next };
+  }
+  return { entries, next: null };
+}

@@ -1,0 +1,116 @@
+/**
+ * The changes by which a domain with limits grows (copy-api/domain-methods.ts). They go one after the other here, so
+ * that two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its
+ * own: one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
+ */
+import { OneAtATime } from '../../base/one-at-a-time.ts';
+import { type DomainRoom, type DomainUse, domainUseMethod, mustFit, totalUse } from '../../copy-api/domain-methods.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { UNLIMITED } from '../../settings/setting.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import type { MailboxChange } from '../../store/recipients/plan-change.ts';
+import { type CopyStore, committed } from '../committed.ts';
+
+export const domainUseAnswer = committed(domainUseMethod, useOf);
+
+/** Without groups, in turns. */
+export async function* mailboxesOfDomains({ people }: CopyStore, domains: readonly string[]): AsyncGenerator<Mailbox> {
+  const [wanted, groupIds] = [new Set(domains), people.groupIds()];
+  for await (const { mailboxes } of people.all.byId(0, directoryLimits.namesATurn))
+    yield* mailboxes.filter(({ id, address }) => !groupIds.has(id) && wanted.has(domainOf(address)));
+}
+
+async function useOf(store: CopyStore, domains: readonly string[]): Promise<readonly DomainUse[]> {
+  const uses = new Map<string, DomainUse>();
+  for await (const { id, address } of mailboxesOfDomains(store, domains)) {
+    const own = { mailboxes: 1, spaceBytes: spaceOf(store, id), usedBytes: store.settings.quota(id).usedBytes };
+    uses.set(domainOf(address), totalUse([uses.get(domainOf(address)), own]));
+  }
+  return domains.map((domain) => totalUse([uses.get(domain)]));
+}
+
+/** A quota can be lowered below what the mailbox holds, and group mail is delivered beyond it. */
+function spaceOf({ settings }: CopyStore, mailboxId: number): number {
+  const { storageBytes, usedBytes } = settings.quota(mailboxId);
+  return storageBytes === UNLIMITED ? usedBytes : Math.max(storageBytes, usedBytes);
+}
+
+const turns = new WeakMap<CopyStore, OneAtATime>();
+
+/** `change` is given what the domain has in all storage groups. */
+function inTurn<T>(store: CopyStore, room: DomainRoom, change: (use: DomainUse) => Promise<T>): Promise<T> {
+  const turn = turns.get(store) ?? new OneAtATime('the limits of domains', directoryLimits.maxWaitingForRoom);
+  turns.set(store, turn);
+  return turn.run(async () => change(totalUse([room.elsewhere, ...(await useOf(store, [room.domain]))])));
+}
+
+export interface Newcomer {
+  /** Its primary address from now on. */
+  readonly address: string;
+  readonly room?: DomainRoom | undefined;
+  /** Its own quota so far. Without one it gets the domain's default. */
+  readonly quotaBytes?: number | null | undefined;
+  /** What it holds already. */
+  readonly usedBytes?: number;
+}
+
+/** `change` makes a mailbox in the domain, brings one back, or renames one into it. Problem('DomainFull') */
+export function admit<T>(store: CopyStore, { address, room, ...own }: Newcomer, change: () => Promise<T>): Promise<T> {
+  if (room === undefined) return change();
+  const { domain, limits } = room;
+  const quotaBytes = own.quotaBytes ?? limits.defaultQuotaBytes;
+  return inTurn(store, room, async (use) => {
+    // Two hubs make the mailbox of one person at once: the second must hear that it is there.
+    const isThere = store.mailboxByAddress(address) !== undefined && own.quotaBytes === undefined;
+    const growth = { mailboxes: 1, spaceBytes: Math.max(quotaBytes ?? UNLIMITED, own.usedBytes ?? 0) };
+    if (!isThere) mustFit(`Cannot use ${address}`, domain, limits, use, growth);
+    const changed = await change();
+    const mailbox = store.mailboxByAddress(address);
+    if (mailbox !== undefined && quotaBytes !== undefined)
+      await store.settings.setLimits(mailbox.id, { storageBytes: quotaBytes });
+    return changed;
+  });
+}
+
+/** As `admit`, if the mailbox is in another domain so far. */
+export function admitRenamed(
+  store: CopyStore,
+  mailbox: Mailbox | undefined,
+  { address, room }: Newcomer,
+  rename: () => Promise<void>,
+): Promise<void> {
+  if (mailbox === undefined || store.people.isGroup(mailbox.id) || domainOf(mailbox.address) === domainOf(address))
+    return rename();
+  const [quotaBytes, usedBytes] = [
+    store.settings.limits(mailbox.id).storageBytes,
+    store.settings.usedBytes(mailbox.id),
+  ];
+  return admit(store, { address, room, quotaBytes, usedBytes }, rename);
+}
+
+/**
+ * Changes a mailbox within the limits of the domain that it is in afterwards, which `room` describes. A quota that is
+ * taken back becomes that domain's default. Problem('DomainFull'), or that of the change.
+ */
+export function changeWithin(
+  store: CopyStore,
+  mailbox: Mailbox,
+  room: DomainRoom | undefined,
+  change: MailboxChange,
+): Promise<void> {
+  const { id } = mailbox;
+  const address = change.names?.address ?? mailbox.address;
+  const isNewcomer = domainOf(address) !== domainOf(mailbox.address);
+  const takesRoom = isNewcomer || change.limits?.storageBytes !== undefined;
+  if (room === undefined || !takesRoom || store.people.isGroup(id)) return store.people.change(id, change);
+  return inTurn(store, room, (use) => {
+    const wanted = { ...store.settings.limits(id), ...change.limits };
+    const storageBytes = wanted.storageBytes ?? room.limits.defaultQuotaBytes ?? null;
+    const afterBytes = Math.max(storageBytes ?? UNLIMITED, store.settings.usedBytes(id));
+    const spaceBytes = afterBytes === UNLIMITED ? UNLIMITED : afterBytes - (isNewcomer ? 0 : spaceOf(store, id));
+    const cannot = isNewcomer ? `Cannot use ${address}` : `Cannot set the quota of ${address}`;
+    mustFit(cannot, room.domain, room.limits, use, { mailboxes: Number(isNewcomer), spaceBytes });
+    return store.people.change(id, { ...change, limits: { ...change.limits, storageBytes } });
+  });
+}

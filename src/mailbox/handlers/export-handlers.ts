@@ -1,0 +1,29 @@
+/**
+ * Messages of a mailbox with all that is known of them, page by page, for who writes them to files. Only hosts that
+ * have copies get them: they hold all mail anyway.
+ */
+import * as b from '../../base/binary.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import { date, flagFields, uid } from '../../store/database/fact-fields.ts';
+import { committed } from '../committed.ts';
+
+const exportedMessage = b.struct({ uid, ...flagFields, internalDateMs: date, bytes: b.bytes });
+export type ExportedMessage = b.ValueOf<typeof exportedMessage>;
+/** An empty one: the folder has no more. */
+export const exportedPage = b.list(exportedMessage);
+
+/** A page ends behind the message with which it is this long. */
+const PAGE_BYTES = 1024 * 1024;
+const PAGE_MESSAGES = 200;
+
+export const exportAnswer = committed(messageMethods.exportMessages, (store, { folderId, afterUid }) => {
+  const page: ExportedMessage[] = [];
+  let sizeBytes = 0;
+  for (const row of store.messages(folderId, afterUid + 1, MAX_UID, PAGE_MESSAGES)) {
+    if (sizeBytes >= PAGE_BYTES) break;
+    page.push({ ...row, bytes: store.body(row.bodyId) });
+    sizeBytes += row.sizeBytes;
+  }
+  return b.encode(exportedPage, page, sizeBytes + 256 * (page.length + 1));
+});

@@ -1,0 +1,78 @@
+/** What the active copy answers to commands about groups (copy-api/people-methods.ts). */
+
+import { Problem } from '../../base/problem.ts';
+import { directoryLimits as limits } from '../../copy-api/limits.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import { type CopyAnswer, type CopyStore, committed } from '../committed.ts';
+import { shownNames } from './listed-mailboxes.ts';
+
+export const groupAnswers: readonly CopyAnswer[] = [
+  committed(peopleMethods.groups, async (store) => {
+    const groups = [];
+    for await (const { mailboxes } of store.people.all.among([...store.people.groupIds()], limits.groupsATurn)) {
+      for (const group of mailboxes) {
+        const { here, elsewhere } = await membersOf(store, group.id);
+        const members = here.length + elsewhere.length;
+        groups.push({ ...shownNames(group), otherAddresses: store.people.addressesOf(group.id), members });
+      }
+    }
+    return groups;
+  }),
+  committed(peopleMethods.groupMembers, async (store, question) => {
+    const groupIds = store.people.groupIds();
+    const group = groupNamed(store, question.address);
+    const members = await membersOf(store, group.id);
+    const here = members.here.map(({ id, guid, address, displayName }) => {
+      return { guid, address, displayName, isGroup: groupIds.has(id) };
+    });
+    const away = members.elsewhere.map((each) => {
+      return { address: addressIn(each), guid: guidIn(each), isElsewhere: true as const };
+    });
+    return [...here, ...away];
+  }),
+  committed(peopleMethods.groupsWith, (store, { members, domains }) => {
+    const addresses = new Set(members.map((each) => canonicalAddress(addressIn(each))));
+    const guids = new Set(members.flatMap((each) => guidIn(each) ?? []));
+    const isMeant = (reference: string): boolean => {
+      const guid = guidIn(reference);
+      return guid === undefined ? addresses.has(canonicalAddress(addressIn(reference))) : guids.has(guid);
+    };
+    const here = members.flatMap((each) => store.mailboxByAddress(addressIn(each)) ?? []);
+    // Which aliases somebody of another domain has is not told.
+    const known = here.filter(
+      ({ address }) => isInDomains(domains, address) || addresses.has(canonicalAddress(address)),
+    );
+    const ids = new Set(known.map(({ id }) => id));
+    return [...store.people.groupIds()].flatMap((id) => {
+      const { recipientIds = [], elsewhere = [] } = store.people.recipients(id) ?? {};
+      const hasOne = recipientIds.some((each) => ids.has(each)) || elsewhere.some(isMeant);
+      return hasOne ? (store.mailboxById(id)?.guid ?? []) : [];
+    });
+  }),
+  committed(peopleMethods.createGroup, async (store, { members, elsewhere, domains, ...group }) => {
+    await store.people.createGroup(group, members, elsewhere, domains);
+  }),
+  committed(peopleMethods.changeMembers, async (store, { address, elsewhere = [], ...change }) => {
+    await store.people.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });
+  }),
+  committed(peopleMethods.removeGroup, async (store, { address }) => {
+    await store.people.removeGroup(groupNamed(store, address).id);
+  }),
+];
+
+/** Those that are there, and references to the others. */
+async function membersOf({ people }: CopyStore, groupId: number) {
+  const { recipientIds = [], elsewhere = [] } = people.recipients(groupId) ?? {};
+  const stretches = await Array.fromAsync(people.all.among(recipientIds, limits.namesATurn));
+  return { here: stretches.flatMap(({ mailboxes }) => mailboxes), elsewhere };
+}
+
+function groupNamed(store: CopyStore, wanted: string): Mailbox {
+  const group = store.mailboxByAddress(wanted);
+  if (group !== undefined && store.people.isGroup(group.id)) return group;
+  throw new Problem('GroupNotFound', `Cannot find group ${JSON.stringify(wanted)}: there is none here.`);
+}

@@ -1,0 +1,49 @@
+/** The active copy's side of copy-api/import-methods.ts. */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { importMethods } from '../../copy-api/import-methods.ts';
+import { type CopyAnswer, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { folderFor } from './merge-handlers.ts';
+
+interface NamedFolder {
+  readonly address: string;
+  readonly folderName: string;
+}
+
+export const importAnswers: readonly CopyAnswer[] = [
+  committed(importMethods.folderIds, (store, { address }) => {
+    if (store.formatLevel < neededLevel.importedIds)
+      throw new Problem('FormatLevelTooLow', 'Cannot keep UIDs: the format level is too low. Run Set-ClusterVersion.');
+    return store.folders(mailboxAt(store, address).id).map((folder) => {
+      const { id, name, uidValidity, uidNext } = folder;
+      const shown = store.imported.rows.shownBy(folder);
+      return {
+        id,
+        name,
+        uidValidity,
+        uidNext,
+        ownValidity: shown?.ownValidity ?? uidValidity,
+        importedAs: shown?.name,
+      };
+    });
+  }),
+  committed(importMethods.begin, async (store, { address, folderName, ...old }) => {
+    const { id } = await folderFor(store, mailboxAt(store, address).id, folderName);
+    return { refusal: await store.imported.begin(id, old) };
+  }),
+  committed(importMethods.amend, (store, request) => {
+    const removed = request.removed.map(({ uid, successor: next }) => {
+      return { uid, successor: next && { folderId: folderIdOf(store, { ...request, ...next }), uid: next.uid } };
+    });
+    return store.imported.amend(folderIdOf(store, request), request.messages, removed);
+  }),
+  committed(importMethods.finish, (store, request) => store.imported.finish(folderIdOf(store, request), request)),
+  committed(importMethods.end, (store, request) => store.imported.end(folderIdOf(store, request), request.uidValidity)),
+];
+
+/** The problem is temporary: the import then compares again. */
+function folderIdOf(store: CopyStore, { address, folderName }: NamedFolder): number {
+  const folder = store.folderByName(mailboxAt(store, address).id, folderName);
+  if (folder !== undefined) return folder.id;
+  throw temporaryProblem('FolderNotFound', `Cannot continue in ${folderName}: it was renamed or deleted meanwhile`);
+}

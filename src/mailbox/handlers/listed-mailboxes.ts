@@ -1,0 +1,115 @@
+/**
+ * Mailboxes as commands list and find them (copy-api/people-methods.ts). Whatever goes over all of them does so in
+ * turns, and an answer has a bounded number: only a host of an earlier version gets all in one.
+ */
+
+import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import { directoryLimits as limits } from '../../copy-api/limits.ts';
+import { foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { importedSchemeOf } from '../../directory/login/imported-credential.ts';
+import { addressKeys } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import type { RemovedMailbox } from '../../store/recipients/people.ts';
+import { type CopyAnswer, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { mailboxesOfDomains } from './domain-limit-handlers.ts';
+
+type ListedMailbox = AnswerOf<typeof peopleMethods.mailbox>;
+
+export const listingAnswers: readonly CopyAnswer[] = [
+  committed(peopleMethods.mailboxes, async (store) => {
+    return (await pageOf(store, { after: '', limit: Number.POSITIVE_INFINITY, isBrief: false })).mailboxes;
+  }),
+  committed(peopleMethods.mailboxPage, pageOf),
+  committed(peopleMethods.namedMailboxes, (store, { names }) => called(store, names)),
+];
+
+export const describeAnswer = committed(peopleMethods.mailbox, (store, { address }) =>
+  listed(store, mailboxAt(store, address)),
+);
+
+async function pageOf(store: CopyStore, question: QuestionOf<typeof peopleMethods.mailboxPage>) {
+  const { after, limit, isBrief, domains } = question;
+  const { all } = store.people;
+  const total =
+    domains === undefined ? all.count() : (await Array.fromAsync(mailboxesOfDomains(store, domains))).length;
+  const groupIds = store.people.groupIds();
+  const mailboxes: ListedMailbox[] = [];
+  const rows = Math.min(limit, isBrief ? limits.namesATurn : limits.describedATurn);
+  for await (const stretch of all.byAddress(after, rows)) {
+    for (const mailbox of stretch.mailboxes)
+      if (!groupIds.has(mailbox.id) && isInDomains(domains, mailbox.address))
+        mailboxes.push(isBrief ? briefly(store, mailbox) : listed(store, mailbox));
+    if (mailboxes.length >= limit) return { mailboxes, next: stretch.next ?? null, total };
+  }
+  return { mailboxes, next: null, total };
+}
+
+/** Addresses and GUIDs are unique and have indexes. For any other name all mailboxes are looked at. */
+async function called(store: CopyStore, names: readonly string[]): Promise<ListedMailbox[]> {
+  const found = new Map<number, ListedMailbox>();
+  const take = (mailbox: Mailbox): void => {
+    if (!store.people.isGroup(mailbox.id)) found.set(mailbox.id, listed(store, mailbox));
+  };
+  const open = new Set<string>();
+  for (const name of names) {
+    if (isUniqueName(name)) ownersOf(store, name.trim()).forEach(take);
+    else open.add(foldedName(name));
+  }
+  if (open.size === 0) return [...found.values()];
+  for await (const { mailboxes } of store.people.all.byId(0, limits.namesATurn))
+    for (const mailbox of mailboxes) if (namesOf(mailbox).some((name) => open.has(name))) take(mailbox);
+  return [...found.values()];
+}
+
+function ownersOf(store: CopyStore, name: string): readonly Mailbox[] {
+  if (name.includes('@')) return addressKeys(name).flatMap((key) => store.mailboxByAddress(key) ?? []);
+  const mailbox = store.people.withGuid(foldedName(name));
+  return mailbox === undefined ? [] : [mailbox];
+}
+
+/** Never the credential. */
+export function shownNames({ guid, address, displayName, createdMs }: ListedMailbox): ListedMailbox {
+  return { guid, address, displayName, createdMs };
+}
+
+function briefly(store: CopyStore, mailbox: Mailbox): ListedMailbox {
+  return { ...shownNames(mailbox), otherAddresses: store.people.addressesOf(mailbox.id) };
+}
+
+export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
+  const { lockedMs } = store.people.account(mailbox.id);
+  const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.people.recipients(mailbox.id) ?? {};
+  const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
+  const importedScheme = importedSchemeOf(mailbox.credential);
+  return {
+    ...briefly(store, mailbox),
+    ...(importedScheme !== undefined && { importedScheme }),
+    ...(lockedMs !== null && { lockedMs }),
+    ...(store.people.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),
+    ...typeOf(store, mailbox),
+    quota: store.settings.quota(mailbox.id),
+    settings: store.settings.of(mailbox.id),
+    forwarding: to === undefined ? null : { to: addressIn(to), keepsCopy, guid: guidIn(to) },
+  };
+}
+
+export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
+  const otherAddresses = store.people.addressesOf(mailbox.id);
+  const aliases = otherAddresses.length > 0 && { otherAddresses };
+  const { domainIds } = store.settings.of(mailbox.id);
+  return {
+    ...shownNames(mailbox),
+    ...aliases,
+    ...(domainIds && { domainIds }),
+    removedMs: mailbox.removedMs,
+    importedScheme: importedSchemeOf(mailbox.credential),
+    ...typeOf(store, mailbox),
+  };
+}
+
+function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {
+  return store.people.access.isShared(id) ? { isShared: true } : {};
+}

@@ -1,0 +1,129 @@
+/** What the active copy answers to hubs and front ends while they serve (copy-api/mail-methods.ts). */
+
+import { sha256 } from '../../base/checksum.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import { type AnswerOf, answering } from '../../base/wire/method.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { isRehashOf } from '../../directory/login/imported-credential.ts';
+import { BEFORE_KEYS, joinCredential, splitCredential } from '../../directory/login-keys.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import { type CopyAnswer, type CopyStore, committed, type Served } from '../committed.ts';
+import { admitRenamed } from './domain-limit-handlers.ts';
+
+export const mailAnswers: readonly CopyAnswer[] = [
+  committed(mailMethods.resolve, (store, { addresses }) => ({
+    known: addresses.map((address) => mailboxCalled(store, address) !== undefined),
+  })),
+  committed(mailMethods.addresses, listAddresses),
+  committed(mailMethods.confirmAddresses, ({ people }) => ({ isWhole: !people.expectsAny() })),
+  // A login waits for the changes of its own mailbox only.
+  answering(mailMethods.credential, async ({ address, userGuid }, { store }: Served) => {
+    const mailbox = mailboxCalled(store, address);
+    const found = mailbox === undefined ? null : credentialOf(store, mailbox, userGuid);
+    await store.settled(mailbox?.id);
+    return { found };
+  }),
+  committed(mailMethods.loginKeys, ({ people }) => ({ isComplete: !people.all.hasPasswordWithout(BEFORE_KEYS) })),
+  committed(mailMethods.setLoginKeys, async (store, { address, phc, keys }) => {
+    const mailbox = store.mailboxByAddress(address);
+    // Another password since: these keys are of the one before.
+    if (mailbox?.credential && splitCredential(mailbox.credential).phc === phc)
+      await store.setCredential(mailbox.id, joinCredential({ phc, keys: keys ?? undefined }));
+  }),
+  committed(mailMethods.rehash, async (store, { address, phc }) => {
+    const mailbox = store.mailboxByAddress(address);
+    // Without a source, the change sends the owner no notice.
+    if (mailbox !== undefined && isRehashOf(mailbox.credential, phc)) await store.setCredential(mailbox.id, phc);
+  }),
+  committed(mailMethods.accounts, (store, { mailboxIds, userGuids = [] }) => ({
+    version: store.people.accountsVersion(),
+    accounts: mailboxIds.map((id, index) => {
+      const userGuid = userGuids[index];
+      return typeof userGuid === 'string' ? openToDelegate(store, id, userGuid) : openAccount(store, id);
+    }),
+  })),
+  committed(mailMethods.countSent, async (store, { address, recipients, limits }) => {
+    const mailbox = store.mailboxByAddress(address);
+    if (mailbox !== undefined) return { verdict: await store.people.countSent(mailbox.id, recipients, limits) };
+    // The session is older than the mailbox's present addresses: nothing leaves uncounted.
+    return { verdict: limits.recipientsPerHour || limits.recipientsPerDay ? 'later' : 'allowed' } as const;
+  }),
+  committed(mailMethods.holders, ({ people: { identities } }, { identity, addresses }) => ({
+    isKept: identities.isKept(),
+    own: (identity === null ? undefined : identities.addressOf(identity)) ?? null,
+    holders: addresses.flatMap((each) => identities.holderOf(each) ?? []),
+  })),
+  committed(mailMethods.changeIdentity, async (store, { change, address, identity, room }) => {
+    const { identities } = store.people;
+    const renamed = room && store.mailboxByAddress(identities.addressOf(identity) ?? '');
+    await admitRenamed(store, renamed, { address, room }, () => identities[change](address, identity));
+  }),
+  committed(mailMethods.unboundMailboxes, async ({ people: { identities } }, { afterId }) => ({
+    mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,
+  })),
+];
+
+/** It takes many turns. Whoever follows the changes meanwhile, and applies them to it, has the present list. */
+export async function listAddresses({ people }: CopyStore, known: { readonly digest: string }) {
+  const addresses: string[] = [];
+  for await (const { mailboxes } of people.all.byId(0, directoryLimits.namesATurn))
+    for (const mailbox of mailboxes) addresses.push(...people.listEntries(mailbox));
+  const digest = digestOf(addresses);
+  return { digest, addresses: digest === known.digest ? null : addresses };
+}
+
+/** What an earlier version does not know is left out where it says nothing: that could not read the answer. */
+function credentialOf({ people, outbox }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
+  const { id, guid, address, credential } = mailbox;
+  const { generation, lockedMs } = people.account(id);
+  const others = people.addressesOf(id);
+  const access = people.access.isKept() && {
+    guid,
+    isShared: people.access.isShared(id),
+    appPasswords: people.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
+    isOpen: userGuid !== undefined && people.access.isDelegate(id, userGuid),
+    ...(outbox.formatLevel >= neededLevel.loginGenerations && { generation }),
+  };
+  return {
+    mailboxId: id,
+    address,
+    phc: credential,
+    ...(lockedMs !== null && { isLocked: true }),
+    ...(others.length > 0 && { others }),
+    ...(access && { access }),
+  };
+}
+
+type OpenAccount = AnswerOf<typeof mailMethods.accounts>['accounts'][number];
+
+/** The owner's password and lock are nothing to a delegate: the mailbox of somebody who has left is locked. */
+function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {
+  const mailbox = store.mailboxById(mailboxId);
+  const isOpen = mailbox !== undefined && store.people.access.isDelegate(mailboxId, userGuid);
+  return isOpen ? { guid: mailbox.guid, phc: null, generation: 0 } : null;
+}
+
+/** Null: nobody logs in as it. */
+export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
+  const mailbox = store.mailboxById(mailboxId);
+  const { generation, lockedMs } = store.people.account(mailboxId);
+  if (mailbox === undefined || lockedMs !== null || store.people.access.isShared(mailboxId)) return null;
+  // Without the keys for SCRAM, which a login adds to the same password.
+  const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
+  const appPasswords = store.people.access.appPasswords(mailboxId).map(({ hash }) => hash);
+  return { guid: mailbox.guid, phc, generation, appPasswords };
+}
+
+/** Problem('Busy') for one that will be here in a moment: nobody must hear that it is not there. */
+function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
+  const mailbox = store.mailboxByAddress(address);
+  if (mailbox !== undefined || !store.people.isExpected(address)) return mailbox;
+  throw temporaryProblem('Busy', `Cannot say who ${address} is: the mailbox is just being moved here.`);
+}
+
+/** Of the list in its order: the same list has the same digest on every copy, because it follows from the log. */
+function digestOf(addresses: readonly string[]): string {
+  return sha256(Buffer.from(addresses.join('\n'))).toString('base64url');
+}

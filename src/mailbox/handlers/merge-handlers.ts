@@ -1,0 +1,139 @@
+/**
+ * What a restore asks of the active copy: which messages a mailbox holds, and to take some of a backup in. They come in
+ * as a client's APPEND would bring them, by ordinary records, so they reach every copy and count for the limits; those
+ * that were delivered once bring along by whom and from where.
+ */
+
+import * as b from '../../base/binary.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { MAX_KEYWORDS, MAX_UID } from '../../mail/limits.ts';
+import { privateFolderName } from '../../mail/mailbox-name.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { date, sourceFields, uid } from '../../store/database/fact-fields.ts';
+import { UIDL, uidKind } from '../../store/imported/imported-facts.ts';
+import type { WantedIds } from '../../store/imported/imported-mail.ts';
+import type { Folder, MessageSource, NewMessage } from '../../store/mail-store.ts';
+import { type CopyAnswer, type CopyStore, committed, mailboxAt } from '../committed.ts';
+
+/** Messages for one folder of a mailbox, which is made when it is not there. */
+export interface MessageImport {
+  readonly address: string;
+  readonly folderName: string;
+  readonly messages: readonly (Omit<NewMessage, 'structure'> & { readonly ids?: WantedIds | undefined })[];
+}
+
+const importedMessage = b.struct({
+  flags: b.u32,
+  keywords: b.list(b.string, MAX_KEYWORDS),
+  internalDateMs: date,
+  bytes: b.mapped(
+    b.bytes,
+    (bytes: Buffer) => bytes,
+    (view): Buffer => Buffer.from(view),
+  ),
+  source: b.struct(sourceFields),
+});
+const importFields = {
+  address: b.string,
+  folderName: b.string,
+  messages: b.list(importedMessage, directoryLimits.maxImportedMessages),
+};
+export const messageImport = b.struct(importFields);
+const uidl = b.checked('a POP3 id', b.string, (text) => !UIDL.test(text) && 'it is not visible ASCII');
+const wantedIds = b.struct({ uid, uidKind, uidl: b.optional(uidl, null) });
+/** `ids`: one for each message. A copy below format level 8 cannot read them. */
+const importWithIds = b.struct({ ...importFields, ids: b.added(b.list(b.optional(wantedIds, undefined)), []) });
+
+export type MailboxContents = AnswerOf<typeof messageMethods.contents>;
+
+export const mergeAnswers: readonly CopyAnswer[] = [
+  committed(messageMethods.contents, contentsOf),
+  committed(messageMethods.importMessages, async (store, body) => {
+    const { address, folderName, messages, ids } = b.decode(importWithIds, body);
+    const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
+    const parsed = messages.map((each, index) => ({ ...each, structure: parseMessage(each.bytes), ids: ids[index] }));
+    await (ids.length === 0 ? store.append(folder.id, parsed) : store.imported.append(folder.id, parsed));
+  }),
+  committed(messageMethods.importFolders, async (store, { address, folders }) => {
+    const { id } = mailboxAt(store, address);
+    const refused: { name: string; why: string }[] = [];
+    for (const folder of folders) {
+      try {
+        await importFolder(store, id, folder);
+      } catch (error) {
+        if (!isProblem(error, 'TooManyFolders') && !isProblem(error, 'FolderNameInvalid')) throw error;
+        refused.push({ name: folder.name, why: messageOf(error) });
+      }
+    }
+    return refused;
+  }),
+  committed(messageMethods.restoreData, (store, { address, saved }) =>
+    store.data.restore(mailboxAt(store, address).id, saved),
+  ),
+  committed(messageMethods.exportFiles, (store, { address }) => store.data.files(mailboxAt(store, address).id)),
+  committed(messageMethods.subscribe, async (store, { address, folderNames }) => {
+    const { id } = mailboxAt(store, address);
+    const subscribed = new Set(store.subscriptions(id));
+    for (const name of folderNames) if (!subscribed.has(name)) await store.setSubscribed(id, name, true);
+  }),
+];
+
+function contentsOf(
+  store: CopyStore,
+  { address, afterFolderId, afterUid, withIds }: QuestionOf<typeof messageMethods.contents>,
+): MailboxContents {
+  const folders = store.folders(mailboxAt(store, address).id).toSorted((one, other) => one.id - other.id);
+  const messages: MailboxContents['messages'][number][] = [];
+  for (const { id, name } of folders.filter((folder) => folder.id >= afterFolderId)) {
+    const room = directoryLimits.maxContentsPerQuestion - messages.length;
+    if (room === 0) break;
+    const first = id === afterFolderId ? afterUid + 1 : 1;
+    for (const { uid, bodyId, sizeBytes, internalDateMs } of store.messages(id, first, MAX_UID, room)) {
+      const content = { sizeBytes, crc32: store.checksum(bodyId), internalDateMs };
+      const imported = withIds && store.imported.rows.message(id, uid);
+      messages.push({ folderId: id, folderName: name, uid, ...content, ...(imported && { imported }) });
+    }
+  }
+  return { messages, isEnd: messages.length < directoryLimits.maxContentsPerQuestion };
+}
+
+/**
+ * A new one is subscribed, or its owner's client would not show what came back. It does not inherit its parent's
+ * rights: the folder that it replaces may have been private.
+ */
+export async function folderFor(store: CopyStore, mailbox: number, name: string): Promise<Folder> {
+  const found = store.folderByName(mailbox, name) ?? store.folderByName(mailbox, privateFolderName(name));
+  if (found !== undefined) return found;
+  const made = await store.createFolder(mailbox, privateFolderName(name), undefined, undefined, true);
+  await store.setSubscribed(mailbox, made.name, true);
+  return made;
+}
+
+/** A first import leaves the subscription of a folder that has held mail alone, since its user may have chosen it. */
+async function importFolder(
+  store: CopyStore,
+  mailbox: number,
+  { name, isSubscribed, isRepeated }: QuestionOf<typeof messageMethods.importFolders>['folders'][number],
+): Promise<void> {
+  // The user has deleted or renamed it.
+  if (isRepeated && store.folderByName(mailbox, name) === undefined) return;
+  const folder = await folderFor(store, mailbox, name);
+  if (isSubscribed !== null && (isRepeated || folder.uidNext === 1))
+    await store.setSubscribed(mailbox, folder.name, isSubscribed);
+}
+
+export function encodeImport({ address, folderName, messages }: MessageImport): Buffer {
+  const roomBytes = messages.reduce((sum, { bytes, source }) => sum + bytes.length + roomFor(source) + 256, 4_096);
+  const sourced = messages.map((message) => ({ ...message, source: message.source ?? { sender: null, trace: null } }));
+  const ids = messages.map((message) => message.ids);
+  if (ids.some((each) => each !== undefined))
+    return b.encode(importWithIds, { address, folderName, messages: sourced, ids }, roomBytes);
+  return b.encode(messageImport, { address, folderName, messages: sourced }, roomBytes);
+}
+
+function roomFor(source: MessageSource | undefined): number {
+  return 4 * ((source?.sender?.length ?? 0) + (source?.trace?.length ?? 0));
+}

@@ -1,0 +1,92 @@
+/**
+ * What the active copies answer about a mailbox on its way from one storage group to another
+ * (copy-api/moving-methods.ts), and the pages in which its messages travel.
+ */
+import * as b from '../../base/binary.ts';
+import { type Checked, decodeBody } from '../../base/wire/method.ts';
+import { movingMethods, placeSchema } from '../../copy-api/moving-methods.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import { contentFields, date, flagFields, sourceFields, uid } from '../../store/database/fact-fields.ts';
+import { importedMessage } from '../../store/imported/imported-facts.ts';
+import type { MovedMessage, MovedMessages } from '../../store/moves/moving-mailbox.ts';
+import { type CopyAnswer, committed } from '../committed.ts';
+import { listedAsRemoved } from './listed-mailboxes.ts';
+
+type Place = Checked<typeof placeSchema>;
+
+const contents = b.optional(b.struct({ ...contentFields, ...sourceFields }), undefined);
+const pageFields = {
+  from: b.mapped(b.string, JSON.stringify, (json): Place => decodeBody(placeSchema, Buffer.from(json))),
+  throughUid: b.mapped(b.varint, Number, (through) => Math.min(MAX_UID, through)),
+  messages: b.list(b.struct({ uid, ...flagFields, internalDateMs: date, removedMs: b.varint, contents })),
+};
+/** An earlier version reads this one. It may until the level is raised, and until then there are no save dates. */
+const undatedPage = b.struct(pageFields);
+const datedFields = { ...pageFields, saveDates: b.added(b.list(b.optional(b.varint, undefined)), []) };
+/** The same for imported ids. */
+const datedPage = b.struct(datedFields);
+const page = b.struct({ ...datedFields, imports: b.added(b.list(b.optional(importedMessage, undefined)), []) });
+
+export const movingAnswers: readonly CopyAnswer[] = [
+  committed(movingMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
+  committed(movingMethods.departedMailboxes, (store) =>
+    store.departing.all().map((mailbox) => ({ ...listedAsRemoved(store, mailbox), leftFor: mailbox.leftFor })),
+  ),
+  committed(movingMethods.departure, ({ departing }, { guid }) => ({ leftFor: departing.leftFor(guid) })),
+  committed(movingMethods.tiedMailboxes, ({ departing }) => departing.tied()),
+  committed(movingMethods.ties, ({ departing }) => departing.ties()),
+
+  committed(movingMethods.describeMailbox, ({ departing }, { guid }) => departing.describe(guid)),
+  committed(movingMethods.giveMessages, ({ departing }, { afterUid, sinceModseq, newFrom, ...from }) =>
+    encodeMessages(from, departing.messages({ folderId: from.id, afterUid, sinceModseq, newFrom })),
+  ),
+  committed(movingMethods.giveOutline, ({ departing }, place) => ({ place, outline: departing.outline(place.id) })),
+  committed(movingMethods.giveItems, ({ departing }, { uids, ...from }) =>
+    encodeMessages(from, departing.items(from.id, uids)),
+  ),
+  committed(movingMethods.giveDeliveries, ({ departing }, { guid, afterMs }) => ({
+    guid,
+    ...departing.deliveries(guid, afterMs),
+  })),
+  committed(movingMethods.leaveMailbox, async ({ departing }, { guid, digest, storageGroup }) => ({
+    left: await departing.leave(guid, digest, storageGroup),
+  })),
+
+  committed(movingMethods.prepareMailbox, ({ arriving }, { mailbox, from }) => arriving.prepare(mailbox, from)),
+  committed(movingMethods.takeMessages, async ({ arriving }, body) => {
+    const { from, messages, throughUid, saveDates, imports } = b.decode(page, body);
+    await arriving.takeMessages(
+      from,
+      messages.map((message, index) => ({ ...message, savedSeconds: saveDates[index], imported: imports[index] })),
+    );
+    return { throughUid };
+  }),
+  committed(movingMethods.takeOutline, async ({ arriving }, { place, outline }) => ({
+    missing: await arriving.takeOutline(place, outline),
+  })),
+  committed(movingMethods.takeItems, async ({ arriving }, body) => {
+    const { from, messages, throughUid } = b.decode(page, body);
+    await arriving.takeItems(from, messages);
+    return { throughUid };
+  }),
+  committed(movingMethods.takeDeliveries, ({ arriving }, { guid, ...told }) => arriving.takeDeliveries(guid, told)),
+  committed(movingMethods.expectMailbox, ({ arriving }, { mailbox }) => arriving.expect(mailbox)),
+  committed(movingMethods.arriveMailbox, ({ arriving }, { mailbox }) => arriving.arrive(mailbox)),
+];
+
+function encodeMessages(from: Place, { messages, throughUid }: MovedMessages): Buffer {
+  const roomBytes = messages.reduce((sum, { contents }) => sum + 256 + lengthOf(contents), 4_096);
+  const saveDates = messages.map(({ savedSeconds }) => savedSeconds);
+  const imports = messages.map(({ imported }) => imported);
+  if (imports.some((each) => each !== undefined))
+    return b.encode(page, { from, throughUid, messages, saveDates, imports }, roomBytes);
+  if (saveDates.every((each) => each === undefined))
+    return b.encode(undatedPage, { from, throughUid, messages }, roomBytes);
+  return b.encode(datedPage, { from, throughUid, messages, saveDates }, roomBytes);
+}
+
+function lengthOf(contents: MovedMessage['contents']): number {
+  if (contents === undefined) return 0;
+  const { structure, bytes, sender, trace } = contents;
+  return structure.length + bytes.length + 4 * ((sender?.length ?? 0) + (trace?.length ?? 0));
+}

@@ -1,0 +1,79 @@
+/** What the active copy answers about mail that leaves: to hubs, which send it, and to administrators. */
+import { Problem } from '../../base/problem.ts';
+import { answering } from '../../base/wire/method.ts';
+import { OUTGOING_LEASE_MS, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import { type AccountState, senderMethods } from '../../copy-api/sender-methods.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { connectorFor } from '../../mail/transit/send-connector.ts';
+import { type CopyAnswer, type CopyStore, committed, type Served } from '../committed.ts';
+import { holdQueue } from '../outbox/outgoing-queues.ts';
+import { openAccount } from './mail-handlers.ts';
+import { sendConnectors, signingKeys } from './settings-handlers.ts';
+
+export const outgoingAnswers: readonly CopyAnswer[] = [
+  committed(outgoingMethods.wayOut, (store, { address }) => ({
+    isOpen: store.outbox.isOpen && connectorFor(sendConnectors(store), domainOf(address)) !== undefined,
+  })),
+  committed(outgoingMethods.take, async (store, question, { outgoing, caller }) => {
+    const work = outgoing();
+    const taken = await work.take(caller, question);
+    const isIdle = taken.work.length === 0;
+    const settings = isIdle
+      ? { connectors: [] }
+      : { connectors: sendConnectors(store), signingKeys: signingKeys(store) };
+    const { retries } = work.queues;
+    return { ...taken, leaseMs: OUTGOING_LEASE_MS, ...settings, ...(retries > 0 && { retries }) };
+  }),
+  committed(outgoingMethods.contents, (_, { id, from, asItCame }, { outgoing }) => {
+    const piece = asItCame === true ? outgoing().pieceAsItCame(id, from) : outgoing().piece(id, from);
+    if (piece !== undefined) return piece;
+    throw new Problem('MessageNotFound', `Cannot send message ${id}: it is not in the outbox any more.`);
+  }),
+  committed(outgoingMethods.results, (_, { id, results }, { outgoing }) => outgoing().results(id, results)),
+  committed(outgoingMethods.queues, (_, __, { outgoing }) => outgoing().queues.queues()),
+  committed(outgoingMethods.queuesOfSenders, (_, own, { outgoing }) =>
+    outgoing().queues.queues('senders' in own ? own : { senders: own }),
+  ),
+  committed(outgoingMethods.messages, async (_, { limit, ...selection }, { outgoing }) => {
+    const { queues, held } = outgoing();
+    return await queues.messages(selection, limit, (id, message) => held.describe(id, message));
+  }),
+  committed(outgoingMethods.export, async (_, { messageId, from }, { outgoing }) => {
+    const work = outgoing();
+    const id = await work.queues.idOf(messageId);
+    const piece = id === undefined ? undefined : work.piece(id, from);
+    if (piece !== undefined) return piece;
+    throw new Problem('MessageNotFound', `Cannot read message ${messageId}: it does not wait any more.`);
+  }),
+  committed(outgoingMethods.change, async (_, { action, ...selection }, { outgoing }) => {
+    const { queues, held } = outgoing();
+    if (action === 'retry') held.forgetReports();
+    const changed = action === 'retry' ? queues.retry(selection) : queues.remove(selection, action === 'return');
+    return { changed: await changed };
+  }),
+  committed(outgoingMethods.holdQueue, (store, { domain, isHeld }) => holdQueue(store.outbox, domain, isHeld)),
+
+  committed(senderMethods.states, (store, { guids }) => guids.map((guid) => stateOf(store, guid))),
+  answering(senderMethods.count, async ({ guid, limits, ...count }, { store }: Served) => {
+    const account = store.people.sending.find(guid);
+    const { submission, recipients } = count;
+    const isClosed =
+      account === undefined || account.place === 'moved' || (submission && openAccount(store, account.id) === null);
+    const hasRecipients = recipients.length > 0 || Boolean(submission?.otherRecipients);
+    const verdict = isClosed ? 'closed' : await store.people.sending.count(account.id, count, limits);
+    // Every submission waits for this, so one to local recipients waits only for changes of its own account.
+    await store.settled(hasRecipients ? undefined : account?.id);
+    return { verdict } as const;
+  }),
+  committed(senderMethods.targets, ({ people }, { recipients }) => ({
+    recipients: people.sending.targetsOf(recipients),
+  })),
+  committed(senderMethods.hold, (_, { guid }, { outgoing }) => outgoing().held.report(guid)),
+];
+
+function stateOf({ people }: CopyStore, guid: string): AccountState | null {
+  const account = people.sending.find(guid);
+  if (account === undefined || account.place === 'moved') return null;
+  if (!account.isLocked) return 'open';
+  return account.place === 'removed' ? 'removed' : 'locked';
+}

@@ -1,0 +1,30 @@
+/** What the active copy answers to those who choose a place or claim an address. */
+import type { AnswerOf } from '../../base/wire/method.ts';
+import { claimMethods } from '../../copy-api/claim-methods.ts';
+import { directoryLimits as limits } from '../../copy-api/limits.ts';
+import { placementMethods } from '../../copy-api/placement-methods.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { type CopyAnswer, type CopyStore, committed } from '../committed.ts';
+
+export const placementAnswers: readonly CopyAnswer[] = [
+  committed(placementMethods.census, censusOf),
+  committed(claimMethods.claim, ({ people }, claim) => people.claims.claim(claim)),
+  committed(claimMethods.release, ({ people }, claim) => people.claims.release(claim)),
+  committed(claimMethods.stopExpecting, ({ people }, { address }) => people.claims.stopExpecting(address)),
+];
+
+async function censusOf({ people }: CopyStore): Promise<AnswerOf<typeof placementMethods.census>> {
+  const groupIds = people.groupIds();
+  const domains = new Map<string, number>();
+  const total = { mailboxes: 0, usedBytes: 0 };
+  for await (const { mailboxes } of people.all.sizes(limits.sizesATurn)) {
+    for (const { id, addressKey, usedBytes } of mailboxes) {
+      total.usedBytes += usedBytes;
+      if (addressKey === null || groupIds.has(id)) continue;
+      const domain = domainOf(addressKey);
+      domains.set(domain, (domains.get(domain) ?? 0) + 1);
+      total.mailboxes += 1;
+    }
+  }
+  return { ...total, domains: [...domains] };
+}

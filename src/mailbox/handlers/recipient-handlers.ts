@@ -1,0 +1,167 @@
+/** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
+
+import { Problem } from '../../base/problem.ts';
+import { answering, encodeBody } from '../../base/wire/method.ts';
+import {
+  addressFieldOf,
+  type ChangeParts,
+  changeMailbox,
+  PINNED_METHODS,
+  pinnedRequest,
+} from '../../copy-api/mailbox-change.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { importedSchemeOf, splitImported } from '../../directory/login/imported-credential.ts';
+import { parseAddress } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { UNLIMITED } from '../../settings/setting.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
+import type { MailboxChange } from '../../store/recipients/plan-change.ts';
+import {
+  type CopyAnswer,
+  type CopyStore,
+  committed,
+  given,
+  mailboxAt,
+  noMailbox,
+  resolvedMailbox,
+  type Served,
+} from '../committed.ts';
+import { admit, changeWithin, domainUseAnswer } from './domain-limit-handlers.ts';
+import { describeAnswer, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
+
+export const peopleAnswers: readonly CopyAnswer[] = [
+  describeAnswer,
+  domainUseAnswer,
+  committed(changeMailbox, async (store, { guid, address, parts }) => {
+    const mailbox = resolvedMailbox(store, guid, address);
+    const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
+    await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
+  }),
+  committed(peopleMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
+    checkAddress(mailbox.address);
+    const made = await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox));
+    return { ...shownNames(made), importedScheme: importedSchemeOf(made.credential) };
+  }),
+  committed(peopleMethods.createSharedMailbox, async (store, { room, ...names }) => {
+    checkAddress(names.address);
+    const made = await admit(store, { ...names, room }, () => store.people.access.createShared(names));
+    return { ...shownNames(made), isShared: true };
+  }),
+  committed(peopleMethods.setCredential, async (store, { address, credential }, { source }) => {
+    await store.setCredential(mailboxAt(store, address).id, credential, source);
+  }),
+  committed(peopleMethods.importCredential, async (store, { guid, address, credential }, { source }) => {
+    const mailbox = resolvedMailbox(store, guid, address);
+    const holder = store.people.identities.holderOf(mailbox.address);
+    const before = splitImported(mailbox.credential);
+    const isFree = holder?.identity === null && !holder.isLocal;
+    const isSet = before === undefined ? isFree : before.hash !== splitImported(credential)?.hash;
+    if (isSet) await store.setCredential(mailbox.id, credential, source);
+    return { isSet };
+  }),
+  committed(peopleMethods.renameMailbox, async (store, { address, change, room }) => {
+    await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });
+  }),
+  committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }, { source }) => {
+    await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere }, source);
+  }),
+  committed(peopleMethods.removeMailbox, async (store, { address, domainIds }) => {
+    const mailbox = mailboxAt(store, address);
+    if (domainIds !== undefined) await recordDomainIds(store, mailbox, domainIds);
+    await store.people.remove(mailbox.id);
+  }),
+  committed(peopleMethods.removedMailboxes, (store) =>
+    store.people.removed().map((each) => listedAsRemoved(store, each)),
+  ),
+  // A move that cannot be finished is undone by this method too.
+  committed(peopleMethods.connectMailbox, async (store, { guid, address, room }) => {
+    const all = [...store.people.removed(), ...store.departing.all()];
+    const removed = all.find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
+    const { storageBytes } = store.settings.limits(removed.id);
+    // Nobody can give a quota to one that is removed.
+    const quotaBytes = storageBytes === UNLIMITED && room?.limits.spaceBytes !== undefined ? null : storageBytes;
+    const newcomer = {
+      address: address ?? removed.address,
+      room,
+      quotaBytes,
+      usedBytes: store.settings.usedBytes(removed.id),
+    };
+    return {
+      address: (await admit(store, newcomer, () => store.people.bringBack(removed.id, address))).address,
+    };
+  }),
+  committed(peopleMethods.lockAccount, async (store, { address, ...lock }) => {
+    await store.people.change(mailboxAt(store, address).id, lock);
+  }),
+  committed(peopleMethods.limitedAccounts, (store) => ({ addresses: store.people.limitedAddresses() })),
+  committed(peopleMethods.unbindMailbox, async (store, { address }) => {
+    await store.people.identities.unbind(address);
+  }),
+  committed(peopleMethods.setSettings, async (store, { address, settings }) => {
+    await store.settings.set(mailboxAt(store, address).id, given(settings));
+  }),
+  committed(peopleMethods.limits, (store, { address }) => store.settings.limits(idOrAll(store, address))),
+  committed(peopleMethods.setLimits, async (store, { address, limits, room }) => {
+    if (address !== null && room !== undefined)
+      await changeWithin(store, mailboxAt(store, address), room, { limits: given(limits) });
+    else await store.settings.setLimits(idOrAll(store, address), given(limits));
+  }),
+];
+
+/** `answers`: those that a pinned request may wrap are taken from them. */
+export function pinnedAnswer(answers: readonly CopyAnswer[]): CopyAnswer {
+  const allowed = answers.filter(({ method }) => PINNED_METHODS.includes(method));
+  return answering(pinnedRequest, async ({ guid, method: name, question }, served: Served) => {
+    const answer = allowed.find(({ method }) => method.name === name);
+    if (answer === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
+    const field = addressFieldOf(question);
+    const { address } = resolvedMailbox(served.store, guid, String(question[field]));
+    const current = answer.method.question.decode(encodeBody({ ...question, [field]: address }));
+    return Buffer.from(answer.method.answer.encode(await answer.carryOut(current, served)));
+  });
+}
+
+function changeOf({
+  lock,
+  unlock,
+  type,
+  credential,
+  limits,
+  settings,
+  forwarding,
+  unbind,
+  names,
+}: ChangeParts): MailboxChange {
+  return {
+    isLocked: (lock ?? unlock)?.isLocked,
+    isByCustomer: (lock ?? unlock)?.isByCustomer,
+    isShared: type?.isShared,
+    credential: credential?.credential,
+    limits: limits && given(limits.limits),
+    settings: settings && given(settings.settings),
+    forwarding: forwarding && given(forwarding),
+    unbinds: unbind && true,
+    names: names && given(names.change),
+  };
+}
+
+/** A removed mailbox can outlive its domains, whose names may then pass to other customers. */
+function recordDomainIds(
+  store: CopyStore,
+  { id, address }: Mailbox,
+  current: Readonly<Record<string, string>>,
+): Promise<void> {
+  const domains = new Set([address, ...store.people.addressesOf(id)].map(domainOf));
+  const ids = Object.entries(current).filter(([domain]) => domains.has(domain));
+  return store.settings.set(id, { domainIds: ids.length === 0 ? null : Object.fromEntries(ids) });
+}
+
+function checkAddress(address: string): void {
+  if (parseAddress(address) === undefined)
+    throw new Problem('AddressInvalid', `Cannot create a mailbox: ${JSON.stringify(address)} is no address`);
+}
+
+function idOrAll(store: CopyStore, address: string | null): number {
+  return address === null ? ALL_MAILBOXES : mailboxAt(store, address).id;
+}

@@ -1,0 +1,112 @@
+/** What the active copy answers about Sieve scripts (copy-api/rule-methods.ts). */
+
+import { Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { ruleMethods } from '../../copy-api/rule-methods.ts';
+import { parseAddress } from '../../mail/address.ts';
+import { shown } from '../../mail/sieve/script-error.ts';
+import { type ScriptSet, scriptCalled, withActive, withoutScript, withScript } from '../../mail/sieve/script-set.ts';
+import {
+  type Absence,
+  NO_RULES,
+  readSimpleRules,
+  type SimpleRules,
+  simpleRuleLimits,
+  wasAbsenceRevoked,
+  withSimpleRules,
+} from '../../mail/sieve/simple-rules.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { isInSite } from '../../mail/transit/site.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
+import type { ChangeSource } from '../../store/notices/notice-text.ts';
+import { type CopyAnswer, type CopyStore, committed, given, mailboxAt, noMailbox, type Served } from '../committed.ts';
+
+export const ruleAnswers: readonly CopyAnswer[] = [
+  committed(ruleMethods.scripts, (store, { owner }) => store.scripts.of(idOf(store, owner))),
+  committed(ruleMethods.setScript, (store, script, { source }) => setScript(store, script, source)),
+  committed(ruleMethods.importScript, (store, script) => setScript(store, script)),
+  committed(ruleMethods.removeScript, (store, { owner, name }) =>
+    store.scripts.change(idOf(store, owner), (scripts) => withoutScript(activated(scripts, name, false), name)),
+  ),
+  committed(ruleMethods.sieveConfig, ({ scripts }) => ({ redirectsOutside: scripts.redirectsOutside(ALL_MAILBOXES) })),
+  committed(ruleMethods.setSieveConfig, ({ scripts }, config) => scripts.setRedirectsOutside(config.redirectsOutside)),
+
+  committed(ruleMethods.simpleRules, (store, { address }) => {
+    const id = idOf(store, address);
+    const { rules, other = null } = readSimpleRules(store.scripts.of(id));
+    return { rules, other, redirectsOutside: store.scripts.redirectsOutside(id) };
+  }),
+  committed(ruleMethods.setSimpleRules, (store, { address, absence, ...parts }, served) => {
+    const mailbox = personAt(store, address);
+    if (parts.forwarding?.isOn === true) checkForwarding(served, mailbox, parts.forwarding);
+    const next = (scripts: ScriptSet): ScriptSet => {
+      const before = readSimpleRules(scripts).rules;
+      // A thief may have written the revoked reply, so a new one inherits nothing from it.
+      const kept = absence?.internal !== undefined && wasAbsenceRevoked(scripts) ? NO_RULES.absence : before.absence;
+      const note = absence && checked({ ...kept, ...given(absence), domains: domainsOf(store, mailbox) });
+      return withSimpleRules(scripts, { ...before, ...given(parts), absence: note ?? before.absence });
+    };
+    return store.scripts.change(mailbox.id, next, served.source);
+  }),
+];
+
+function setScript(store: CopyStore, script: QuestionOf<typeof ruleMethods.setScript>, source?: ChangeSource) {
+  const { owner, name, text, isActive } = script;
+  const next = (before: ScriptSet): ScriptSet => {
+    const scripts = text === undefined ? before : withScript(before, name, text);
+    return isActive === undefined ? scripts : activated(scripts, name, isActive);
+  };
+  return store.scripts.change(idOf(store, owner), next, source);
+}
+
+function activated(scripts: ScriptSet, name: string, isActive: boolean): ScriptSet {
+  const script = scriptCalled(scripts, name);
+  const { rules, other } = readSimpleRules(scripts);
+  // The script of the automatic replies has taken this one's place and includes it, so it runs although it is inactive.
+  if (!isActive && !script.isActive && other === script) return withSimpleRules(withActive(scripts, undefined), rules);
+  if (script.isActive === isActive) return scripts;
+  return withActive(scripts, isActive ? name : undefined);
+}
+
+function idOf(store: CopyStore, owner: string | null): number {
+  return owner === null ? ALL_MAILBOXES : personAt(store, owner).id;
+}
+
+/** A group has no scripts. */
+function personAt(store: CopyStore, address: string): Mailbox {
+  const mailbox = mailboxAt(store, address);
+  return store.people.isGroup(mailbox.id) ? noMailbox(address) : mailbox;
+}
+
+/** Colleagues are those of the mailbox's own domains: at a hoster the other accepted domains are strangers. */
+function domainsOf({ people }: CopyStore, { id, address }: Mailbox): readonly string[] {
+  return [...new Set([address, ...people.addressesOf(id)].map(domainOf))].slice(0, simpleRuleLimits.domains);
+}
+
+function checked(absence: Absence): Absence {
+  const { isOn, internal, fromMs, untilMs } = absence;
+  if (isOn && internal.trim() === '')
+    throw new Problem('RuleInvalid', 'Cannot turn automatic replies on: they have no text. Write one.');
+  if (fromMs !== null && untilMs !== null && untilMs <= fromMs)
+    throw new Problem(
+      'RuleInvalid',
+      'Cannot set automatic replies: they would end before they start. Check the dates.',
+    );
+  return absence;
+}
+
+function checkForwarding({ store, site }: Served, mailbox: Mailbox, { to }: SimpleRules['forwarding']): void {
+  const refuse = (why: string): never => {
+    throw new Problem('RuleInvalid', `Cannot forward mail: ${why}.`);
+  };
+  if (to.length === 0) refuse('no address is given');
+  for (const address of to) {
+    if (parseAddress(address) === undefined) refuse(`${shown(address)} is no mail address`);
+    if (store.mailboxByAddress(address)?.id === mailbox.id) refuse(`${shown(address)} is this mailbox`);
+    if (isInSite(address, mailbox.address, site)) continue;
+    if (!store.scripts.redirectsOutside(mailbox.id))
+      refuse('an administrator has forbidden forwarding to other domains');
+    if (!store.scripts.hasWayOut(address)) refuse(`no send connector takes mail for ${shown(address)}`);
+  }
+}

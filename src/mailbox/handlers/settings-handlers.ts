@@ -1,0 +1,111 @@
+/**
+ * The organisation's settings (store/outbox/organisation-settings.ts): send connectors, DKIM keys, certificates,
+ * times and the directory. Their secrets go to the hosts that need them and to nobody else.
+ */
+import { Problem } from '../../base/problem.ts';
+import { type PeopleSettings, settingsMethods } from '../../copy-api/settings-methods.ts';
+import type { DkimKey, SigningKey } from '../../mail/transit/dkim-key.ts';
+import { defaultSendingTimes } from '../../mail/transit/outgoing.ts';
+import type { SendConnector } from '../../mail/transit/send-connector.ts';
+import type { MailStore } from '../../store/mail-store.ts';
+import { CONNECTOR_SETTING } from '../../store/outbox/organisation-settings.ts';
+import { TIMES_SETTING } from '../../store/outbox/plan-outgoing.ts';
+import { type CopyAnswer, type CopyStore, committed } from '../committed.ts';
+
+/** Of the settings that are DKIM keys; domain and selector follow, in lower case. */
+const KEY = 'dkim/';
+
+/** The id of the certificate follows. */
+const CERTIFICATE = 'certificate/';
+const ACME_ACCOUNT = 'acme-account';
+/** How the directory of people is reached. */
+const PEOPLE_SETTING = 'people';
+
+export function sendConnectors(store: Pick<MailStore, 'outbox'>): readonly SendConnector[] {
+  return settingsOf(store, CONNECTOR_SETTING) as SendConnector[];
+}
+
+export function signingKeys(store: Pick<MailStore, 'outbox'>): readonly SigningKey[] {
+  return settingsOf(store, KEY) as SigningKey[];
+}
+
+/** As they were set: the store's checksums vouch for them. */
+function settingsOf({ outbox }: Pick<MailStore, 'outbox'>, kind: string): readonly unknown[] {
+  const settings = outbox.settings.all().filter(({ name }) => name.startsWith(kind));
+  return settings.map(({ value }): unknown => JSON.parse(value.toString('utf8')));
+}
+
+function withoutSecrets(connector: SendConnector) {
+  const { name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled } = connector;
+  const { maxConnections, ipVersion, oauth } = connector;
+  const optional = {
+    ...(maxConnections && { maxConnections }),
+    ...(ipVersion && { ipVersion }),
+    ...(oauth && { oauth }),
+  };
+  return { name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled, ...optional };
+}
+
+function shownPart({ domain, selector, algorithm, publicKey, signing, createdMs }: SigningKey): DkimKey {
+  return { domain, selector, algorithm, publicKey, signing, createdMs };
+}
+
+function set({ outbox }: CopyStore, name: string, value: object | null): Promise<void> {
+  return outbox.settings.set(name, value && Buffer.from(JSON.stringify(value)));
+}
+
+export const settingsAnswers: readonly CopyAnswer[] = [
+  committed(settingsMethods.sendConnectors, (store) => sendConnectors(store).map(withoutSecrets)),
+  committed(settingsMethods.setSendConnector, (store, { name, connector }) => {
+    const before = sendConnectors(store).find((each) => each.name.toLowerCase() === name.toLowerCase());
+    const password = connector?.password === undefined ? (before?.password ?? null) : connector.password;
+    const clientSecret = connector?.oauth && (connector.clientSecret ?? before?.clientSecret);
+    return set(store, CONNECTOR_SETTING + name.toLowerCase(), connector && { ...connector, password, clientSecret });
+  }),
+  committed(settingsMethods.dkimKeys, (store) => signingKeys(store).map(shownPart)),
+  committed(settingsMethods.setDkimKey, (store, { domain, selector, key }) => {
+    const isThis = (each: SigningKey): boolean => each.domain === domain && each.selector === selector;
+    const privateKey = key?.privateKey ?? signingKeys(store).find(isThis)?.privateKey;
+    if (key !== null && privateKey === undefined)
+      throw new Problem('DkimKeyNotFound', `Cannot change the DKIM key ${selector}: it is not here. Make a new one.`);
+    return set(store, `${KEY}${domain}/${selector}`, key && { ...key, privateKey });
+  }),
+  committed(settingsMethods.sendingTimes, (store) => ({
+    ...defaultSendingTimes,
+    ...(settingsOf(store, TIMES_SETTING)[0] as object | undefined),
+  })),
+  committed(settingsMethods.setSendingTimes, (store, times) => set(store, TIMES_SETTING, times)),
+  committed(settingsMethods.peopleSettings, (store) => {
+    const { version } = store.outbox.settings.version();
+    const settings = (settingsOf(store, PEOPLE_SETTING)[0] as PeopleSettings | undefined) ?? null;
+    // An earlier version takes no further field.
+    return version === 0 ? { settings } : { settings, version };
+  }),
+  committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, PEOPLE_SETTING, settings)),
+  committed(settingsMethods.acmeAccount, (store) => ({ key: null, ...(settingsOf(store, ACME_ACCOUNT)[0] as object) })),
+  committed(settingsMethods.setAcmeAccount, (store, account) => set(store, ACME_ACCOUNT, account)),
+  committed(settingsMethods.certificates, ({ outbox }) => {
+    const stored = outbox.settings.all().filter(({ name }) => name.startsWith(CERTIFICATE));
+    const entries = stored.map(({ name, value }) => [name.slice(CERTIFICATE.length), JSON.parse(value.toString())]);
+    return { ...outbox.settings.version(), certificates: Object.fromEntries(entries) };
+  }),
+  committed(settingsMethods.setCertificate, (store, { id, certificate }) => set(store, CERTIFICATE + id, certificate)),
+
+  committed(settingsMethods.version, ({ outbox }) => outbox.settings.version()),
+  committed(settingsMethods.versioned, ({ outbox }) => ({
+    ...outbox.settings.version(),
+    settings: outbox.settings.all().map(({ name, value }) => ({ name, value: value.toString('utf8') })),
+  })),
+  committed(settingsMethods.replace, ({ outbox }, { settings, over, ...version }) => {
+    const stored = settings.map(({ name, value }) => ({ name, value: Buffer.from(value) }));
+    return outbox.settings.replace(stored, version, over);
+  }),
+  committed(settingsMethods.sendingSettings, (store) => {
+    const shared = [CONNECTOR_SETTING, KEY, TIMES_SETTING, PEOPLE_SETTING];
+    const own = store.outbox.settings.all().filter(({ name }) => shared.some((kind) => name.startsWith(kind)));
+    return { settings: own.map(({ name, value }) => ({ name, value: value.toString('utf8') })) };
+  }),
+  committed(settingsMethods.adoptSendingSettings, async (store, { settings }) => {
+    for (const { name, value } of settings) await store.outbox.settings.set(name, Buffer.from(value));
+  }),
+];

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { moveMailbox } from '../../directory/testing/login-world.ts';
+import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { makeMailbox, makeWorld, newDelivery } from '../../store/testing/store-world.ts';
+import { OutgoingWork } from './outgoing-work.ts';
+
+const ANNA = 'anna@example.test';
+const DAY_MS = 86_400_000;
+
+/** Anna has two messages in the outbox: an earlier version has accepted the first. The third is Bo's. */
+async function begin(formatLevel: number) {
+  const { store, clock } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+  await store.migrate();
+  const { mailbox: anna } = await makeMailbox(store, ANNA);
+  const work = new OutgoingWork({ store, clock, logger: silentLogger, host: 'node1' });
+  const messages = [{ login: ANNA }, { login: ANNA, submitter: anna.guid }, { login: 'bo@example.test' }];
+  for (const [index, { login, submitter }] of messages.entries()) {
+    const received = `from client ([192.0.2.1], logged in as ${login}) by hub1`;
+    const trace = encodeTrace({ received, names: new Map(), submitter });
+    await store.outbox.accept(newDelivery(index + 1, ['cy@outside.test'], { trace, sender: '' }));
+  }
+  /** What a hub gets a minute later. It sends none of it. */
+  const taken = async () => {
+    clock.nowMs += 61_000;
+    const request = { holding: [], room: 10, roomBytes: 10_000, places: { perDomain: 5, slow: [], maxSlow: 2 } };
+    return (await work.take('hub1', request)).work.sort((one, other) => one.id - other.id);
+  };
+  const ids = async () => (await taken()).map(({ id }) => id);
+  return { store, clock, anna, taken, ids };
+}
+
+test('held mail: an account is locked: its mail waits, whoever gets its address, until it is back and unlocked', async () => {
+  for (const level of [neededLevel.accounts, HIGHEST_LEVEL]) {
+    const { store, clock, anna, ids } = await begin(level);
+    await store.people.setLocked(anna.id, true);
+    await store.people.rename(anna.id, { address: 'berg@example.test' });
+    await store.people.access.setShared(anna.id, true);
+    await store.people.remove(anna.id);
+    clock.nowMs += 1;
+    const { mailbox: newcomer } = await makeMailbox(store, ANNA);
+    assert.deepEqual(await ids(), [3]);
+    await store.people.bringBack(anna.id, 'berg@example.test');
+    await store.people.setLocked(newcomer.id, true);
+    await store.people.setLocked(anna.id, false);
+    assert.deepEqual(await ids(), [1, 2, 3]);
+  }
+});
+
+test('held mail: an account without a lock is removed: its mail leaves, although the newcomer is locked', async () => {
+  const { store, clock, anna, ids } = await begin(HIGHEST_LEVEL);
+  await store.people.remove(anna.id);
+  clock.nowMs += 1;
+  await store.people.setLocked((await makeMailbox(store, ANNA)).mailbox.id, true);
+  assert.deepEqual(await ids(), [1, 2, 3]);
+});
+
+test('held mail: the account gives up its address and is purged: the hub must find it before it sends', async () => {
+  const { store, clock, anna, taken, ids } = await begin(HIGHEST_LEVEL);
+  await store.people.setLocked(anna.id, true);
+  for (let round = 0; round < 2; round++) assert.deepEqual(await ids(), [3]);
+  await store.people.rename(anna.id, { address: 'berg@example.test' });
+  await store.people.rename(anna.id, { removed: [ANNA] });
+  await store.people.remove(anna.id);
+  assert.deepEqual(await ids(), [3]);
+  for (const days of [1, 31]) {
+    clock.nowMs += days * DAY_MS;
+    await store.deletedItems.timePassed(days * DAY_MS);
+    while ((await store.deletedItems.purgeExpired()) > 0);
+  }
+  assert.deepEqual(store.people.removed(), []);
+  assert.deepEqual(
+    (await taken()).map(({ checks }) => checks?.accounts),
+    [[anna.guid], [anna.guid], undefined],
+  );
+});
+
+test('held mail: a locked account moves while hubs cannot ask for it: its mail stays held', async () => {
+  const { store, anna, ids } = await begin(neededLevel.accounts);
+  const journal = new MemoryJournal({ epoch: 2, formatLevel: neededLevel.accounts });
+  await store.people.setLocked(anna.id, true);
+  await moveMailbox(anna.guid, store, makeWorld({ seed: 2, journal }).store);
+  assert.deepEqual(await ids(), [3]);
+});

@@ -1,0 +1,166 @@
+/**
+ * Mail that a locked account has submitted, or that its rules have queued, stays in the outbox for an administrator to
+ * inspect. The account is identified by its GUID, so only unlocking that account releases the mail.
+ *
+ * A hold is not stored: it follows from the account's state whenever the message is due. If the account is in another
+ * storage group, the hub asks there before it sends (transport/sending/clearance.ts), and reports a hold to this copy.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem } from '../../base/problem.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
+import type { HoldReason } from '../../copy-api/sender-methods.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { originOf } from '../../mail/transit/origin.ts';
+import type { OutgoingMessage } from '../../mail/transit/outgoing.ts';
+import { guidIn } from '../../mail/transit/recipient-reference.ts';
+import { trackingIdOf } from '../../mail/transit/tracking.ts';
+import type { MailStore } from '../../store/mail-store.ts';
+
+type Store = Pick<MailStore, 'outbox' | 'people'>;
+
+/** As transport/reception/trace.ts writes it, in the first line. */
+const LOGIN = /^from \S* \(\[[^\]]*\], logged in as ([^()\n]*)\)/;
+
+export class HeldMail {
+  readonly #store: Store;
+  readonly #clock: Clock;
+  /** What hubs have reported of accounts in other storage groups, by GUID: until when their mail is held. */
+  readonly #reported = new Map<string, number>();
+  /** By id in the outbox. */
+  readonly #unstored = new Map<number, string>();
+
+  constructor(store: Store, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  report(guid: string): void {
+    const nowMs = this.#clock.monotonicMs();
+    for (const [each, untilMs] of this.#reported) if (untilMs <= nowMs) this.#reported.delete(each);
+    this.#reported.set(guid, nowMs + directoryLimits.reportedHoldMs);
+  }
+
+  /** Makes the hubs ask again. */
+  forgetReports(): void {
+    this.#reported.clear();
+  }
+
+  /** Those of `due` that are not held, and what the hub must check before it sends to them. */
+  release(
+    id: number,
+    message: OutgoingMessage,
+    due: readonly string[],
+  ): Pick<OutgoingWorkItem, 'recipients' | 'checks'> {
+    const { writer, countsFor: submitter } = this.#responsibleFor(id, message);
+    // The organisation's redirects leave first and by themselves, so that a user at her limit cannot escape an archive.
+    const exempt = new Set(message.recipients.flatMap(({ address, isUncounted }) => (isUncounted ? address : [])));
+    const first = submitter === undefined ? [] : due.filter((address) => exempt.has(address));
+    const countsFor = first.length > 0 ? undefined : submitter;
+    const owners = new Map(message.recipients.map(({ address, ruleOwner }) => [address, ruleOwner]));
+    const guids = distinct([writer, ...owners.values()]);
+    const held = new Set<string | undefined>(guids.filter((guid) => this.#localHold(guid) || this.#isReported(guid)));
+    if (held.has(writer) || (countsFor && this.#isReported(countsFor.guid))) return { recipients: [] };
+    const recipients = (first.length > 0 ? first : due).filter((address) => !held.has(owners.get(address)));
+    const accounts = this.#elsewhere(distinct([writer, ...recipients.map((address) => owners.get(address))]));
+    const hasChecks = this.#hubsCheck && (accounts.length > 0 || countsFor !== undefined);
+    return { recipients, ...(hasChecks && { checks: { accounts, countsFor } }) };
+  }
+
+  /** For Get-Message, which asks the other storage groups about `accountsElsewhere`. */
+  describe(id: number, message: OutgoingMessage): { hold?: HoldReason; accountsElsewhere?: readonly string[] } {
+    const waiting = message.recipients.filter(({ state }) => state === 'waiting');
+    const guids = distinct([this.#responsibleFor(id, message).writer, ...waiting.map(({ ruleOwner }) => ruleOwner)]);
+    const [hold] = guids.flatMap((guid) => this.#localHold(guid) ?? []);
+    return hold === undefined ? { accountsElsewhere: this.#hubsCheck ? this.#elsewhere(guids) : [] } : { hold };
+  }
+
+  /**
+   * Stores the submitters that were found for messages of an earlier version, because the address in a Received field
+   * may lead to nobody after a rename or a purge.
+   */
+  async storeSubmitters(): Promise<void> {
+    const found = [...this.#unstored];
+    this.#unstored.clear();
+    for (const [id, submitter] of found) await this.#store.outbox.change(id, (message) => ({ ...message, submitter }));
+  }
+
+  /**
+   * A bounce or an automatic reply names the submitter of the message that caused it. Her lock does not hold it, but
+   * its redirects count: she controls much of its text.
+   */
+  #responsibleFor(id: number, message: OutgoingMessage) {
+    const text = traceOf(this.#store, id);
+    const trace = decodeTrace(text);
+    const stored = trace.submitter ?? message.submitter;
+    const guid = stored ?? formerOwner(this.#store, text, message);
+    if (stored === undefined && guid !== undefined && this.#hubsCheck) this.#unstored.set(id, guid);
+    const isGenerated = originOf(trace) === 'ourselves';
+    const { originalId, acceptedMs } = message;
+    // Direct recipients were counted at submission.
+    const isCounted = guid !== undefined && originalId !== undefined && (!isGenerated || trace.redirects !== undefined);
+    // All replies to one message have the same tracking id.
+    const messageKey = isGenerated ? (originalId ?? '') : trackingIdOf({ acceptedMs, trace: text });
+    const countsFor = isCounted ? { guid, messageKey } : undefined;
+    return { writer: isGenerated ? undefined : guid, countsFor };
+  }
+
+  #localHold(guid: string): HoldReason | undefined {
+    const account = this.#store.people.sending.find(guid);
+    // Where hubs cannot ask, the lock that the mailbox had when it left is the best that is known.
+    if (account === undefined || !account.isLocked || (account.place === 'moved' && this.#hubsCheck)) return undefined;
+    return account.place === 'removed' ? 'removed' : 'locked';
+  }
+
+  #isReported(guid: string): boolean {
+    return (this.#reported.get(guid) ?? 0) > this.#clock.monotonicMs();
+  }
+
+  #elsewhere(guids: readonly string[]): readonly string[] {
+    return guids.filter((guid) => (this.#store.people.sending.find(guid)?.place ?? 'moved') === 'moved');
+  }
+
+  get #hubsCheck(): boolean {
+    return this.#store.outbox.formatLevel >= neededLevel.senderAccounts;
+  }
+}
+
+function distinct(guids: readonly (string | undefined)[]): readonly string[] {
+  return [...new Set(guids)].filter((guid) => guid !== undefined);
+}
+
+/** The GUID of the mailbox that had the login's address when the message was accepted. */
+function formerOwner(store: Store, trace: string, { sender, acceptedMs }: OutgoingMessage): string | undefined {
+  const login = store.outbox.formatLevel < neededLevel.accounts ? undefined : LOGIN.exec(trace)?.[1];
+  if (login === undefined) return undefined;
+  // A trace has '?' for brackets in an address.
+  return store.people.sending.ownerAt(login.includes('?') ? sender : login, acceptedMs);
+}
+
+/**
+ * The addresses of the users who chose the recipients of a message in the outbox: by submitting it, or by their rules.
+ * Empty if anybody else chose one of them.
+ */
+export function originatorsOf(store: Store, id: number): readonly string[] {
+  const message = store.outbox.message(id);
+  if (message === undefined) return [];
+  // Of several mailboxes that redirect to one address, only the last is its rule owner.
+  const keepers = (message.fallbacks ?? []).map(({ keeper }) => keeper && guidIn(keeper));
+  const guids = [...message.recipients.map(({ ruleOwner }) => ruleOwner), ...keepers];
+  const addresses =
+    message.originalId === undefined
+      ? [LOGIN.exec(traceOf(store, id))?.[1]]
+      : guids.map((guid) => guid && store.people.sending.find(guid)?.address);
+  return addresses.includes(undefined) ? [] : distinct(addresses);
+}
+
+/** A damaged message is told of when it is read for sending. */
+function traceOf({ outbox }: Pick<MailStore, 'outbox'>, id: number): string {
+  try {
+    return outbox.contents(id)?.trace ?? '';
+  } catch (error) {
+    if (isProblem(error, 'BodyDamaged')) return '';
+    throw error;
+  }
+}

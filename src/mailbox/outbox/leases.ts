@@ -1,0 +1,58 @@
+/**
+ * Who sends what: no two hubs ever send the same message at once, and what a dead hub was busy with comes back. A hub
+ * says again and again what it holds, and so long it is the only one; it stops before the last byte when it could not
+ * say so in time.
+ *
+ * Leases are not in the log. After a takeover nobody knows who holds what: what was there before then waits for one
+ * lease, in which its holder will have claimed it.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { OUTGOING_LEASE_MS } from '../../copy-api/outgoing-methods.ts';
+
+interface Lease {
+  readonly hub: string;
+  readonly untilMs: number;
+}
+
+export class OutgoingLeases {
+  readonly #clock: Clock;
+  readonly #leases = new Map<number, Lease>();
+  /** Of the copy that served before: up to `id`, until `untilMs`. */
+  readonly #former: { readonly id: number; readonly untilMs: number };
+
+  /** When a copy begins to serve. `lastId`: of the messages that are there. */
+  constructor(clock: Clock, lastId: number) {
+    this.#clock = clock;
+    this.#former = { id: lastId, untilMs: clock.monotonicMs() + OUTGOING_LEASE_MS };
+  }
+
+  /**
+   * The hub holds these and no others. `kept` are its own from now on; with those that are `freed` nobody is busy any
+   * more.
+   */
+  claim(hub: string, holding: readonly number[]): { kept: readonly number[]; freed: readonly number[] } {
+    const nowMs = this.#clock.monotonicMs();
+    const held = new Set(holding);
+    const over = [...this.#leases].filter(
+      ([id, lease]) => lease.untilMs <= nowMs || (lease.hub === hub && !held.has(id)),
+    );
+    for (const [id] of over) this.#leases.delete(id);
+    const kept = holding.filter((id) => (this.#leases.get(id)?.hub ?? hub) === hub);
+    for (const id of kept) this.grant(hub, id);
+    return { kept, freed: over.map(([id]) => id).filter((id) => !held.has(id)) };
+  }
+
+  isFree(id: number): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    return this.formerlyUntilMs(id) <= nowMs && (this.#leases.get(id)?.untilMs ?? 0) <= nowMs;
+  }
+
+  /** Until then somebody may hold it who got it from the copy that served before. */
+  formerlyUntilMs(id: number): number {
+    return id <= this.#former.id ? this.#former.untilMs : 0;
+  }
+
+  grant(hub: string, id: number): void {
+    this.#leases.set(id, { hub, untilMs: this.#clock.monotonicMs() + OUTGOING_LEASE_MS });
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * When each message of an outbox is due, and where it goes: what is looked at again and again, in memory. The messages
+ * are not, there may be 100,000 of them. After a takeover the outbox is read a part at a time.
+ *
+ * What is due waits in a line for each domain, and the domains have their turns. So a question of a hub costs as much
+ * as it gets, however many messages wait for a domain that does not answer, and however many wait for one that does.
+ *
+ * What is written down is written by somebody's wall clock, and the next copy may have another one. So nothing waits
+ * for longer than the longest pause, counted by the clock that nobody sets.
+ */
+import { Agenda } from '../../base/agenda.ts';
+import type { Clock } from '../../base/clock.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { domainOf, nextAttemptMs, nextReportMs, outgoingLimits } from '../../mail/transit/outgoing.ts';
+import type { Outbox } from '../../store/outbox/outbox.ts';
+
+/** Times are by the monotonic clock of this copy. */
+export interface OutgoingStep {
+  /** As in the logs. */
+  readonly messageId: string;
+  /** Of the next attempt; never when only a report is left to make. */
+  readonly dueMs: number;
+  /** Of the next report to its sender. */
+  readonly reportMs: number;
+  readonly sizeBytes: number;
+  /** By the wall clock of its hub. */
+  readonly acceptedMs: number;
+  /** Of recipients who wait. */
+  readonly domains: readonly string[];
+}
+
+const LONGEST_PAUSE_MS = Math.max(...outgoingLimits.pausesMs);
+const SHORTEST_PAUSE_MS = Math.min(...outgoingLimits.pausesMs);
+const NEVER = Number.POSITIVE_INFINITY;
+
+export interface OutgoingIndexOptions {
+  readonly outbox: Outbox;
+  readonly clock: Clock;
+  /** Somebody may be busy with a message until then. */
+  readonly freeFromMs: (id: number) => number;
+}
+
+export class OutgoingIndex {
+  readonly #options: OutgoingIndexOptions;
+  /** By id, oldest first. */
+  readonly #steps = new Map<number, OutgoingStep>();
+  /** When there is something to do for a message for which there is nothing to do now. */
+  readonly #agenda = new Agenda();
+  /** Due, by domain. The domain whose turn is next stands first. What has changed since is passed over. */
+  readonly #lines = new Map<string, Set<number>>();
+  /** Those whose sender is to be told something. */
+  readonly #reports = new Set<number>();
+  #readTo = 0;
+
+  constructor(options: OutgoingIndexOptions) {
+    this.#options = options;
+  }
+
+  get steps(): ReadonlyMap<number, OutgoingStep> {
+    return this.#steps;
+  }
+
+  /** What has come since, or a part of it. True when there may be more. */
+  readOn(): boolean {
+    const ids = this.#options.outbox.idsBehind(this.#readTo, directoryLimits.maxOutgoingRead);
+    for (const id of ids) this.note(id);
+    this.#readTo = ids.at(-1) ?? this.#readTo;
+    return ids.length === directoryLimits.maxOutgoingRead;
+  }
+
+  /** The message has changed. */
+  note(id: number): void {
+    const { outbox, clock, freeFromMs } = this.#options;
+    const message = outbox.message(id);
+    const [attemptMs, reportMs] = message === undefined ? [] : [nextAttemptMs(message), nextReportMs(message)];
+    if (message === undefined || (attemptMs === undefined && reportMs === undefined)) return this.#forget(id);
+    const waiting = message.recipients.filter(({ state }) => state === 'waiting');
+    const [nowMs, wallMs] = [clock.monotonicMs(), clock.wallMs()];
+    const pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(0, (attemptMs ?? 0) - wallMs));
+    this.#place(id, {
+      messageId: message.id,
+      dueMs: attemptMs === undefined ? NEVER : Math.max(nowMs + pauseMs, freeFromMs(id)),
+      reportMs: reportMs === undefined ? NEVER : nowMs + Math.max(0, reportMs - wallMs),
+      sizeBytes: message.sizeBytes,
+      acceptedMs: message.acceptedMs,
+      domains: [...new Set(waiting.map(({ address }) => domainOf(address)))],
+    });
+  }
+
+  /** Domains to which something is due. The one of a message that is taken comes again behind the others. */
+  domains(): Iterable<string> {
+    for (const id of this.#agenda.due(this.#options.clock.monotonicMs())) this.free(id);
+    return this.#lines.keys();
+  }
+
+  /** About: what has changed since counts until it is passed over. */
+  dueTo(domain: string): number {
+    return this.#lines.get(domain)?.size ?? 0;
+  }
+
+  /** The first one that is due to this domain. */
+  first(domain: string): { readonly id: number; readonly step: OutgoingStep } | undefined {
+    const nowMs = this.#options.clock.monotonicMs();
+    const line = this.#lines.get(domain) ?? new Set();
+    for (const id of line) {
+      const step = this.#steps.get(id);
+      if (step !== undefined && step.dueMs <= nowMs && step.domains.includes(domain)) return { id, step };
+      line.delete(id);
+    }
+    this.#lines.delete(domain);
+    return undefined;
+  }
+
+  /** It stands there no more until it is noted again. */
+  take(domain: string, id: number): void {
+    const line = this.#lines.get(domain);
+    if (line === undefined) return;
+    line.delete(id);
+    this.#lines.delete(domain);
+    if (line.size > 0) this.#lines.set(domain, line);
+  }
+
+  /** It was taken from a line too early: it is due for another domain, which may have no place for days. */
+  lookAgain(id: number): void {
+    this.#agenda.set(id, this.#options.clock.monotonicMs() + SHORTEST_PAUSE_MS);
+  }
+
+  /** Nobody is busy with it any more. */
+  free(id: number): void {
+    const step = this.#steps.get(id);
+    if (step !== undefined) this.#place(id, step);
+  }
+
+  reports(): Iterable<number> {
+    for (const id of this.#agenda.due(this.#options.clock.monotonicMs())) this.free(id);
+    return this.#reports;
+  }
+
+  /** Looked at again after this. */
+  postponeReport(id: number, pauseMs: number): void {
+    const step = this.#steps.get(id);
+    if (step !== undefined) this.#place(id, { ...step, reportMs: this.#options.clock.monotonicMs() + pauseMs });
+  }
+
+  #forget(id: number): void {
+    this.#steps.delete(id);
+    this.#agenda.delete(id);
+    this.#reports.delete(id);
+  }
+
+  #place(id: number, step: OutgoingStep): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const { dueMs, reportMs, domains } = step;
+    this.#steps.set(id, step);
+    for (const domain of dueMs <= nowMs ? domains : []) {
+      const line = this.#lines.get(domain);
+      if (line === undefined) this.#lines.set(domain, new Set([id]));
+      else line.add(id);
+    }
+    if (reportMs <= nowMs) this.#reports.add(id);
+    else this.#reports.delete(id);
+    const nextMs = Math.min(...[dueMs, reportMs].filter((atMs) => atMs > nowMs));
+    if (nextMs === NEVER) this.#agenda.delete(id);
+    else this.#agenda.set(id, nextMs);
+  }
+}

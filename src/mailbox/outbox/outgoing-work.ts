@@ -1,0 +1,308 @@
+/**
+ * The active copy's side of sending: which messages are due, which hub may send them, what its
+ * answers mean, and what senders are told. Decisions are those of mail/transit/outgoing.ts; what they come to
+ * is in the log before anybody hears of it.
+ */
+
+import { sha256 } from '../../base/checksum.ts';
+import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { atOnce } from '../../base/turns.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
+import { findHeaderEnd } from '../../mail/message/header.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { type Delivery, deliveryLimits, MAILBOX_MOVED, REJECTED } from '../../mail/transit/delivery.ts';
+import { asNamed, printReport } from '../../mail/transit/delivery-report.ts';
+import { type DeliveryTrace, decodeTrace, hasAllNames, responseTrace } from '../../mail/transit/delivery-trace.ts';
+import { departureOf, namedDomain } from '../../mail/transit/departure.ts';
+import { missingFields } from '../../mail/transit/missing-fields.ts';
+import { originOf } from '../../mail/transit/origin.ts';
+import {
+  type AttemptResult,
+  afterAttempt,
+  afterReport,
+  domainOf,
+  nextAttemptMs,
+  nextStepMs,
+  type OutgoingMessage,
+  type ReportDue,
+  recipientsDue,
+  reportDue,
+} from '../../mail/transit/outgoing.ts';
+import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
+import { printTraceHeader } from '../../mail/transit/trace-header.ts';
+import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
+import type { MailStore } from '../../store/mail-store.ts';
+import { attemptOutcomes, removalOutcomes } from '../tracked-mail.ts';
+import { isBacklog, OutgoingPace } from './backlog-throttle.ts';
+import { OutgoingPlaces, type PlaceLimits } from './domain-slots.ts';
+import { HeldMail } from './held-mail.ts';
+import { OutgoingLeases } from './leases.ts';
+import { OutgoingIndex } from './outbox-index.ts';
+import { heldDomains, OutgoingQueues } from './outgoing-queues.ts';
+
+/** What a store says of a mailbox that it does not have. */
+const NOT_HERE = new Set(['MailboxUnknown', MAILBOX_MOVED]);
+
+export type OutgoingStore = Pick<MailStore, 'outbox' | 'deliver' | 'people' | 'mailboxByAddress'>;
+
+export interface OutgoingWorkOptions {
+  readonly store: OutgoingStore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly host: string;
+  readonly track?: Track | undefined;
+  /** Absent: only the name of the host is known. */
+  readonly site?: MailSite | undefined;
+}
+
+export interface TakeRequest {
+  readonly holding: readonly number[];
+  readonly room: number;
+  readonly roomBytes: number;
+  readonly places: PlaceLimits;
+}
+
+export class OutgoingWork {
+  readonly #options: OutgoingWorkOptions;
+  readonly #leases: OutgoingLeases;
+  readonly #index: OutgoingIndex;
+  readonly #pace = new OutgoingPace();
+  readonly queues: OutgoingQueues;
+  readonly held: HeldMail;
+
+  /** When the copy begins to serve. */
+  constructor(options: OutgoingWorkOptions) {
+    this.#options = options;
+    const { clock, store } = options;
+    this.#leases = new OutgoingLeases(clock, store.outbox.lastId);
+    this.#index = new OutgoingIndex({
+      outbox: store.outbox,
+      clock,
+      freeFromMs: (id) => this.#leases.formerlyUntilMs(id),
+    });
+    this.held = new HeldMail(store, clock);
+    this.queues = new OutgoingQueues(store, this.#index, clock, (id) => this.#trackRemoval(id));
+  }
+
+  async take(hub: string, request: TakeRequest): Promise<{ kept: readonly number[]; work: OutgoingWorkItem[] }> {
+    this.#index.readOn();
+    await this.held.storeSubmitters();
+    await this.#report();
+    const { kept, freed } = this.#leases.claim(hub, request.holding);
+    for (const id of freed) this.#index.free(id);
+    const places = new OutgoingPlaces(request.places, heldDomains(this.#options.store.outbox));
+    for (const id of kept) places.take(this.#index.steps.get(id)?.domains ?? []);
+    const work: OutgoingWorkItem[] = [];
+    let leftBytes = request.roomBytes;
+    let locked = 0;
+    this.#pace.begin(this.#options.clock.monotonicMs(), this.#options.store.outbox.lastId);
+    for (const domain of this.#turns()) {
+      if (work.length >= request.room || locked >= directoryLimits.maxLockedPassedOver) break;
+      const waiting = this.#index.dueTo(domain);
+      const first = places.isFree(domain) && this.#pace.allows(domain, waiting) ? this.#index.first(domain) : undefined;
+      if (first === undefined || first.step.sizeBytes > leftBytes) continue;
+      const { id, step } = first;
+      this.#index.take(domain, id);
+      // It comes back when whoever is busy with it is not any more.
+      const message = this.#leases.isFree(id) ? this.#options.store.outbox.message(id) : undefined;
+      if (message === undefined) continue;
+      const due = recipientsDue(message, this.#timeOf(message));
+      const free = due.filter((address) => places.isFree(domainOf(address)));
+      const released = this.held.release(id, message, free);
+      const { recipients } = released;
+      if (recipients.length < free.length) locked += 1;
+      if (recipients.length === 0) {
+        this.#index.lookAgain(id);
+        continue;
+      }
+      this.#leases.grant(hub, id);
+      this.#pace.give(domain, waiting);
+      const { id: messageId, sender } = message;
+      work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, ...released, ...this.#arrivalOf(id, message) });
+      places.take([...new Set(recipients.map(domainOf))]);
+      leftBytes -= step.sizeBytes;
+    }
+    return { kept, work };
+  }
+
+  /** One turn for each domain without a backlog, so that the pace knows of other mail; then all of them in turn. */
+  *#turns(): Iterable<string> {
+    const first = Iterator.from(this.#index.domains()).take(directoryLimits.maxHeldMessages);
+    if (!this.#pace.isOverdue) yield* first.filter((domain) => !isBacklog(this.#index.dueTo(domain))).toArray();
+    yield* this.#index.domains();
+  }
+
+  /** As mailboxes of other storage groups get it. */
+  pieceAsItCame(id: number, from: number): Buffer | undefined {
+    return this.#options.store.outbox.contents(id)?.read(from, from + directoryLimits.outgoingPieceBytes);
+  }
+
+  #arrivalOf(id: number, message: OutgoingMessage): Pick<OutgoingWorkItem, 'arrival' | 'trace'> {
+    const { originalId, acceptedMs, sender } = message;
+    const { outbox } = this.#options.store;
+    const trace = outbox.contents(id)?.trace ?? '';
+    if (originalId !== undefined)
+      return {
+        arrival: { deliveryId: originalId, acceptedMs, trace, ...(message.fallbacks && { hasFallbacks: true }) },
+      };
+    if (departureOf(decodeTrace(trace), sender).isWrittenHere) return {};
+    // An earlier hub reads no other field, and has no use for this one where all recipients are in other domains.
+    return outbox.formatLevel >= neededLevel.origin
+      ? { trace }
+      : { arrival: { deliveryId: message.id, acceptedMs, trace } };
+  }
+
+  /**
+   * Of the message as it goes out to all its recipients: with the field that says how it came here (RFC 5321 4.4), and
+   * what it lacks. That follows from what was accepted, so every hub sends the same. Undefined when it is gone.
+   * Problem('BodyDamaged')
+   */
+  piece(id: number, from: number): Buffer | undefined {
+    const { outbox } = this.#options.store;
+    const [message, contents] = [outbox.message(id), outbox.contents(id)];
+    if (message === undefined || contents === undefined) return undefined;
+    const { sharedFields, isWrittenHere } = departureOf(decodeTrace(contents.trace ?? ''), message.sender);
+    const beginning = contents.read(0, directoryLimits.maxReportedHeaderBytes);
+    const hasHeader = beginning.length === contents.sizeBytes || findHeaderEnd(beginning) < beginning.length;
+    const missing = isWrittenHere && hasHeader ? atOnce(missingFields(message, beginning)) : [];
+    const head = printTraceHeader([...sharedFields, ...missing], beginning);
+    const to = from + directoryLimits.outgoingPieceBytes;
+    const body = contents.read(Math.max(0, from - head.length), Math.max(0, to - head.length));
+    return from >= head.length ? body : Buffer.concat([head.subarray(from), body]);
+  }
+
+  /** Whoever sent it: an answer of the other side counts, also when another hub is at it by now. */
+  async results(id: number, results: readonly AttemptResult[]): Promise<void> {
+    const nowMs = this.#options.clock.wallMs();
+    const before = this.#options.store.outbox.message(id);
+    if (before !== undefined) this.#track(id, before, attemptOutcomes(afterAttempt(before, results, nowMs), results));
+    await this.#change(id, (message) => afterAttempt(message, results, nowMs));
+    for (const result of results)
+      this.#options.logger.info({ messageId: before?.id, ...result }, 'outgoing: an attempt');
+  }
+
+  /** While the message is in the outbox: its trace is read from there. */
+  #track(id: number, { acceptedMs, sender }: OutgoingMessage, outcomes: readonly RecipientOutcome[]): void {
+    const { track, store } = this.#options;
+    if (track === undefined) return;
+    const trace = unlessDamaged(() => store.outbox.contents(id)?.trace) ?? '';
+    trackOutcomes(track, { acceptedMs, sender, trace }, outcomes);
+  }
+
+  #trackRemoval(id: number): void {
+    const message = this.#options.store.outbox.message(id);
+    if (message !== undefined) this.#track(id, message, removalOutcomes(message));
+  }
+
+  /** Of a message that is due: at least that for which it waited, whatever the wall clock says. */
+  #timeOf(message: OutgoingMessage): number {
+    return Math.max(this.#options.clock.wallMs(), nextAttemptMs(message) ?? 0);
+  }
+
+  async #change(id: number, next: (message: OutgoingMessage) => OutgoingMessage): Promise<void> {
+    await this.#options.store.outbox.change(id, (message) => {
+      const changed = next(message);
+      return nextStepMs(changed) === undefined ? undefined : changed;
+    });
+    this.#index.note(id);
+  }
+
+  /** A few at once: a hub waits for its answer meanwhile. */
+  async #report(): Promise<void> {
+    const nowMs = this.#options.clock.wallMs();
+    let left = directoryLimits.maxReportsAtOnce;
+    for (const id of this.#index.reports()) {
+      if (left === 0) break;
+      left -= 1;
+      const message = this.#options.store.outbox.message(id);
+      const report = message && reportDue(message, nowMs);
+      // None where the wall clock was set back meanwhile.
+      if (message !== undefined && report !== undefined && (await this.#isTold(id, message, report, nowMs)))
+        await this.#change(id, (each) => afterReport(each, report));
+      else this.#index.postponeReport(id, directoryLimits.reportRetryMs);
+    }
+  }
+
+  /** A message that cannot be read any more is told of all the same. */
+  #headerOf(id: number): Buffer {
+    const read = () => this.#options.store.outbox.contents(id)?.read(0, directoryLimits.maxReportedHeaderBytes);
+    return unlessDamaged(read) ?? Buffer.alloc(0);
+  }
+
+  /** What is wrong with one mailbox keeps nobody else's mail. */
+  async #isTold(id: number, message: OutgoingMessage, report: ReportDue, nowMs: number): Promise<boolean> {
+    try {
+      return await this.#tell(id, message, report, nowMs);
+    } catch (error) {
+      if (!isProblem(error) || error.temporary) throw error;
+      this.#options.logger.error({ messageId: message.id, problem: error.code }, 'outgoing: a report cannot be made');
+      return false;
+    }
+  }
+
+  /**
+   * False when the sender's mailbox has no room now. Told twice it comes once: its id follows from what it says. A
+   * sender who is not of this storage group is told by way of the outbox.
+   */
+  async #tell(id: number, message: OutgoingMessage, report: ReportDue, nowMs: number): Promise<boolean> {
+    const { store, host, logger } = this.#options;
+    const text = store.outbox.contents(id)?.trace ?? '';
+    const trace = decodeTrace(text);
+    if (!departureOf(trace, message.sender).isReported) {
+      logger.info({ messageId: message.id, kind: report.kind }, 'outgoing: no report goes to a sender that is made up');
+      return true;
+    }
+    const domain = this.#reportingDomain(trace, message, report);
+    const unnamed =
+      message.originalId === undefined && hasAllNames(text) ? undefined : `undisclosed-recipient@${domain}`;
+    const shown = {
+      ...report,
+      recipients: asNamed(report.recipients, (address) => trace.names.get(address) ?? unnamed),
+    };
+    const bytes = printReport({ message, report: shown, original: this.#headerOf(id), host, domain, nowMs });
+    const addresses = report.recipients.map(({ address }) => address);
+    const about = Buffer.from([message.id, report.kind, ...addresses].join('\n'));
+    const deliveryId = sha256(about).subarray(0, deliveryLimits.idBytes);
+    const delivery: Delivery = {
+      deliveryId,
+      acceptedMs: nowMs,
+      sender: '',
+      recipients: [referenceOrAddress(message.sender, trace.senderGuid)],
+      trace: responseTrace(trace),
+      bytes,
+      structure: encodeStructure(parseMessage(bytes)),
+    };
+    const [here] = await store.deliver(delivery, { site: this.#options.site });
+    const isElsewhere = here?.outcome === 'refused' && NOT_HERE.has(here.code);
+    const [result] = isElsewhere ? await store.outbox.accept(delivery, deliveryId) : [here];
+    // Who rejects reports by a script has had his.
+    if (result?.outcome !== 'refused' || result.code === REJECTED) {
+      this.#track(id, message, reportOutcomes(report.kind, addresses));
+      return true;
+    }
+    logger.warn({ messageId: message.id, problem: result.code }, 'outgoing: its sender could not be told');
+    return false;
+  }
+
+  /** One of ours: that of a sender who has logged in, else the one to which he wrote. */
+  #reportingDomain(trace: DeliveryTrace, { sender }: OutgoingMessage, { recipients }: ReportDue): string {
+    if (['login', 'redirect'].includes(originOf(trace))) return domainOf(sender);
+    const { site, host } = this.#options;
+    return namedDomain(trace, recipients[0]?.address ?? '') ?? site?.acceptedDomains[0] ?? host;
+  }
+}
+
+function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (isProblem(error, 'BodyDamaged')) return undefined;
+    throw error;
+  }
+}

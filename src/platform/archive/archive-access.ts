@@ -1,0 +1,24 @@
+/** The archive that the register names, with its secrets opened. */
+import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
+import { openSetting } from '../config/sealed-setting.ts';
+import { openCredentials } from './credentials.ts';
+import type { ArchiveAccess } from './open-archive.ts';
+
+type Place = Omit<ArchiveRecord, 'history' | 'keepMs' | 'sinceMs'>;
+
+/** For work that may outlast temporary credentials: it continues with those that Set-Archive gives later. */
+export function renewedAccessOf(record: Place, dataFolder: string): ArchiveAccess {
+  return { ...accessOf(record, dataFolder), renewal: { dataFolder } };
+}
+
+/** With exactly the credentials of `record`, as a trial needs them. Throws as openSetting does. */
+export function accessOf(record: Place, dataFolder: string): ArchiveAccess {
+  const { to, endpoint, region, sealedKey } = record;
+  const address = {
+    to,
+    ...(endpoint !== undefined && { endpoint }),
+    ...(region !== undefined && { region }),
+    ...openCredentials(record, dataFolder),
+  };
+  return { address, key: openSetting(dataFolder, sealedKey) };
+}

@@ -1,0 +1,97 @@
+/**
+ * The last logins of each account at this front end. A login changes nothing in a storage group: it would then wait
+ * for a commit, and fail where none is possible. The list is saved every minute, and a crash loses what came since.
+ */
+import { readFileSync } from 'node:fs';
+import { type LastLogin, type LoginAccount, recentLogins } from '../../admin/recipients/login-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isMissing, messageOf } from '../../base/problem.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
+
+const SAVE_MS = 60_000;
+/** Of all accounts. Those that have been away longest are forgotten first. */
+const MAX_LOGINS = 100_000;
+
+interface LastLoginsOptions {
+  readonly path: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+type NotedLogin = LastLogin & { readonly address: string };
+
+export class LastLogins {
+  readonly #options: LastLoginsOptions;
+  /** By GUID, or by address for logins without one. The oldest account is first, and in each list the newest login. */
+  readonly #logins = new Map<string, readonly NotedLogin[]>();
+  /** The key of the account that logged in last under each primary address. */
+  readonly #keys = new Map<string, string>();
+  #count = 0;
+  #isSaveDue = false;
+  #saved = Promise.resolve();
+
+  constructor(options: LastLoginsOptions) {
+    this.#options = options;
+    for (const [address, login] of load(options)) this.#add(address, login);
+  }
+
+  note(account: string, from: string, how: Omit<LastLogin, 'atMs' | 'from'> = {}): void {
+    const { clock } = this.#options;
+    this.#add(canonicalAddress(account), { atMs: Math.floor(clock.wallMs()), from, ...how });
+    if (!this.#isSaveDue) clock.after(SAVE_MS, () => void this.save());
+    this.#isSaveDue = true;
+  }
+
+  #add(address: string, login: LastLogin): void {
+    const key = login.guid ?? address;
+    const logins = recentLogins([{ ...login, address }, ...this.#forget(key)]);
+    this.#logins.set(key, logins);
+    this.#keys.set(address, key);
+    this.#count += logins.length;
+    while (this.#count > MAX_LOGINS) this.#forget(this.#logins.keys().next().value ?? '');
+  }
+
+  #forget(key: string): readonly NotedLogin[] {
+    const logins = this.#logins.get(key) ?? [];
+    this.#logins.delete(key);
+    for (const { address } of logins) if (this.#keys.get(address) === key) this.#keys.delete(address);
+    this.#count -= logins.length;
+    return logins;
+  }
+
+  recent({ guid }: LoginAccount): readonly LastLogin[] {
+    return this.#logins.get(guid) ?? [];
+  }
+
+  /** The very last ones, in the order of `names`, which are GUIDs or addresses. */
+  of(names: readonly string[]): readonly (LastLogin | null)[] {
+    return names.map((name) => this.#logins.get(this.#keys.get(canonicalAddress(name)) ?? name)?.[0] ?? null);
+  }
+
+  /** Never rejects. */
+  save(): Promise<void> {
+    const { path, logger } = this.#options;
+    if (!this.#isSaveDue) return this.#saved;
+    this.#saved = this.#saved
+      .then(() => {
+        this.#isSaveDue = false;
+        const pairs = [...this.#logins.values()].flatMap((all) =>
+          all.toReversed().map(({ address, ...login }) => [address, login]),
+        );
+        return replaceFileOnPool(path, JSON.stringify(pairs));
+      })
+      .catch((error: unknown) => logger.warn({ reason: messageOf(error) }, 'the last logins cannot be saved'));
+    return this.#saved;
+  }
+}
+
+function load({ path, logger }: LastLoginsOptions): readonly [string, LastLogin][] {
+  try {
+    return [...(JSON.parse(readFileSync(path, 'utf8')) as [string, LastLogin][])];
+  } catch (error) {
+    if (!isMissing(error)) logger.warn({ path, reason: messageOf(error) }, 'the last logins cannot be read');
+    return [];
+  }
+}

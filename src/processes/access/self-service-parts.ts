@@ -1,0 +1,49 @@
+/** What the self-service page of an access process needs of its host and of the other hosts. */
+import { unlessSilent } from '../../admin/each-storage-group.ts';
+import { recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { loginCredential } from '../../directory/login/login-credential.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { machineClock, machineRandom } from '../../platform/process/machine.ts';
+import { defaultImapSettings } from '../../settings/imap-settings.ts';
+import { defaultSelfServiceSettings } from '../../settings/self-service-settings.ts';
+import { readPage } from '../../web/server/page-files.ts';
+import { SecurityKeys } from '../../web/server/security-keys.ts';
+import { type SelfServiceOptions, selfServicePage } from '../../web/server/self-service/self-service-app.ts';
+import type { HostLinks } from '../common/host-links.ts';
+import { notedSettings } from '../common/register-notes.ts';
+import { countLogin, type LoginCounts } from './counted-logins.ts';
+
+interface HostParts extends LoginCounts {
+  readonly config: HostConfig;
+  readonly groups: { readonly finders: readonly CopyFinder[] };
+  readonly logger: Logger;
+}
+
+export function selfServiceParts(
+  parts: HostParts,
+  dataFolder: string,
+  links: HostLinks,
+): Omit<SelfServiceOptions, 'site'> {
+  const { config, authenticator, groups, logger } = parts;
+  const machine = { clock: machineClock, random: machineRandom };
+  const imap = notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
+  return {
+    authenticator,
+    finders: groups.finders,
+    keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
+    credentialOf: (password) => loginCredential(password, imap().offersScram, machineRandom),
+    onLogin: (result, way) => countLogin(parts, result, { ...way, protocol: 'Web' }),
+    watch: (login, end) => parts.sessions.watch(login, end),
+    recentLogins: (account) => {
+      const hosts = config.hosts.filter(({ roles }) => roles.includes('hub') || roles.includes('access'));
+      return Promise.all(hosts.map(({ name }) => unlessSilent(links.ask(name, recentLoginsMethod, account))));
+    },
+    settings: notedSettings(hostFiles.selfService(dataFolder), defaultSelfServiceSettings, machineClock),
+    files: readPage(selfServicePage.name),
+    ...machine,
+    logger,
+  };
+}

@@ -1,0 +1,52 @@
+/** The fronts of an access process that administrators turn on and off, on this host's ports and by its notes. */
+import type { FrontOptions } from '../../access/front/front.ts';
+import { SwitchedFront } from '../../access/front/switched-front.ts';
+import { manageSieveProtocol } from '../../access/managesieve/managesieve-protocol.ts';
+import { pop3Protocol } from '../../access/pop3/pop3-protocol.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import type { ClientPorts } from '../../platform/config/config.ts';
+import {
+  defaultSwitchedSettings,
+  protocolLabels,
+  type SwitchedProtocol,
+  switchedPortsOf,
+  withOpenPorts,
+} from '../../settings/switched-protocols.ts';
+import { notedSettings } from '../common/register-notes.ts';
+
+interface SwitchedFrontsOptions extends Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> {
+  readonly loginsBy: (protocol: string) => FrontOptions['verify'];
+  readonly dataFolder: string;
+  readonly clients: ClientPorts;
+  /** A port was opened or closed. */
+  readonly onChange: () => void;
+}
+
+/** None listens before its `follow`. `openPorts`: all of this host that are to be open now. */
+export function switchedFronts({ dataFolder, clients, loginsBy, ...shared }: SwitchedFrontsOptions) {
+  const noted = (name: SwitchedProtocol) =>
+    notedSettings(hostFiles[name](dataFolder), defaultSwitchedSettings, shared.clock);
+  const settings = { pop: noted('pop'), manageSieve: noted('manageSieve') };
+  const selfService = noted('selfService');
+  const front = (name: keyof typeof settings, own: Pick<FrontOptions, 'protocol' | 'listeners'>) => {
+    const limits = settings[name];
+    return new SwitchedFront({
+      ...shared,
+      ...own,
+      label: protocolLabels[name],
+      verify: loginsBy(protocolLabels[name]),
+      limits,
+      isOn: () => limits().isEnabled,
+    });
+  };
+  const at = (port: number, implicitTls = false) => ({ address: clients.address, port, implicitTls });
+  const { pop3, pop3s, sieve } = switchedPortsOf(clients);
+  return {
+    fronts: [
+      front('pop', { protocol: pop3Protocol, listeners: [at(pop3), at(pop3s, true)] }),
+      front('manageSieve', { protocol: manageSieveProtocol, listeners: [at(sieve)] }),
+    ],
+    openPorts: () =>
+      withOpenPorts(clients, { pop: settings.pop(), manageSieve: settings.manageSieve(), selfService: selfService() }),
+  };
+}

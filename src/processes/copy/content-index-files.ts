@@ -1,0 +1,75 @@
+/**
+ * The files of a copy's content index. Whoever changes what a search finds (mail/search/search-fold.ts,
+ * mail/search/decoded-text.ts) makes every index of before out of date, and to rebuild one takes a big storage group
+ * hours. So the old file goes on answering, as well as it can, while the new one grows beside it and takes its place
+ * when it is complete. Both survive a restart.
+ */
+import { renameSync, rmSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { databaseIn } from '../../platform/disk/database-location.ts';
+import { SearchIndex } from '../../store/index/search-index.ts';
+
+export interface OpenIndex {
+  readonly index: SearchIndex;
+  readonly connection: DatabaseSync;
+}
+
+export interface OpenIndexes extends OpenIndex {
+  /** Made by an older version, and complete. */
+  readonly former: OpenIndex | undefined;
+}
+
+/** Problem('IndexUnusable'), or what SQLite throws when a file is damaged. */
+export function openIndexes(path: string, signature: Uint8Array): OpenIndexes {
+  const serving = openIndex(path, signature);
+  if (serving.index.isCurrent) {
+    removeIndex(nextOf(path));
+    return { ...serving, former: undefined };
+  }
+  try {
+    return { ...openNext(nextOf(path), signature), former: serving };
+  } catch (error) {
+    serving.connection.close();
+    removeIndex(nextOf(path));
+    throw error;
+  }
+}
+
+/** With both closed. A crash in the middle leaves one of them, or none: either way the rest is rebuilt. */
+export function replaceFormer(path: string): void {
+  removeIndex(path);
+  renameSync(nextOf(path), path);
+}
+
+export function removeIndexes(path: string): void {
+  removeIndex(path);
+  removeIndex(nextOf(path));
+}
+
+/** What an older version has begun would go on by other rules than it began with. */
+function openNext(path: string, signature: Uint8Array): OpenIndex {
+  const next = openIndex(path, signature);
+  if (next.index.isCurrent) return next;
+  next.connection.close();
+  removeIndex(path);
+  return openIndex(path, signature);
+}
+
+function openIndex(path: string, signature: Uint8Array): OpenIndex {
+  const connection = new DatabaseSync(databaseIn(dirname(path), basename(path)));
+  try {
+    return { connection, index: new SearchIndex(connection, signature) };
+  } catch (error) {
+    connection.close();
+    throw error;
+  }
+}
+
+function removeIndex(path: string): void {
+  for (const suffix of ['-wal', '-shm', '']) rmSync(`${path}${suffix}`, { force: true });
+}
+
+function nextOf(path: string): string {
+  return `${path}.next`;
+}

@@ -1,0 +1,233 @@
+/**
+ * The thread behind processes/copy/content-index.ts. It works when there is something to do, a stretch at a time with a
+ * rest after it so that those who serve keep their processor; questions are answered between two stretches. (A much
+ * lower priority of the thread would do for the work, but questions would wait with it.)
+ *
+ * A file that is damaged or of another log is thrown away and rebuilt; one of an older version answers
+ * until then (content-index-files.ts). Everything else that goes wrong (a full disk, a database that cannot
+ * be opened) is tried again after a while.
+ */
+import type { DatabaseSync } from 'node:sqlite';
+import { parentPort, workerData } from 'node:worker_threads';
+import { present } from '../../base/assert.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
+import type { BodyPlace } from '../../store/bodies/packs.ts';
+import { openReader } from '../../store/database/database.ts';
+import type { ContentIndexState } from '../../store/index/content-index.ts';
+import { IndexPace } from '../../store/index/index-pace.ts';
+import { SearchIndexer } from '../../store/index/search-indexer.ts';
+import { BackgroundRest, beginBackgroundWork, LOOK_INTERVAL_MS } from './background-rest.ts';
+import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';
+import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './content-index-files.ts';
+import { PackReader } from './pack-reader.ts';
+
+const STRETCH_MS = 15;
+/** In a millisecond. */
+const MICROSECONDS = 1_000;
+const NANOSECONDS = 1_000_000n;
+const STATUS_INTERVAL_MS = 250;
+const SWEEP_INTERVAL_MS = 10 * 60_000;
+const RETRY_MS = 10_000;
+/** So many failures one after the other, and the file is not trusted any more. */
+const FAILURES_BEFORE_REBUILD = 3;
+
+const port = present(parentPort, 'This file runs as a thread');
+const settings = workerData as ContentIndexThreadSettings;
+
+interface Parts {
+  readonly indexes: OpenIndexes;
+  readonly reader: DatabaseSync;
+  readonly packs: PackReader;
+  readonly indexer: SearchIndexer;
+  readonly pace: IndexPace;
+}
+
+class Crawler {
+  #parts: Parts | undefined;
+  #failure: string | null = null;
+  #failures = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #isBehind = true;
+  #toldAtMs = Number.NEGATIVE_INFINITY;
+  /** Only the first opening goes on where an earlier thread has stopped. */
+  #isCompared = settings.isResumed;
+  readonly #rest = new BackgroundRest(beginBackgroundWork());
+
+  /** One that is resumed may have been started for a question, and must be open before that. */
+  begin(): void {
+    if (settings.isResumed) this.#stretch();
+    else this.plan();
+  }
+
+  /** Soon, if no stretch is planned already. */
+  plan(delayMs = 0): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.#stretch();
+    }, delayMs);
+  }
+
+  search(message: Extract<ToContentIndex, { type: 'search' }>): void {
+    const { id, folderId, questions } = message;
+    let answer: ReturnType<SearchIndexer['search']>;
+    try {
+      answer = this.#parts?.indexer.search(folderId, questions);
+    } catch (error) {
+      this.#fail(error);
+    }
+    send({ type: 'answer', id, answer });
+  }
+
+  rebuild(reason: string): void {
+    send({ type: 'event', level: 'info', event: 'the content index is rebuilt', fields: { reason } });
+    this.close();
+    this.#isBehind = true;
+    removeIndexes(settings.indexPath);
+    this.plan();
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#isCompared = false;
+    const parts = this.#parts;
+    this.#parts = undefined;
+    parts?.packs.close();
+    parts?.reader.close();
+    parts?.indexes.connection.close();
+    parts?.indexes.former?.connection.close();
+  }
+
+  #stretch(): void {
+    const startedMs = performance.now();
+    const processor = process.threadCpuUsage();
+    try {
+      this.#parts ??= openParts(this.#isCompared);
+      if (isSweepDue()) this.#parts.indexer.startSweep();
+      do this.#isBehind = this.#parts.indexer.step();
+      while (this.#isBehind && performance.now() - startedMs < STRETCH_MS);
+      this.#parts.packs.letGo();
+      settings.reading[0] = 0;
+      this.#failure = null;
+      this.#failures = 0;
+      if (!this.#isBehind && this.#parts.indexes.former !== undefined) this.#replaceFormer();
+      const { user, system } = process.threadCpuUsage(processor);
+      const nowMs = performance.now();
+      const stretch = { processorMs: (user + system) / MICROSECONDS, passedMs: nowMs - startedMs };
+      if (this.#isBehind) this.#restFor(this.#rest.after(stretch, nowMs));
+      this.#tell();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #restFor(restMs: number): void {
+    if (restMs <= LOOK_INTERVAL_MS) return this.plan(restMs);
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      this.#restFor(this.#rest.isQuiet(performance.now()) ? 0 : restMs - LOOK_INTERVAL_MS);
+    }, LOOK_INTERVAL_MS);
+  }
+
+  /** The new index has everything. It is compared with the database once more, as after every opening. */
+  #replaceFormer(): void {
+    this.close();
+    replaceFormer(settings.indexPath);
+    this.#isBehind = true;
+    send({ type: 'event', level: 'info', event: 'the content index of an older version is replaced', fields: {} });
+  }
+
+  #fail(error: unknown): void {
+    this.#failure = messageOf(error);
+    this.#failures += 1;
+    send({ type: 'event', level: 'error', event: 'the content index failed', fields: { reason: this.#failure } });
+    if (isWorthless(error) || this.#failures >= FAILURES_BEFORE_REBUILD) {
+      this.#failures = 0;
+      this.rebuild(this.#failure);
+    } else {
+      this.close();
+      this.plan(RETRY_MS);
+    }
+    this.#toldAtMs = Number.NEGATIVE_INFINITY;
+    this.#tell();
+  }
+
+  #tell(): void {
+    const nowMs = performance.now();
+    if (this.#isBehind && nowMs - this.#toldAtMs < STATUS_INTERVAL_MS) return;
+    this.#toldAtMs = nowMs;
+    const { indexes, indexer, pace } = this.#parts ?? {};
+    const state: ContentIndexState =
+      this.#failure !== null ? 'Failed' : this.#isBehind || indexer?.isTrusted !== true ? 'Crawling' : 'Healthy';
+    const backlog = indexer?.backlog() ?? 0;
+    send({
+      type: 'status',
+      status: {
+        state,
+        backlog,
+        secondsLeft: pace?.secondsLeft({ atMs: nowMs, indexed: indexer?.indexed ?? 0, backlog }) ?? null,
+        indexedLsn: indexes?.index.indexedLsn ?? 0,
+        databaseLsn: indexer?.databaseLsn() ?? 0,
+        failure: this.#failure,
+      },
+    });
+  }
+}
+
+/** If so, it counts as begun. */
+function isSweepDue(): boolean {
+  const nowMs = Number(process.hrtime.bigint() / NANOSECONDS);
+  settings.sweptAtMs[0] ||= nowMs;
+  if (nowMs - settings.sweptAtMs[0] <= SWEEP_INTERVAL_MS) return false;
+  settings.sweptAtMs[0] = nowMs;
+  return true;
+}
+
+function openParts(isCompared: boolean): Parts {
+  const reader = openReader(settings.databasePath);
+  try {
+    const indexes = openIndexes(settings.indexPath, Buffer.from(settings.signature, 'hex'));
+    const packs = new PackReader(settings.packsFolder);
+    const readBody = (place: BodyPlace) => {
+      settings.reading[0] = place.bodyId;
+      return settings.tooLarge.includes(place.bodyId) ? undefined : packs.body(place);
+    };
+    const indexer = new SearchIndexer({
+      index: indexes.index,
+      former: indexes.former?.index,
+      reader,
+      readBody,
+      isCompared,
+    });
+    return { indexes, reader, packs, indexer, pace: new IndexPace() };
+  } catch (error) {
+    reader.close();
+    throw error;
+  }
+}
+
+function isWorthless(error: unknown): boolean {
+  const code = primaryCodeOf(error);
+  return code === sqliteCodes.corrupt || code === sqliteCodes.notADatabase || isProblem(error, 'IndexUnusable');
+}
+
+function send(message: FromContentIndex): void {
+  port.postMessage(message);
+}
+
+const crawler = new Crawler();
+crawler.begin();
+port.on('message', (message: ToContentIndex) => {
+  switch (message.type) {
+    case 'committed':
+      return crawler.plan();
+    case 'search':
+      return crawler.search(message);
+    case 'rebuild':
+      return crawler.rebuild('an administrator asked for it');
+    case 'close':
+      crawler.close();
+      return port.close();
+  }
+});

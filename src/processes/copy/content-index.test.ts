@@ -1,0 +1,413 @@
+import assert from 'node:assert/strict';
+import {
+  closeSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Worker } from 'node:worker_threads';
+import { KnownStructures } from '../../access/imap/fetch/known-structures.ts';
+import { RecentRegistry } from '../../access/imap/recent.ts';
+import { Client } from '../../access/imap/testing/imap-world.ts';
+import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
+import { UploadRoom } from '../../access/imap/upload-room.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
+import { ManualClock as DrivenClock } from '../../base/testing/manual-clock.ts';
+import { openMemoryFile } from '../../base/testing/memory-file.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
+import { UidSet } from '../../mail/uid-set.ts';
+import { searchHere } from '../../mailbox/testing/search-here.ts';
+import { FilePackDevice } from '../../platform/disk/pack-device.ts';
+import { machineClock, machineRandom } from '../../platform/process/machine.ts';
+import { type BodyPlace, Packs } from '../../store/bodies/packs.ts';
+import { Database, openReader } from '../../store/database/database.ts';
+import { SearchIndexer } from '../../store/index/search-indexer.ts';
+import { INDEX_BATCH_MESSAGES } from '../../store/limits.ts';
+import { StorageGroup } from '../../store/storage-group.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { newDelivery } from '../../store/testing/store-world.ts';
+import {
+  CONTENT_INDEX_NAME,
+  INDEX_REST_AFTER_MS,
+  ThreadContentIndex,
+  type ThreadContentIndexOptions,
+} from './content-index.ts';
+import { openIndexes } from './content-index-files.ts';
+
+const SIGNATURE = Buffer.alloc(16, 7);
+const thread = new URL('./testing/restless-index-thread.ts', import.meta.url);
+const UTF8 = 'Content-Type: text/plain; charset=utf-8\r\n';
+
+/** A storage group on a real disk with its index, and an IMAP client that has selected its one inbox. */
+class World {
+  readonly root = mkdtempSync(join(tmpdir(), 'holdfast-index-'));
+  readonly index: ThreadContentIndex;
+  readonly #database: Database;
+  readonly #packs: Packs;
+  readonly journal = new MemoryJournal({ formatLevel: 2 });
+  readonly store: StorageGroup;
+  folderId = 0;
+  #client: Client | undefined;
+
+  constructor(context: TestContext, options: Partial<ThreadContentIndexOptions> = {}) {
+    this.index = new ThreadContentIndex({
+      root: this.root,
+      thread,
+      clock: machineClock,
+      logger: silentLogger,
+      ...options,
+    });
+    mkdirSync(join(this.root, 'packs'));
+    this.#database = new Database({ path: join(this.root, 'database.sqlite'), signature: SIGNATURE });
+    this.#packs = new Packs(new FilePackDevice(join(this.root, 'packs')));
+    this.store = new StorageGroup({
+      database: this.#database,
+      packs: this.#packs,
+      journal: this.journal,
+      clock: machineClock,
+      random: machineRandom,
+      contentIndex: this.index,
+    });
+    context.after(async () => {
+      await this.index.close();
+      this.#database.close();
+      this.#packs.close();
+      rmSync(this.root, { recursive: true });
+    });
+  }
+
+  /** A session of the mailbox that was made first. */
+  async #connect(): Promise<Client> {
+    const clock = new ManualClock();
+    const client = new Client({
+      store: this.store,
+      journal: this.journal,
+      packs: new MemoryPacks(),
+      clock,
+      mailboxId: 1,
+      searchReader: searchHere,
+      uploads: new UploadRoom(clock, openMemoryFile),
+      recent: new RecentRegistry({ store: this.store, clock, logger: silentLogger }),
+      structures: new KnownStructures(),
+    });
+    await client.session.start('a0');
+    return client;
+  }
+
+  async start(): Promise<void> {
+    const mailbox = await this.store.createMailbox({ address: 'jo@example.org', displayName: '', credential: null });
+    this.folderId = this.store.folderByName(mailbox.id, 'INBOX')?.id ?? 0;
+    this.index.open(SIGNATURE);
+  }
+
+  append(...texts: readonly string[]): Promise<void> {
+    return this.appendWhole(
+      ...texts.map((text) => `From: a@example.test\r\nSubject: ${text}\r\n${UTF8}\r\n${text}\r\n`),
+    );
+  }
+
+  async appendWhole(...texts: readonly string[]): Promise<void> {
+    const messages = texts.map((text) => {
+      const bytes = Buffer.from(text);
+      return { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
+    });
+    await this.store.append(this.folderId, messages);
+  }
+
+  /** Everything is in the database, and the index has it. */
+  async commit(): Promise<void> {
+    const lsn = await this.store.commitDatabase();
+    this.index.committed();
+    await until(() => this.index.status().state === 'Healthy' && this.index.status().indexedLsn >= lsn);
+  }
+
+  async ask(text: string): Promise<{ found: number[]; open: number[] } | undefined> {
+    const answer = await this.index.search(this.folderId, [{ field: 'body', text }]);
+    const only = answer?.answers[0];
+    return only && { found: [...only.found], open: [...only.open] };
+  }
+
+  /** The UIDs that a client is told. */
+  async search(criteria: string): Promise<string> {
+    this.#client ??= await this.#connect();
+    const client = this.#client;
+    await client.say('s SELECT INBOX');
+    const answer = await client.say(`u UID SEARCH CHARSET UTF-8 ${criteria}`);
+    return /^\* SEARCH ?(.*)$/m.exec(answer)?.[1] ?? answer;
+  }
+}
+
+async function until(isSo: () => boolean): Promise<void> {
+  for (let waitedMs = 0; !isSo(); waitedMs += 10) {
+    assert.ok(waitedMs < HANG_LIMIT_MS, 'it takes too long');
+    await pause(10);
+  }
+}
+
+test('content index: what was committed is found, what comes later is read', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('an invoice', 'café', 'hello world');
+  await world.commit();
+  assert.deepEqual(await world.ask('nvoic'), { found: [1], open: [] });
+  assert.equal(await world.search('BODY cafe'), '2');
+  assert.equal(await world.search('BODY "lo wor"'), '3');
+  assert.equal(await world.search('NOT BODY invoice'), '2 3');
+  await world.append('one more invoice');
+  assert.equal(await world.search('SUBJECT invoice'), '1 4');
+  assert.equal(await world.search('OR SUBJECT nothing BODY more'), '4');
+  await world.commit();
+  assert.deepEqual(await world.ask('invoice'), { found: [1, 4], open: [] });
+});
+
+test('content index: no work for a while: its thread ends, and the next one answers at once and goes on', async (context) => {
+  const clock = new DrivenClock();
+  const world = new World(context, { clock });
+  const threads = { started: 0, ended: 0 };
+  const onThread = (worker: Worker): void => {
+    threads.started += 1;
+    worker.once('exit', () => (threads.ended += 1));
+  };
+  process.on('worker', onThread);
+  context.after(() => process.off('worker', onThread));
+  const rest = async (): Promise<void> => {
+    // Each word of the thread begins the wait again.
+    while (threads.ended < threads.started) await Promise.all([clock.advance(INDEX_REST_AFTER_MS), pause(10)]);
+  };
+  await world.start();
+  await world.append('an invoice', 'hello');
+  await world.commit();
+  await rest();
+  assert.equal(world.index.status().state, 'Healthy');
+  assert.deepEqual(await world.ask('invoice'), { found: [1], open: [] });
+
+  // A question that comes while the thread ends is for the next one.
+  await clock.advance(INDEX_REST_AFTER_MS);
+  assert.deepEqual(await world.ask('invoice'), { found: [1], open: [] });
+  await rest();
+  await world.append('one more invoice');
+  await world.commit();
+  assert.deepEqual(await world.ask('invoice'), { found: [1, 3], open: [] });
+  await rest();
+  await world.index.close();
+  assert.deepEqual([threads.started, world.index.status().state], [4, 'Disabled']);
+});
+
+test('content index: delivered messages: the fields of the delivery are found, and the message that others share', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.store.createMailbox({ address: 'ada@example.org', displayName: '', credential: null });
+  await world.append('an invoice');
+  const recipients = ['jo@example.org', 'ada@example.org'];
+  await world.store.deliver(newDelivery(1, recipients, { sender: 'bounces@shop.test' }));
+  const answers = async (): Promise<readonly string[]> => [
+    await world.search('TEXT shop.test'),
+    await world.search('TEXT jo@example'),
+    await world.search('HEADER Delivered-To jo@example'),
+    await world.search('HEADER Delivered-To ada'),
+    await world.search('NOT TEXT bounces'),
+    await world.search('SUBJECT delivery'),
+    await world.search('BODY delivery'),
+    await world.search('OR BODY invoice TEXT client'),
+    await world.search('BODY bounces'),
+  ];
+  const read = await answers();
+  assert.deepEqual(read, ['2', '2', '2', '', '1', '2', '2', '1 2', '']);
+  await world.commit();
+  assert.deepEqual(await answers(), read, 'the index says what reading every message says');
+  assert.deepEqual(await world.ask('delivery'), { found: [2], open: [] });
+});
+
+test('content index: moved, copied and expunged messages: answers follow the folder', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('alpha', 'beta');
+  const drafts = world.store.folderByName(1, 'Drafts')?.id ?? 0;
+  await world.store.copy(world.folderId, new UidSet().add(1, 1), drafts);
+  await world.store.changeFlags(world.folderId, new UidSet().add(1, 1), { operation: 'add', flags: 8, keywords: [] });
+  await world.store.expunge(world.folderId);
+  await world.commit();
+  assert.equal(await world.search('BODY alpha'), '');
+  const answer = await world.index.search(drafts, [{ field: 'body', text: 'alpha' }]);
+  assert.deepEqual([...(answer?.answers[0]?.found ?? [])], [1]);
+});
+
+test('content index: restarted: goes on where it was; damaged or gone: is rebuilt', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('first words');
+  await world.commit();
+  await world.index.close();
+  assert.equal(await world.ask('first'), undefined);
+  assert.equal(await world.search('BODY first'), '1');
+  await world.append('second words');
+  world.index.open(SIGNATURE);
+  await world.commit();
+  assert.deepEqual(await world.ask('words'), { found: [1, 2], open: [] });
+
+  await world.index.close();
+  writeFileSync(join(world.root, CONTENT_INDEX_NAME), Buffer.alloc(50_000, 0x5a));
+  world.index.open(SIGNATURE);
+  await world.commit();
+  assert.deepEqual(await world.ask('words'), { found: [1, 2], open: [] });
+  world.index.rebuild();
+  await world.commit();
+  assert.deepEqual(await world.ask('words'), { found: [1, 2], open: [] });
+});
+
+/** As an older version has left it. */
+async function makeFormer(world: World): Promise<void> {
+  await world.index.close();
+  const file = new DatabaseSync(join(world.root, CONTENT_INDEX_NAME));
+  file.exec("UPDATE meta SET value = replace(value, '3 ', '2 ') WHERE name = 'made'");
+  file.close();
+}
+
+test('content index: made by an older version: searches are right at once, and a new one takes its place', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('first words', 'second words');
+  await world.commit();
+  await makeFormer(world);
+  world.index.open(SIGNATURE);
+  assert.equal(await world.search('BODY words'), '1 2');
+  await world.append('third words');
+  assert.equal(await world.search('BODY words'), '1 2 3');
+  await world.commit();
+  assert.deepEqual(await world.ask('words'), { found: [1, 2, 3], open: [] });
+  await world.index.close();
+  assert.deepEqual(
+    readdirSync(world.root).filter((name) => name.startsWith(CONTENT_INDEX_NAME)),
+    [CONTENT_INDEX_NAME],
+  );
+  const file = new DatabaseSync(join(world.root, CONTENT_INDEX_NAME));
+  assert.match(String(file.prepare("SELECT value FROM meta WHERE name = 'made'").get()?.['value']), /^3 /);
+  file.close();
+});
+
+test('content index: stopped while it is rebuilt: goes on where it was, and the old one tells what is unlikely', async (context) => {
+  const world = new World(context);
+  await world.start();
+  const count = 3 * INDEX_BATCH_MESSAGES;
+  const numbers = Array.from({ length: count }, (_, at) => at + 1);
+  await world.append(...numbers.map((number) => `number ${number}`));
+  await world.commit();
+  await makeFormer(world);
+  const path = join(world.root, CONTENT_INDEX_NAME);
+  const reader = openReader(join(world.root, 'database.sqlite'));
+  const readBody = (place: BodyPlace) => world.store.body(place.bodyId);
+  let lastBodyId = 0;
+  for (let start = 0; start < 2; start++) {
+    const { index, connection, former } = openIndexes(path, SIGNATURE);
+    const indexer = new SearchIndexer({ index, former: former?.index, reader, readBody });
+    assert.ok(index.lastBodyId === lastBodyId && former !== undefined);
+    while (index.lastBodyId === lastBodyId) indexer.step();
+    lastBodyId = index.lastBodyId;
+    const answer = indexer.search(world.folderId, [{ field: 'body', text: 'number 4' }])?.answers[0];
+    const likely = answer?.open.filter((uid) => !answer.unlikely.includes(uid));
+    const wanted = numbers.filter((number) => String(number).startsWith('4'));
+    assert.deepEqual([...(likely ?? [])], wanted);
+    assert.equal(answer?.open.length, count - lastBodyId + wanted.filter((uid) => uid <= lastBodyId).length);
+    assert.ok(connection.isTransaction, 'more is waiting, so that search saw what is not committed');
+    index.change(() => undefined);
+    connection.close();
+    former.connection.close();
+  }
+  reader.close();
+  world.index.open(SIGNATURE);
+  await world.commit();
+  assert.deepEqual(await world.ask(String(count)), { found: [count], open: [] });
+});
+
+test('content index: an older version had begun to rebuild it: that is not gone on with', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('first words');
+  await world.commit();
+  await makeFormer(world);
+  const path = join(world.root, CONTENT_INDEX_NAME);
+  copyFileSync(path, `${path}.next`);
+  const { index, connection, former } = openIndexes(path, SIGNATURE);
+  assert.deepEqual([index.isCurrent, index.lastBodyId], [true, 0]);
+  connection.close();
+  former?.connection.close();
+});
+
+test('content index: an index of another history of the same log: nothing of it is believed', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('true words');
+  await world.commit();
+  await world.index.close();
+  const file = new DatabaseSync(join(world.root, CONTENT_INDEX_NAME));
+  file.exec("UPDATE document SET crc32 = 1; UPDATE meta SET value = 77 WHERE name = 'last_body'");
+  file.exec("INSERT INTO document VALUES (50, 5, 1); INSERT INTO text_index (rowid, body) VALUES (50, 'ghost')");
+  file.close();
+  world.index.open(SIGNATURE);
+  await world.commit();
+  assert.deepEqual(await world.ask('true'), { found: [1], open: [] });
+  await world.append('and new ones');
+  await world.commit();
+  assert.deepEqual(await world.ask('new'), { found: [2], open: [] });
+});
+
+test('content index: a damaged body: nothing is claimed about it', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.append('good', 'also good');
+  await world.store.commitDatabase();
+  const pack = openSync(join(world.root, 'packs', '00000001.pack'), 'r+');
+  writeSync(pack, 'X', 25);
+  closeSync(pack);
+  await world.commit();
+  assert.deepEqual(await world.ask('good'), { found: [2], open: [1] });
+});
+
+for (const [name, message] of Object.entries(DEAR_MESSAGES)) {
+  test(`content index: ${name}: it is found, and the index goes on with the next message`, async (context) => {
+    const world = new World(context);
+    await world.start();
+    await world.appendWhole(message);
+    await world.append('an invoice');
+    await world.commit();
+    assert.deepEqual((await world.ask('invoice'))?.found, [2]);
+    assert.equal(await world.search('TEXT needle'), '1');
+  });
+}
+
+test('content index: two messages take more memory than the thread has: searches read them, and all others are indexed', async (context) => {
+  const greedy = `const { normalize } = String.prototype;
+    String.prototype.normalize = function (form) {
+      for (const kept = []; this.includes('gr\\u00fcn'); ) kept.push([kept.length]);
+      return normalize.call(this, form);
+    };
+    await import(${JSON.stringify(thread)});`;
+  const clock = new ManualClock();
+  const world = new World(context, { thread: new URL(`data:text/javascript,${encodeURIComponent(greedy)}`), clock });
+  await world.start();
+  await world.append('an invoice', 'grün', 'another invoice', 'auch grün', 'the last invoice');
+  const committed = world.commit();
+  for (let deaths = 0; deaths < 2; deaths++) {
+    await until(() => world.index.status().state === 'Failed');
+    while (world.index.status().state === 'Failed') {
+      clock.advance(10_000);
+      await pause(10);
+    }
+  }
+  await committed;
+  assert.deepEqual(await world.ask('invoice'), { found: [1, 3, 5], open: [2, 4] });
+  assert.equal(await world.search('BODY grun'), '2 4');
+});

@@ -1,0 +1,255 @@
+/**
+ * The content index of one copy: a thread that reads the copy's database and packs by itself (content-index-thread.ts),
+ * and this end, which pokes it after a commit and asks it. No message's bytes pass through the serving thread, and when
+ * the thread dies, hangs or loses its file, a search has to read messages: nothing else happens.
+ *
+ * The thread holds 12 MB, so it ends after a while without work. The next commit or question starts another one, which
+ * goes on from there.
+ */
+import { join } from 'node:path';
+import type { Worker } from 'node:worker_threads';
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { errorCode, messageOf } from '../../base/problem.ts';
+import { databaseIn } from '../../platform/disk/database-location.ts';
+import { startThread, threadLimits } from '../../platform/process/threads.ts';
+import type { ContentIndex, ContentIndexStatus, FolderAnswer, TextQuestion } from '../../store/index/content-index.ts';
+
+export const CONTENT_INDEX_NAME = 'content-index.sqlite';
+
+/** Its work is a few messages at a time; SQLite's memory is not V8's. */
+const INDEXER_HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 48 };
+const ANSWER_LIMIT_MS = 2_000;
+export const INDEX_REST_AFTER_MS = 30_000;
+const CLOSE_LIMIT_MS = 5_000;
+/** Doubled with every death without a success between. */
+const RESTART_FIRST_MS = 5_000;
+const RESTART_MAX_MS = 10 * 60_000;
+/** Only those of the transaction under way matter: once it is committed, the index knows them as unread. */
+const MAX_TOO_LARGE = 256;
+
+export interface ContentIndexThreadSettings {
+  readonly indexPath: string;
+  readonly databasePath: string;
+  readonly packsFolder: string;
+  /** Hex. */
+  readonly signature: string;
+  /** One number, which the thread keeps: the id of the body that it is reading, or 0. */
+  readonly reading: Float64Array<SharedArrayBuffer>;
+  /** Ids of bodies for which an earlier thread had too little memory. They are left to each search. */
+  readonly tooLarge: readonly number[];
+  /** The one before it has ended for a rest, with an index that had everything. */
+  readonly isResumed: boolean;
+  /** One number, which the threads keep, one after the other: when the last sweep began, or 0. */
+  readonly sweptAtMs: Float64Array<SharedArrayBuffer>;
+}
+
+export type ToContentIndex =
+  | { readonly type: 'committed' | 'rebuild' | 'close' }
+  | {
+      readonly type: 'search';
+      readonly id: number;
+      readonly folderId: number;
+      readonly questions: readonly TextQuestion[];
+    };
+
+export type FromContentIndex =
+  | { readonly type: 'status'; readonly status: ContentIndexStatus }
+  | { readonly type: 'event'; readonly level: 'info' | 'error'; readonly event: string; readonly fields: object }
+  | { readonly type: 'answer'; readonly id: number; readonly answer: FolderAnswer | undefined };
+
+const CLOSE: ToContentIndex = { type: 'close' };
+
+const NOT_RUNNING: ContentIndexStatus = {
+  state: 'Disabled',
+  backlog: 0,
+  secondsLeft: null,
+  indexedLsn: 0,
+  databaseLsn: 0,
+  failure: null,
+};
+
+export interface ThreadContentIndexOptions {
+  /** The copy's folder. */
+  readonly root: string;
+  /** Of content-index-thread.ts. */
+  readonly thread: URL;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+type Answered = (answer: FolderAnswer | undefined) => void;
+
+export class ThreadContentIndex implements ContentIndex {
+  readonly #options: ThreadContentIndexOptions;
+  #signature: string | undefined;
+  #worker: Worker | undefined;
+  #status = NOT_RUNNING;
+  readonly #asked = new Map<number, Answered>();
+  #lastId = 0;
+  #tooLarge: readonly number[] = [];
+  #restartMs = RESTART_FIRST_MS;
+  readonly #sweptAtMs = sharedNumber();
+  #cancelRest: Cancel = () => undefined;
+  /** From the order to rest until the next thread starts: what that one is to be told. */
+  #forResumed: ToContentIndex[] | undefined;
+
+  constructor(options: ThreadContentIndexOptions) {
+    this.#options = options;
+  }
+
+  open(signature: Uint8Array): void {
+    this.#signature = Buffer.from(signature).toString('hex');
+    if (!this.#isThere) this.#start(this.#signature);
+  }
+
+  /** At work or at rest. */
+  get #isThere(): boolean {
+    return this.#worker !== undefined || this.#forResumed !== undefined;
+  }
+
+  committed(): void {
+    this.#send({ type: 'committed' });
+  }
+
+  rebuild(): void {
+    if (this.#isThere) this.#status = { ...this.#status, state: 'Crawling', secondsLeft: null };
+    this.#send({ type: 'rebuild' });
+  }
+
+  status(): ContentIndexStatus {
+    return this.#status;
+  }
+
+  search(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined> {
+    if (!this.#isThere) return Promise.resolve(undefined);
+    this.#lastId += 1;
+    const id = this.#lastId;
+    return new Promise((resolve) => {
+      const cancel = this.#options.clock.after(ANSWER_LIMIT_MS, () => this.#answer(id, undefined));
+      this.#asked.set(id, (answer) => {
+        cancel();
+        resolve(answer);
+      });
+      this.#send({ type: 'search', id, folderId, questions });
+    });
+  }
+
+  async close(): Promise<void> {
+    const worker = this.#worker;
+    this.#signature = undefined;
+    this.#forResumed = undefined;
+    this.#cancelRest();
+    if (worker === undefined) this.#status = NOT_RUNNING;
+    if (worker === undefined) return;
+    const ended = new Promise<void>((resolve) => {
+      worker.once('exit', () => resolve());
+    });
+    worker.postMessage(CLOSE);
+    const cancel = this.#options.clock.after(CLOSE_LIMIT_MS, () => void worker.terminate());
+    await ended;
+    cancel();
+  }
+
+  #start(signature: string, isResumed = false): void {
+    const { root, thread, logger } = this.#options;
+    const workerData: ContentIndexThreadSettings = {
+      indexPath: join(root, CONTENT_INDEX_NAME),
+      databasePath: databaseIn(root),
+      packsFolder: join(root, 'packs'),
+      signature,
+      reading: sharedNumber(),
+      isResumed,
+      sweptAtMs: this.#sweptAtMs,
+      tooLarge: this.#tooLarge,
+    };
+    const worker = startThread(thread, {
+      name: 'index',
+      limitMs: threadLimits.patientMs,
+      workerData,
+      resourceLimits: INDEXER_HEAP,
+    });
+    this.#worker = worker;
+    if (!isResumed) this.#status = { ...NOT_RUNNING, state: 'Crawling' };
+    worker.on('message', (message: FromContentIndex) => this.#onMessage(message));
+    worker.on('error', (error) => {
+      const [bodyId = 0] = workerData.reading;
+      logger.error({ reason: messageOf(error), bodyId }, 'the content index stops');
+      if (errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY')
+        this.#tooLarge = [bodyId, ...this.#tooLarge].slice(0, MAX_TOO_LARGE);
+      this.#status = { ...this.#status, state: 'Failed', secondsLeft: null, failure: messageOf(error) };
+    });
+    worker.on('exit', () => this.#onExit(worker));
+    worker.unref();
+  }
+
+  #onMessage(message: FromContentIndex): void {
+    switch (message.type) {
+      case 'status':
+        this.#status = message.status;
+        if (message.status.state === 'Healthy') this.#restartMs = RESTART_FIRST_MS;
+        return this.#planRest();
+      case 'answer':
+        return this.#answer(message.id, message.answer);
+      case 'event':
+        return this.#options.logger[message.level](message.fields, message.event);
+    }
+  }
+
+  #onExit(worker: Worker): void {
+    if (this.#worker !== worker) return;
+    this.#worker = undefined;
+    this.#cancelRest();
+    if (this.#forResumed !== undefined && this.#status.state !== 'Failed') return this.#resume();
+    this.#forResumed = undefined;
+    for (const id of this.#asked.keys()) this.#answer(id, undefined);
+    if (this.#signature === undefined) {
+      this.#status = NOT_RUNNING;
+      return;
+    }
+    const delayMs = this.#restartMs;
+    this.#restartMs = Math.min(delayMs * 2, RESTART_MAX_MS);
+    this.#options.clock.after(delayMs, () => {
+      if (this.#signature !== undefined && !this.#isThere) this.#start(this.#signature);
+    });
+  }
+
+  #answer(id: number, answer: FolderAnswer | undefined): void {
+    const answered = this.#asked.get(id);
+    this.#asked.delete(id);
+    answered?.(answer);
+  }
+
+  #send(message: ToContentIndex): void {
+    if (this.#forResumed !== undefined) {
+      this.#forResumed.push(message);
+      return this.#resume();
+    }
+    this.#worker?.postMessage(message);
+    this.#planRest();
+  }
+
+  /** From the last word of either side on. */
+  #planRest(): void {
+    this.#cancelRest();
+    const isAtWork = this.#signature !== undefined && this.#worker !== undefined && this.#forResumed === undefined;
+    if (!isAtWork || this.#status.state !== 'Healthy') return;
+    this.#cancelRest = this.#options.clock.after(INDEX_REST_AFTER_MS, () => {
+      this.#forResumed = [];
+      this.#worker?.postMessage(CLOSE);
+    });
+  }
+
+  /** If there is work, and the thread before has let go of the file. */
+  #resume(): void {
+    const waiting = this.#forResumed ?? [];
+    if (waiting.length === 0 || this.#worker !== undefined || this.#signature === undefined) return;
+    this.#forResumed = undefined;
+    this.#start(this.#signature, this.#status.state === 'Healthy');
+    for (const message of waiting) this.#send(message);
+  }
+}
+
+function sharedNumber(): Float64Array<SharedArrayBuffer> {
+  return new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
+}

@@ -1,0 +1,63 @@
+/** The archive as a copy's process knows it: from the note that its host's service keeps of the register. */
+import { FIRST_LEVEL } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
+import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
+import { type ArchiveAccess, openForRestore, openForSending } from '../../platform/archive/open-archive.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { machineClock } from '../../platform/process/machine.ts';
+import { startThread, threadLimits } from '../../platform/process/threads.ts';
+import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
+import { archiveLimits } from '../../replication/archive/limits.ts';
+import { gatherFromArchive } from '../../replication/archive/reading/seed-from-archive.ts';
+import { resultOf } from '../../transfer/merge/thread-result.ts';
+import { notedSettings } from '../common/register-notes.ts';
+import type { DrillOrder } from './archive-drill-thread.ts';
+
+/** `root`: the copy's folder. */
+export function notedArchive(dataFolder: string, root: string): () => ArchiveSetup | undefined {
+  const noted = notedSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
+  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
+  let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
+  let lastDrill: Promise<unknown> = Promise.resolve();
+  const setupOf = ({ history, keepMs, drillIntervalMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
+    history,
+    keepMs,
+    ...(drillIntervalMs !== undefined && { limits: { ...archiveLimits, drillIntervalMs } }),
+    formatLevel: () => written().level,
+    open: () => openForSending(access()).below(history),
+    gather: (seed) => {
+      const onProgress = (line: string): void => {
+        seed.checkStopped();
+        seed.onProgress(line);
+      };
+      return gatherFromArchive(openForRestore(access(), onProgress).below(history), seed);
+    },
+    // One that began before a takeover or a change of settings may still have the folder.
+    drill: (subject, onProgress) => {
+      const drill = lastDrill.then(() => runDrill({ ...subject, access: access(), history, root }, onProgress));
+      lastDrill = drill.catch(() => undefined);
+      return drill;
+    },
+  });
+  return () => {
+    const settings = noted();
+    if (settings.history === undefined) return undefined;
+    const [record, text] = [settings as ArchiveRecord, JSON.stringify(withoutTemporaryCredentials(settings))];
+    if (text !== known?.text) known = { text, setup: setupOf(record, () => renewedAccessOf(record, dataFolder)) };
+    return known.setup;
+  };
+}
+
+/** Another setup ends the base that is under way. A renewal must not: the store reads the new credentials itself. */
+function withoutTemporaryCredentials(settings: Partial<ArchiveRecord>): Partial<ArchiveRecord> {
+  const { accessKeyId: _id, sealedSecret: _secret, sealedToken, ...lasting } = settings;
+  return sealedToken === undefined ? settings : lasting;
+}
+
+async function runDrill(workerData: DrillOrder, onProgress: (line: string) => void): Promise<number> {
+  const file = new URL('./archive-drill-thread.ts', import.meta.url);
+  const thread = startThread(file, { name: 'drill', limitMs: threadLimits.patientMs, workerData });
+  const failed = (reason: string): Problem => new Problem('DrillEnded', `Cannot test the archive: ${reason}.`);
+  return ((await resultOf(thread, { onProgress, failed })) as { lsn: number }).lsn;
+}

@@ -1,0 +1,352 @@
+/**
+ * The port between the cluster service and a copy (cluster/copy-control.ts), spoken between two processes of one host:
+ * the service's end looks to it like the copy, the copy's end looks to it like the service.
+ */
+import type { LessonCounts } from '../../access/spam-teacher.ts';
+import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
+import type { Clock } from '../../base/clock.ts';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import type { TurnTimes } from '../../base/turns.ts';
+import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
+import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import { Rpc, type RpcOptions } from '../../base/wire/rpc.ts';
+import {
+  type ActivationGrant,
+  type ComparisonRequest,
+  type CopyControl,
+  type CopyRequests,
+  type CopyView,
+  STOPPED,
+} from '../../cluster/copy-control.ts';
+import { watchedView } from '../../cluster/decisions/hang.ts';
+import type { KnownCopies } from '../../cluster/register/register-document.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { openBackupFolder } from '../../platform/disk/backup-folder.ts';
+import { TurnWatch } from '../../platform/process/turn-watch.ts';
+import type { BackupType } from '../../replication/backup/backup-manifest.ts';
+import type { BackupTaken } from '../../replication/backup/backup-note.ts';
+import type { RestorePoint } from '../../replication/backup/time-search.ts';
+import type { CopySettings } from '../../replication/copy-options.ts';
+import type { CopyParts } from '../../replication/copy-parts.ts';
+import type { CopyUpkeep, UpkeepFacts } from '../../replication/maintenance/copy-upkeep.ts';
+import type { LogFileNeed } from '../../replication/maintenance/explain-truncation.ts';
+import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
+import type { Quarantine } from '../../replication/passive/quarantine.ts';
+import type { SeedOrder } from '../../replication/seeding/copy-seeding.ts';
+import type { OnlineDefragmentation } from '../../store/maintenance/defragment-online.ts';
+
+/** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */
+const SHORT_STEP_MS = 10_000;
+const LONG_STEP_MS = 10 * 60_000;
+const REREAD_MS = 1_000;
+const REQUEST_MS = 10_000;
+/** A seed, a backup, a defragmentation, a drill. */
+const LONG_JOB_MS = 24 * 60 * 60_000;
+/** The copy tells how it stands this often, and at once when something happened. */
+const VIEW_INTERVAL_MS = 100;
+
+/** The part of the configuration by which the other hosts are found. */
+export type KnownHosts = Pick<HostConfig, 'hosts' | 'networks'>;
+
+type Progress = (line: string) => void;
+type LongJob = 'seed' | 'backUp' | 'defragment' | 'testArchive';
+
+/** A copy as the cluster service sees it, with what administrators ask of it. */
+export interface ControlledCopy extends CopyControl {
+  probe(): Promise<void>;
+  setSuspended(comment: string | null): Promise<void>;
+  configure(settings: CopySettings): void;
+  seed(order: SeedOrder, onProgress: Progress): Promise<void>;
+  logMarks(): LogMarks | null;
+  logFileNeeds(): readonly LogFileNeed[];
+  readonly quarantine: Pick<Quarantine, 'changes' | 'order'>;
+  readonly parts: Pick<CopyParts, 'setBack'>;
+  readonly upkeep: Pick<CopyUpkeep, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex' | 'archiving'>;
+}
+
+/** The part of a copy's maintenance that administrators ask. */
+export interface ControlledMaintenance {
+  report(): CopyMaintenanceReport;
+  compare(): Promise<readonly CopyComparison[]>;
+  defragment(onProgress: Progress): Promise<OnlineDefragmentation>;
+}
+
+/** What a copy tells of itself. */
+export interface CopyNews {
+  readonly view: CopyView;
+  readonly logs: LogMarks | null;
+  readonly maintenance: CopyMaintenanceReport | null;
+  readonly upkeep: UpkeepFacts | null;
+  readonly turns: TurnTimes | null;
+  readonly lessons: LessonCounts | null;
+}
+
+export const NO_NEWS: CopyNews = {
+  view: STOPPED,
+  logs: null,
+  maintenance: null,
+  upkeep: null,
+  turns: null,
+  lessons: null,
+};
+
+/** What the service's end answers, and what it hears. */
+type Requests = Omit<CopyRequests, 'nudge'>;
+interface Notices {
+  nudge(): void;
+  news(news: CopyNews): void;
+  progress(job: LongJob, line: string): void;
+}
+
+export interface RemoteCopyOptions {
+  readonly channel: Channel;
+  readonly clock: Clock;
+  readonly storageGroup: string;
+  readonly folder: string;
+  readonly requests: CopyRequests;
+  /** Of its process. */
+  readonly watchdog: Watchdog;
+}
+
+/** The service's end. */
+export class RemoteCopy implements CopyControl {
+  readonly #options: RemoteCopyOptions;
+  readonly #rpc: Rpc;
+  readonly #copy = callsOver<ReturnType<typeof ordersOf> & ReturnType<typeof noticesOf>>(() => this.#rpc);
+  readonly #onProgress = new Map<LongJob, Progress>();
+  #news: CopyNews = { ...NO_NEWS, view: { ...STOPPED, state: 'starting', initializing: true } };
+  #isListening = false;
+
+  readonly compareLogs = this.#copy.question('compareLogs', LONG_STEP_MS);
+  readonly fence = this.#copy.question('fence', SHORT_STEP_MS);
+  readonly unfence = this.#copy.question('unfence', SHORT_STEP_MS);
+  readonly activate = this.#copy.question('activate', LONG_STEP_MS);
+  readonly stepDown = this.#copy.question('stepDown', SHORT_STEP_MS);
+  readonly setSuspended = this.#copy.question('setSuspended', SHORT_STEP_MS);
+  readonly setBack = this.#copy.question('setBack', LONG_STEP_MS);
+  readonly logFiles = this.#copy.question('logFiles', SHORT_STEP_MS);
+  readonly quarantinedChanges = this.#copy.question('quarantinedChanges', LONG_STEP_MS);
+  readonly returnQuarantined = this.#copy.question('returnQuarantined', SHORT_STEP_MS);
+  readonly compare = this.#copy.question('compare', LONG_STEP_MS);
+  readonly noteBackup = this.#copy.question('noteBackup', SHORT_STEP_MS);
+  readonly rebuildContentIndex = this.#copy.question('rebuildContentIndex', SHORT_STEP_MS);
+  readonly rereadSettings = this.#copy.question('rereadSettings', REREAD_MS);
+  readonly leaseHeldUntil = this.#copy.notice('leaseHeldUntil');
+  readonly inSyncChanged = this.#copy.notice('inSyncChanged');
+  readonly copiesChanged = this.#copy.notice('copiesChanged');
+  readonly resume = this.#copy.notice('resume');
+  readonly configure = this.#copy.notice('configure');
+  readonly hostsChanged = this.#copy.notice('hostsChanged');
+  readonly networkLost = this.#copy.notice('networkLost');
+  readonly networkBack = this.#copy.notice('networkBack');
+
+  constructor(options: RemoteCopyOptions) {
+    const { requests, storageGroup, watchdog } = options;
+    this.#options = options;
+    // A process that has ended is no disk that fails.
+    const unlessEnded = (error: unknown): void => {
+      if (!this.#rpc.isClosed) throw error;
+    };
+    watchdog.probeWith(() => this.#copy.question('probe', PROBE_TIMEOUT_MS)().catch(unlessEnded));
+    this.#rpc = new Rpc(options.channel, {
+      clock: options.clock,
+      peer: `the process of a copy of ${storageGroup}`,
+      handlers: handlersFor<Requests>({
+        requestShrink: (...args) => requests.requestShrink(...args),
+        requestGrow: (...args) => requests.requestGrow(...args),
+        publishHint: (...args) => requests.publishHint(...args),
+        giveUpLease: (...args) => requests.giveUpLease(...args),
+      }),
+      notices: noticesFor<Notices>({
+        nudge: () => requests.nudge(),
+        news: (news) => this.#hear(news),
+        progress: (job, line) => this.#onProgress.get(job)?.(line),
+      }),
+      onClose: () => this.#hear(NO_NEWS),
+    });
+  }
+
+  #hear(news: CopyNews): void {
+    this.#news = news;
+    this.#isListening = news !== NO_NEWS;
+  }
+
+  /** It first tells of itself when it has opened its files, and takes connections from that turn on. */
+  get isListening(): boolean {
+    return this.#isListening;
+  }
+
+  news(): CopyNews {
+    return { ...this.#news, view: this.view() };
+  }
+
+  view(): CopyView {
+    const { watchdog, folder } = this.#options;
+    return watchedView(this.#news.view, this.#rpc.isClosed ? undefined : watchdog.stall, folder);
+  }
+
+  /** Resolves when its disk has synced, or has failed: the view tells. */
+  probe(): Promise<void> {
+    return this.#options.watchdog.probe();
+  }
+
+  drain(target: string, timeoutMs: number): Promise<boolean> {
+    return this.#copy.question('drain', timeoutMs + SHORT_STEP_MS)(target, timeoutMs);
+  }
+
+  seed(order: SeedOrder, onProgress: Progress): Promise<void> {
+    return this.#longJob('seed', onProgress)(order);
+  }
+
+  /** `path`: absolute, on this host. */
+  backUp(path: string, type: BackupType, onProgress: Progress) {
+    return this.#longJob('backUp', onProgress)(path, type);
+  }
+
+  defragment(onProgress: Progress): Promise<OnlineDefragmentation> {
+    return this.#longJob('defragment', onProgress)();
+  }
+
+  /** Of the active copy. */
+  testArchive(onProgress: Progress) {
+    return this.#longJob('testArchive', onProgress)();
+  }
+
+  #longJob<Job extends LongJob>(job: Job, onProgress: Progress) {
+    this.#onProgress.set(job, onProgress);
+    return this.#copy.question(job, LONG_JOB_MS);
+  }
+}
+
+/** What the copy's end works on. */
+interface CopyEnd {
+  readonly opened: Deferred<ControlledCopy>;
+  /** Absent while it is opening. */
+  open?: { readonly copy: ControlledCopy; readonly maintenance: ControlledMaintenance };
+  /** As last told; a copy that is still opening is told when it is open. */
+  copies?: KnownCopies;
+}
+
+function ordersOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, tell: Notices['progress']) {
+  /** An order must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
+  const open = () => {
+    if (end.open !== undefined) return end.open;
+    const message = 'Cannot do that to this copy: it is still being opened. Try again in a moment.';
+    throw temporaryProblem('CopyStarting', message);
+  };
+  return {
+    // These five a copy that is still opening need not do: it has promised nothing, serves nobody and follows nobody.
+    probe: () => end.open?.copy.probe(),
+    fence: (epoch: number) => end.open?.copy.fence(epoch) ?? false,
+    unfence: (epoch: number) => end.open?.copy.unfence(epoch),
+    stepDown: (epoch: number, reason: string) => end.open?.copy.stepDown(epoch, reason),
+    drain: (target: string, timeoutMs: number) => end.open?.copy.drain(target, timeoutMs) ?? false,
+    setSuspended: async (comment: string | null) => (await end.opened.promise).setSuspended(comment),
+    compareLogs: (request: ComparisonRequest) => open().copy.compareLogs(request),
+    activate: (grant: ActivationGrant) => open().copy.activate(grant),
+    seed: (order: SeedOrder) => open().copy.seed(order, (line) => tell('seed', line)),
+    /** Resolves with its last record. */
+    setBack: (point: RestorePoint) => open().copy.parts.setBack(point),
+    logFiles: () => open().copy.logFileNeeds(),
+    quarantinedChanges: () => open().copy.quarantine.changes(),
+    /** Resolves with the number of tails whose mail is brought back from now on. */
+    returnQuarantined: () => open().copy.quarantine.order(),
+    compare: () => open().maintenance.compare(),
+    defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
+    testArchive: () => open().copy.upkeep.archiving.drill((line) => tell('testArchive', line)),
+    noteBackup: (taken: BackupTaken) => open().copy.upkeep.noteBackup(taken),
+    rebuildContentIndex: () => open().copy.upkeep.rebuildContentIndex(),
+    rereadSettings,
+    backUp: async (path: string, type: BackupType) => {
+      const { upkeep } = open().copy;
+      const manifest = await upkeep.backUp(openBackupFolder(path, clock), type, (line) => tell('backUp', line));
+      const { id, host, takenMs, startLsn, endLsn, files } = manifest;
+      const sizeBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
+      return { id, host, takenMs, startLsn, endLsn, files: files.length, sizeBytes };
+    },
+  };
+}
+
+function noticesOf(end: CopyEnd, options: ServiceLinkOptions) {
+  return {
+    leaseHeldUntil: (...lease: Parameters<CopyControl['leaseHeldUntil']>) => end.open?.copy.leaseHeldUntil(...lease),
+    inSyncChanged: (epoch: number, inSync: readonly string[]) => end.open?.copy.inSyncChanged(epoch, inSync),
+    copiesChanged: (known: KnownCopies) => {
+      end.copies = known;
+      end.open?.copy.copiesChanged(known);
+    },
+    resume: (epoch: number) => end.open?.copy.resume(epoch),
+    configure: (settings: CopySettings) => end.open?.copy.configure(settings),
+    hostsChanged: options.onHostsChanged,
+    networkLost: options.onNetworkLost,
+    networkBack: options.onNetworkBack,
+  };
+}
+
+interface ServiceLinkOptions extends Pick<RpcOptions, 'clock' | 'onClose' | 'onInternalError'> {
+  readonly channel: Channel;
+  readonly rereadSettings: () => void;
+  readonly onHostsChanged: (latest: KnownHosts) => void;
+  readonly onNetworkLost: (peer: string, network: string) => void;
+  readonly onNetworkBack: (peer: string, network: string) => void;
+}
+
+/** The copy's end: carries out what the service asks, and carries the copy's requests to it. */
+export class ServiceLink implements CopyRequests {
+  /** What the spam filter was to be taught. */
+  lessons: () => LessonCounts | null = () => null;
+  readonly #rpc: Rpc;
+  readonly #clock: Clock;
+  readonly #end: CopyEnd = { opened: deferred() };
+  readonly #service = callsOver<Requests & Notices>(() => this.#rpc);
+  readonly #turns = new TurnWatch();
+  #lastView = '';
+  #frontEnds: () => readonly string[] = () => [];
+
+  readonly requestShrink = this.#service.question('requestShrink', REQUEST_MS);
+  readonly requestGrow = this.#service.question('requestGrow', REQUEST_MS);
+  readonly publishHint = this.#service.question('publishHint', REQUEST_MS);
+  readonly giveUpLease = this.#service.question('giveUpLease', REQUEST_MS);
+  readonly nudge = this.#service.notice('nudge');
+
+  constructor(options: ServiceLinkOptions) {
+    this.#clock = options.clock;
+    const orders = ordersOf(this.#end, options, this.#service.notice('progress'));
+    const handlers = handlersFor(orders, () => this.#end.open && this.sendView());
+    this.#rpc = new Rpc(options.channel, { ...options, handlers, notices: noticesFor(noticesOf(this.#end, options)) });
+  }
+
+  /** From now on `copy` is asked, and its view is told. */
+  connect(copy: ControlledCopy, maintenance: ControlledMaintenance, frontEnds: () => readonly string[]): void {
+    this.#frontEnds = frontEnds;
+    this.#end.open = { copy, maintenance };
+    this.#end.opened.resolve(copy);
+    if (this.#end.copies !== undefined) copy.copiesChanged(this.#end.copies);
+    this.#tellLater();
+  }
+
+  #tellLater(): void {
+    this.sendView();
+    this.#clock.after(VIEW_INTERVAL_MS, () => {
+      if (!this.#rpc.isClosed) this.#tellLater();
+    });
+  }
+
+  sendView(): void {
+    const { copy, maintenance } = this.#end.open ?? {};
+    const news: CopyNews = {
+      view: { ...(copy?.view() ?? STOPPED), doors: this.#frontEnds() },
+      logs: copy?.logMarks() ?? null,
+      maintenance: maintenance?.report() ?? null,
+      upkeep: copy?.upkeep.facts() ?? null,
+      turns: this.#turns.report(),
+      lessons: this.lessons(),
+    };
+    const text = JSON.stringify(news);
+    if (text === this.#lastView) return;
+    this.#lastView = text;
+    this.#service.notice('news')(news);
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * Where a further copy of a storage group may lie on this host: on another disk, which only this host can see. Nothing
+ * is taken for the copy that something else has: its folder is new or empty, and a port of its own, where it needs one,
+ * is free.
+ */
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmdirSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import type { storageMethods } from '../../admin/host-methods.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { errorCode, messageOf, Problem } from '../../base/problem.ts';
+import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
+import { markShared, SHARED_MARK } from '../../platform/disk/database-location.ts';
+import { makeFolder } from '../../platform/disk/folders.ts';
+import { remoteDiskOf } from '../../platform/disk/remote-folder.ts';
+import { copyPortName, NO_OWN_PORT } from '../../platform/network/endpoints.ts';
+import { isPortFree } from '../../platform/network/own-address.ts';
+import { runStorageStep } from './attach-storage.ts';
+import { LOCK_TRIAL_NAME } from './storage-lock.ts';
+
+export type CopyPlaceOrder = QuestionOf<typeof storageMethods.prepare>;
+
+export type CopyPlace = AnswerOf<typeof storageMethods.prepare>;
+
+/** The file system's own, and what an interrupted command left. */
+const NOBODYS_FILES: readonly string[] = ['lost+found', SHARED_MARK, LOCK_TRIAL_NAME];
+
+const OWN_DISK =
+  'Give a folder on a disk of this host. For storage that all hosts reach there is New-StorageGroup -SharedStoragePath';
+
+/** Ports above the present ones that are looked at. */
+const MAX_PORTS = 100;
+
+/** `formatLevel`: the cluster's. Problem('FolderUnfit' | 'PortInUse' | 'StorageCommandFailed') */
+export async function prepareCopyPlace(
+  config: HostConfig,
+  dataFolder: string,
+  order: CopyPlaceOrder,
+  formatLevel: number,
+): Promise<CopyPlace> {
+  const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
+  const usual = hostFiles.copy(dataFolder, storageGroup);
+  if (wanted === undefined || sharedToken !== undefined) makeFolder(usual);
+  if (wanted !== undefined && order.attached !== undefined) {
+    const port = await portFor(config, order, formatLevel);
+    await prepareAttached(config.host, dataFolder, wanted, order);
+    return { folder: wanted, port, isSameDisk: false, isShared: false };
+  }
+  if (wanted !== undefined && sharedToken !== undefined && inUse !== undefined) {
+    const isShared = isInUse(wanted, sharedToken, inUse);
+    return { folder: wanted, port: await portFor(config, order, formatLevel), isSameDisk: false, isShared };
+  }
+  const isForAll = sharedToken !== undefined;
+  const folder =
+    wanted === undefined ? usual : emptyFolder(wanted, { storageGroup, isForAll }, [dataFolder, ...others]);
+  const first = statSync(usual, { throwIfNoEntry: false });
+  const port = await portFor(config, order, formatLevel);
+  const isShared = sharedToken !== undefined && meetsOthers(folder, sharedToken);
+  return { folder, port, isSameDisk: first?.dev === statSync(folder).dev, isShared };
+}
+
+/** Nothing is mounted to have a look: that is for an owner, and only the register makes one. */
+async function prepareAttached(host: string, dataFolder: string, folder: string, order: CopyPlaceOrder): Promise<void> {
+  const { storageGroup, others = [] } = order;
+  const command = order.attached?.detach;
+  const unfit = (state: string): Problem =>
+    new Problem('FolderUnfit', `Cannot have ${storageGroup} in ${folder}: ${state}.`);
+  if (!isAbsolute(folder)) throw unfit('it is relative. Give an absolute path');
+  if (command === undefined) {
+    if (!existsSync(folder)) return;
+    throw unfit(
+      `${host} has this folder, and is not the owner. Unmount it there, or give a folder below the mount point`,
+    );
+  }
+  if (!existsSync(folder))
+    throw unfit(`${host} has no such folder. Mount the file system there, and create the folder on it`);
+  markShared(emptyFolder(folder, { storageGroup, isForAll: true }, [dataFolder, ...others]));
+  const ownFolder = hostFiles.copy(dataFolder, storageGroup);
+  makeFolder(ownFolder);
+  await runStorageStep({ step: 'detach', command, host, storageGroup, folder, ownFolder });
+}
+
+/** Where nothing is mounted, nothing is made. */
+function isInUse(folder: string, token: string, step: 'leave' | 'find'): boolean {
+  const path = join(folder, SHARED_MARK);
+  if (!existsSync(path)) return false;
+  if (step === 'leave') writeFileSync(path, token, { mode: 0o600 });
+  return readFileSync(path, 'utf8') === token;
+}
+
+function meetsOthers(folder: string, token: string): boolean {
+  const path = join(folder, SHARED_MARK);
+  if (existsSync(path) && readFileSync(path, 'utf8') === token) return true;
+  writeFileSync(path, token, { mode: 0o600 });
+  return false;
+}
+
+interface Use {
+  readonly storageGroup: string;
+  /** All its hosts open the files there, one after the other. */
+  readonly isForAll: boolean;
+}
+
+function emptyFolder(folder: string, { storageGroup, isForAll }: Use, taken: readonly string[]): string {
+  const unfit = (state: string): Problem =>
+    new Problem('FolderUnfit', `Cannot have a copy of ${storageGroup} in ${folder}: ${state}.`);
+  if (!isAbsolute(folder)) throw unfit('it is relative. Give an absolute path on that host');
+  const path = realPath(resolve(folder));
+  const near = taken
+    .map((each) => realPath(resolve(each)))
+    .find((each) => isWithin(each, path) || isWithin(path, each));
+  if (near !== undefined) throw unfit(`${near} has files of this host. Give a folder on another disk`);
+  const remote = isForAll ? undefined : remoteDiskOf(path);
+  if (remote !== undefined) throw unfit(`that is another machine's disk (${remote}). ${OWN_DISK}`);
+  try {
+    makeFolder(path);
+    const [entry] = readdirSync(path).filter((name) => !NOBODYS_FILES.includes(name));
+    if (entry !== undefined) throw unfit(`it is not empty (${entry}). Empty it, or give another one`);
+    rmdirSync(mkdtempSync(join(path, 'writable-')));
+  } catch (error) {
+    throw error instanceof Problem ? error : unfit(`${messageOf(error)}. Fix that, or give another folder`);
+  }
+  return path;
+}
+
+/** Links in what is there of it are followed, so that two names of one place are seen to be one. */
+function realPath(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch (error) {
+    if (errorCode(error) !== 'ENOENT' || dirname(path) === path) return path;
+    return join(realPath(dirname(path)), basename(path));
+  }
+}
+
+function isWithin(outer: string, inner: string): boolean {
+  const way = relative(outer, inner);
+  return way === '' || (!way.startsWith('..') && !isAbsolute(way));
+}
+
+/** The one that it had. Or none; for hosts of earlier versions, the first free one above those of the other copies. */
+async function portFor(config: HostConfig, { storageGroup, copy }: CopyPlaceOrder, level: number): Promise<number> {
+  const { address, clusterPort, copyPorts } = hostEntry(config, config.host);
+  const known = copyPorts[copyPortName(storageGroup, copy)];
+  if (known !== undefined) return known;
+  if (level >= neededLevel.sharedPort) return NO_OWN_PORT;
+  const { address: _clients, ...clientPorts } = config.clients ?? { address: '' };
+  const used = new Set<number>([clusterPort, ...Object.values(copyPorts), ...Object.values(clientPorts)]);
+  const first = Math.max(clusterPort, ...Object.values(copyPorts)) + 1;
+  for (let port = first; port < first + MAX_PORTS && port <= 65_535; port++) {
+    if (!used.has(port) && (await isPortFree(address, port))) return port;
+  }
+  throw new Problem(
+    'PortInUse',
+    `Cannot find a port for the copy of ${storageGroup}: none of ${first} to ${first + MAX_PORTS - 1} is free on ${address}. Stop what uses them.`,
+  );
+}

@@ -1,0 +1,116 @@
+/**
+ * The thread that looks through large messages for the sessions of a copy (mailbox/account/large-message-search.ts).
+ * It has one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each
+ * of them has. The thread is there only while somebody searches.
+ */
+import type { Worker } from 'node:worker_threads';
+import type { Cancel, Clock } from '../../base/clock.ts';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
+import type { Logger } from '../../base/logger.ts';
+import { filled } from '../../base/pieces.ts';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { BYTES_A_TURN } from '../../base/turns.ts';
+import type { ReaderQuestion, SearchReader } from '../../mailbox/account/large-message-search.ts';
+import { startThread, threadLimits } from '../../platform/process/threads.ts';
+import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
+
+export const searchReaderLimits = {
+  /** For one message. */
+  answerMs: 30_000,
+  /** Without a question. It keeps up to 50 MB of the last message's texts until then. */
+  idleMs: 1_000,
+};
+
+/** Messages live outside of V8's heap, and their texts inside. */
+const HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 192 };
+
+interface OpenQuestion {
+  readonly read: ReaderQuestion['message']['read'];
+  readonly answer: Deferred<readonly boolean[]>;
+}
+
+export class ThreadSearchReader {
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** By mailbox. */
+  readonly #turnstile = new KeyedTurnstile<number>(1);
+  #worker: Worker | undefined;
+  #open: OpenQuestion | undefined;
+  #cancelEnd: Cancel = () => undefined;
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  readonly search: SearchReader = (question) => this.#turnstile.pass(question.mailboxId, () => this.#ask(question));
+
+  #ask({ keys, internalDateMs, message: { sizeBytes, read } }: ReaderQuestion): Promise<readonly boolean[]> {
+    this.#worker ??= this.#start();
+    this.#open = { read, answer: deferred() };
+    this.#endAfter(searchReaderLimits.answerMs);
+    this.#worker.ref();
+    this.#worker.postMessage({ keys, internalDateMs, sizeBytes } satisfies ToSearchReader);
+    return this.#open.answer.promise;
+  }
+
+  #start(): Worker {
+    const workerData: SearchReaderSettings = {
+      piece: new SharedArrayBuffer(BYTES_A_TURN),
+      isThere: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
+    };
+    const thread = new URL('./search-reader-thread.ts', import.meta.url);
+    const worker = startThread(thread, {
+      name: 'search',
+      limitMs: threadLimits.patientMs,
+      workerData,
+      resourceLimits: HEAP,
+    });
+    worker.on('message', (said: FromSearchReader) => {
+      const open = this.#open;
+      if (worker !== this.#worker || open === undefined) return;
+      if (said.type === 'read') return void this.#hand(open, said, workerData);
+      worker.unref();
+      open.answer.resolve(said.found);
+      this.#open = undefined;
+      this.#endAfter(searchReaderLimits.idleMs);
+    });
+    worker.on('error', (error) => worker === this.#worker && this.#end(messageOf(error)));
+    return worker;
+  }
+
+  async #hand(
+    open: OpenQuestion,
+    { offset, length }: { readonly offset: number; readonly length: number },
+    { piece, isThere }: SearchReaderSettings,
+  ): Promise<void> {
+    try {
+      const memory = Buffer.from(piece, 0, length);
+      filled(memory, await open.read(offset, length, memory));
+      Atomics.store(new Int32Array(isThere), 0, 1);
+      Atomics.notify(new Int32Array(isThere), 0);
+    } catch (error) {
+      if (open !== this.#open) return;
+      open.answer.reject(error);
+      this.#open = undefined;
+      this.#end('it waits for what cannot be read');
+    }
+  }
+
+  #endAfter(delayMs: number): void {
+    this.#cancelEnd();
+    this.#cancelEnd = this.#clock.after(delayMs, () => this.#end(`it takes more than ${delayMs} ms`));
+  }
+
+  /** The next question gets a new thread. */
+  #end(reason: string): void {
+    this.#cancelEnd();
+    void this.#worker?.terminate();
+    this.#worker = undefined;
+    if (this.#open === undefined) return;
+    this.#logger.warn({ reason }, 'imap: a message could not be searched');
+    this.#open.answer.reject(new Problem('SearchFailed', `Cannot search a message: ${reason}. Search for less.`));
+    this.#open = undefined;
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Whether storage that several hosts reach keeps their locks: one host holds a lock there, the others try to take it.
+ * It is the lock that the process of a copy takes before it opens the files (platform/disk/folder-lock.ts), in a folder
+ * of its own, so that nobody who has files open there is disturbed.
+ */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { storageMethods } from '../../admin/host-methods.ts';
+import type { Cancel, Clock } from '../../base/clock.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { type FolderLock, lockFolder } from '../../platform/disk/folder-lock.ts';
+
+export const LOCK_TRIAL_NAME = 'lock-trial';
+
+/** Whoever carries out the command may die: then the lock goes by itself. The folder stays for the next trial. */
+const HOLD_LIMIT_MS = 30_000;
+
+export type StorageLockOrder = QuestionOf<typeof storageMethods.lockStorage>;
+
+export interface StorageLockAnswer {
+  /** hold, release: this host holds it, or held it until now. try: it is held by somebody. */
+  readonly isHeld: boolean;
+}
+
+interface Held {
+  readonly lock: FolderLock;
+  readonly cancelLimit: Cancel;
+}
+
+export class StorageLocks {
+  readonly #clock: Clock;
+  readonly #held = new Map<string, Held>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Problem('DiskFull' | 'DiskFailed' | …): no locks can be had there */
+  run({ folder, step }: StorageLockOrder): StorageLockAnswer {
+    if (step === 'hold') return this.#hold(folder);
+    if (step === 'try') return { isHeld: isTaken(folder) };
+    const isHeld = this.#release(folder);
+    if (isHeld) rmSync(join(folder, LOCK_TRIAL_NAME), { recursive: true, force: true });
+    return { isHeld };
+  }
+
+  /** Problem('LockTrialRuns') */
+  #hold(folder: string): StorageLockAnswer {
+    // Two commands may try it at once: between a release and a new lock another host would rightly get one.
+    const held = this.#held.get(folder);
+    held?.cancelLimit();
+    const lock = held?.lock ?? lockUnlessTaken(folder);
+    if (lock === undefined) {
+      const next = `Try again in ${HOLD_LIMIT_MS / 1_000} seconds`;
+      throw temporaryProblem(
+        'LockTrialRuns',
+        `Cannot test the locks in ${folder}: another command is testing them. ${next}.`,
+      );
+    }
+    const cancelLimit = this.#clock.after(HOLD_LIMIT_MS, () => this.#release(folder));
+    this.#held.set(folder, { lock, cancelLimit });
+    return { isHeld: true };
+  }
+
+  #release(folder: string): boolean {
+    const held = this.#held.get(folder);
+    if (held === undefined) return false;
+    this.#held.delete(folder);
+    held.cancelLimit();
+    held.lock.release();
+    return true;
+  }
+}
+
+function isTaken(folder: string): boolean {
+  const lock = lockUnlessTaken(folder);
+  lock?.release();
+  return lock === undefined;
+}
+
+function lockUnlessTaken(folder: string): FolderLock | undefined {
+  try {
+    return lockFolder(join(folder, LOCK_TRIAL_NAME));
+  } catch (error) {
+    if (isProblem(error, 'DataFolderInUse')) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * What `restore-cluster` has left for a copy to do about mailboxes that were moving (store/moves/torn-moves.ts). The
+ * restore writes no records itself: the old site has used the LSNs behind the restored log. So the copy does it in its
+ * first epoch, before it has clients or followers.
+ */
+import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { Disk } from '../../log/disk.ts';
+import { planMigrations } from '../../store/database/migrations.ts';
+import { encodeFact } from '../../store/facts.ts';
+import { type MoveRepair, planMoveRepair } from '../../store/moves/torn-moves.ts';
+import { Queries } from '../../store/queries.ts';
+import type { CopyFiles } from '../copy-files.ts';
+
+const MOVES_FILE = 'moves.json';
+
+export interface RepairParts {
+  readonly storage: { readonly disk: Disk };
+  readonly formatLevel: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** It replaces what an earlier attempt of the restore has noted. */
+export async function noteMoveRepairs(disk: Disk, repairs: readonly MoveRepair[]): Promise<void> {
+  if (repairs.length === 0) await disk.remove(MOVES_FILE);
+  else await disk.writeAtomically(MOVES_FILE, encodeNote({ repairs }));
+}
+
+/** The epoch has begun, and all is applied. It may be interrupted anywhere. */
+export async function repairMoves(files: CopyFiles, parts: RepairParts): Promise<void> {
+  const { disk } = parts.storage;
+  const size = await disk.size(MOVES_FILE);
+  if (size === undefined) return;
+  const repairs = decodeNote(await disk.read(MOVES_FILE, 0, size))?.['repairs'] as MoveRepair[] | undefined;
+  if (repairs === undefined)
+    parts.logger.error({ file: MOVES_FILE }, "a note is damaged: check the moved mailboxes of the restore's report");
+  for (const repair of repairs ?? []) await carryOut(files, repair, parts);
+  await disk.remove(MOVES_FILE);
+  await disk.syncFolder('');
+}
+
+async function carryOut(files: CopyFiles, repair: MoveRepair, parts: RepairParts): Promise<void> {
+  const { database } = files.openStore;
+  const { address, home } = repair;
+  try {
+    const facts = planMoveRepair(new Queries(database), repair, parts.clock.wallMs());
+    for (const fact of [...planMigrations(database.schemaVersion, parts.formatLevel), ...facts]) {
+      const { kind, payload } = encodeFact(fact);
+      files.log.append(kind, payload);
+    }
+    await files.applyAll();
+    parts.logger.info({ address, home }, 'the interrupted move of a mailbox is repaired');
+  } catch (error) {
+    if (!isProblem(error, 'AddressTaken')) throw error;
+    parts.logger.error({ address, reason: error.message }, 'a moved mailbox needs Connect-Mailbox -MoveSource -User');
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * Keeps the audit log on every host that runs commands. It is not in a storage group's log or in the register: the
+ * commands that matter most are given while no copy is active or the quorum is lost.
+ *
+ * A record is sent to all hosts at once. One that has missed records gets them when two hosts compare their digests:
+ * after a start, after a failed send, and every hour. A command is never refused for its record.
+ */
+import { AUDIT_RECORDS_AT_ONCE, type AuditRecord, auditMethods } from '../../admin/security/audit-methods.ts';
+import { AgeLedger } from '../../base/age/age-ledger.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { type Answering, answering, type Method } from '../../base/wire/method.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { ageFileOf } from '../../platform/config/age-file.ts';
+import { AuditFiles, dayOf } from './audit-files.ts';
+
+export const auditLimits = {
+  /** How long a day with a wrong date is still sent to other hosts. */
+  youngMs: 7 * 24 * 60 * 60_000,
+  keptMs: 366 * 24 * 60 * 60_000,
+  /** Two for each command. A script that runs wild must not fill the disks. */
+  recordsOfDay: 100_000,
+  /** A command waits so long for its record. */
+  waitMs: 1_000,
+  retryMs: 10_000,
+  compareMs: 60 * 60_000,
+};
+
+export interface AuditLogOptions {
+  readonly folder: string;
+  /** The other hosts that run commands, as they are now. */
+  readonly others: () => readonly string[];
+  readonly ask: <Q, A>(host: string, method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+type Digests = Readonly<Record<string, string>>;
+
+export class AuditLog {
+  readonly #options: AuditLogOptions;
+  readonly #files: AuditFiles;
+  /** Of each day's file, since its last record. */
+  readonly #ages: AgeLedger;
+  /** By host, on the monotonic clock: until when it is taken to have all that is here. */
+  readonly #equalUntilMs = new Map<string, number>();
+  /** They did not take the last record, so the next command does not wait for them. */
+  readonly #silent = new Set<string>();
+
+  constructor(options: AuditLogOptions) {
+    this.#options = options;
+    this.#files = new AuditFiles(options.folder);
+    this.#ages = new AgeLedger({ ...options, file: ageFileOf(options.folder) });
+  }
+
+  get answers(): readonly Answering<{ readonly caller: string }>[] {
+    return [
+      answering(auditMethods.keep, (records) => orProblem(this.#files.add(records))),
+      answering(auditMethods.search, (query) => orProblem(this.#files.search(query))),
+      answering(auditMethods.compare, async (theirs, { caller }: { readonly caller: string }) => {
+        const own = await orProblem(this.#files.digests());
+        if (this.#differingDays(own, theirs).length > 0) this.#equalUntilMs.delete(caller);
+        return own;
+      }),
+    ];
+  }
+
+  start(): Periodical {
+    const period = { ...this.#options, name: 'audit log', intervalMs: auditLimits.retryMs };
+    return runPeriodically(period, () => this.catchUpOthers());
+  }
+
+  /** Whether today has room for so large a share of the bound. */
+  hasRoom(share: number): boolean {
+    return this.#files.recordsOfDay < share * auditLimits.recordsOfDay;
+  }
+
+  /** Resolves when this host and another one have synced it, or `waitMs` is over. False: no host has it yet. */
+  async record(record: AuditRecord): Promise<boolean> {
+    const { others, clock } = this.#options;
+    let isKept = false;
+    const kept = (): void => {
+      isKept = true;
+    };
+    const here = this.#files.add([record]).then(kept, (error: unknown) => this.#warn(error));
+    const awaited = others().flatMap((host) => {
+      const sent = this.#send(host, record).then(kept);
+      sent.catch(() => this.#missed(host));
+      return this.#silent.has(host) ? [] : [sent];
+    });
+    const late = Promise.withResolvers<void>();
+    const cancel = clock.after(auditLimits.waitMs, late.resolve);
+    await Promise.race([Promise.allSettled([here, Promise.any(awaited)]), late.promise]);
+    cancel();
+    return isKept;
+  }
+
+  async #send(host: string, record: AuditRecord): Promise<void> {
+    await this.#options.ask(host, auditMethods.keep, [record]);
+    this.#silent.delete(host);
+  }
+
+  #missed(host: string): void {
+    this.#silent.add(host);
+    this.#equalUntilMs.delete(host);
+  }
+
+  #warn(error: unknown): void {
+    this.#options.logger.error({ reason: messageOf(error) }, 'the audit log cannot be written on this host');
+  }
+
+  /** Sends other hosts what they may lack. That one does not answer is told by the checks. */
+  async catchUpOthers(): Promise<void> {
+    const { others, clock } = this.#options;
+    await this.#removeOldDays();
+    for (const host of others().filter((each) => (this.#equalUntilMs.get(each) ?? -1) < clock.monotonicMs())) {
+      // Before, so that a record that it misses meanwhile takes this back.
+      this.#equalUntilMs.set(host, clock.monotonicMs() + auditLimits.compareMs);
+      try {
+        await this.#catchUp(host);
+        this.#silent.delete(host);
+      } catch (error) {
+        this.#equalUntilMs.delete(host);
+        if (!isProblem(error)) throw error;
+      }
+    }
+  }
+
+  async #catchUp(host: string): Promise<void> {
+    const { ask } = this.#options;
+    const own = await this.#files.digests();
+    for (const day of this.#differingDays(own, await ask(host, auditMethods.compare, own))) {
+      const records: AuditRecord[] = [];
+      for await (const record of this.#files.records(day))
+        if (records.push(record) === AUDIT_RECORDS_AT_ONCE) await ask(host, auditMethods.keep, records.splice(0));
+      await ask(host, auditMethods.keep, records);
+    }
+  }
+
+  async #removeOldDays(): Promise<void> {
+    const digests = await this.#files.digests();
+    await this.#ages.update(Object.keys(digests).map((day) => ageKey(day, digests)));
+    for (const day of Object.keys(digests))
+      if (this.#ages.ageMs(ageKey(day, digests)) > auditLimits.keptMs) await this.#files.remove(day);
+  }
+
+  /**
+   * Days of `own` to send. Each host counts ages by itself, so the hosts could return an expired day to each other for
+   * ever. A day is therefore sent only while it is young here, or while its date lies within the retention.
+   */
+  #differingDays(own: Digests, theirs: Digests): readonly string[] {
+    const { keptMs } = auditLimits;
+    const nowMs = this.#options.clock.wallMs();
+    const isCurrent = (day: string): boolean =>
+      this.#ages.ageMs(ageKey(day, own)) < auditLimits.youngMs || (day > dayOf(nowMs - keptMs) && day <= dayOf(nowMs));
+    return Object.keys(own).filter((day) => own[day] !== theirs[day] && isCurrent(day));
+  }
+}
+
+function ageKey(day: string, digests: Digests): string {
+  return `${day} ${digests[day]}`;
+}
+
+function orProblem<T>(work: Promise<T>): Promise<T> {
+  return work.catch((cause: unknown) => {
+    const message = `Cannot use the audit log: ${messageOf(cause)}. Check the disk of that host.`;
+    throw new Problem('AuditLogFailed', message, { cause });
+  });
+}

@@ -1,0 +1,83 @@
+/**
+ * Orders of administrators that end in the register: what the commands' port promises, over the register's outcomes.
+ */
+import type { hostMethods, storageMethods } from '../../admin/host-methods.ts';
+import type { Logger } from '../../base/logger.ts';
+import { Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
+import { MAX_SECURITY_KEYS } from '../../cluster/limits.ts';
+import { addSecurityKey } from '../../cluster/register/administrators.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
+import type { HostCopies } from '../supervision/host-copies.ts';
+
+/** The HTTP interface has seen it sign. Problem('KeyRefused' | 'NoQuorum' | 'OutcomeUnknown') */
+export async function keepSecurityKey(
+  given: QuestionOf<typeof hostMethods.keepSecurityKey>,
+  change: (decide: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>,
+): Promise<void> {
+  if (await change((document) => addSecurityKey(document, given))) return;
+  const state = `there are ${MAX_SECURITY_KEYS} of them already, or the login has changed meanwhile`;
+  throw new Problem('KeyRefused', `Cannot keep the key: ${state}. Log in again, then try again.`);
+}
+
+export interface RestoreParts {
+  readonly config: HostConfig;
+  readonly cluster: ClusterService;
+  readonly copies: HostCopies;
+  readonly logger: Logger;
+}
+
+export type RestoreQuestion = QuestionOf<typeof storageMethods.activate>;
+
+/**
+ * Makes a copy on this host the active one, whatever it lacks; while another one on this host leads, that gives it
+ * everything before. A copy that was suspended is resumed: it leads from now on.
+ * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
+ */
+export async function restoreCopy(parts: RestoreParts, question: RestoreQuestion): Promise<void> {
+  const { config, copies, logger } = parts;
+  const { storageGroup, copy = config.host, restorePoint } = question;
+  logger.warn({ storageGroup, restorePoint, event: 'forced' }, 'an administrator makes this copy the active one');
+  await copies.whenSeen(question.version ?? 0);
+  if (restorePoint === undefined) return activateCopy(parts, storageGroup, copy);
+  const point = parseRestorePoint(restorePoint);
+  const remote = copies.remote(storageGroup, copy);
+  // It follows nobody meanwhile. Should this process die, the copy begins again and fetches what it lacks.
+  await remote.setSuspended('it goes back to an earlier point');
+  try {
+    await remote.setBack(point);
+    await activateCopy(parts, storageGroup, copy, true);
+  } finally {
+    await remote.setSuspended(null);
+  }
+}
+
+async function activateCopy(parts: RestoreParts, storageGroup: string, copy: string, isSetBack = false): Promise<void> {
+  const { cluster, copies } = parts;
+  const { document, resources } = cluster.status();
+  const isPlanned = resources.get(storageGroup)?.activeEpoch !== null;
+  const wasSuspended = Object.hasOwn(member(document?.storageGroups ?? {}, storageGroup)?.suspended ?? {}, copy);
+  const answer = await (isPlanned ? cluster.handOff(storageGroup, copy) : cluster.force(storageGroup, copy, isSetBack));
+  if (answer.kind !== 'moved') {
+    const cannot = `activate the copy of ${storageGroup} on ${copy}`;
+    throw answer.kind === 'unknown'
+      ? new Problem(
+          'OutcomeUnknown',
+          `Cannot tell whether it was possible to ${cannot}: ${answer.reason}. Check, then try again.`,
+        )
+      : new Problem(
+          'ActivationRefused',
+          `Cannot ${cannot}: ${answer.reason}. Get-ClusteredMailboxServerStatus says more.`,
+        );
+  }
+  if (isPlanned) {
+    cluster.nudge();
+    await copies.whenActive(storageGroup, copy);
+  }
+  // The register has resumed it with the takeover. Its process would not follow later, unless it is told.
+  if (wasSuspended) await copies.remote(storageGroup, copy).setSuspended(null);
+  return;
+}

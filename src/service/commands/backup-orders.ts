@@ -1,0 +1,84 @@
+/**
+ * A backup as a host's service carries it out: by the process of its copy; then every copy learns of it, and the
+ * cluster's description is put beside it.
+ */
+import { join } from 'node:path';
+import { storageMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import { hostOf, isOn } from '../../cluster/copy-name.ts';
+import type { Register } from '../../cluster/register/register.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+import { writeBesideBackups } from '../description/backup-descriptions.ts';
+import { type ClusterDescription, lastingPart } from '../description/cluster-description.ts';
+import { HostDescriptions } from '../description/host-descriptions.ts';
+import type { HostCopies } from '../supervision/host-copies.ts';
+
+const REGISTER_TIMEOUT_MS = 3_000;
+
+export type BackupOrder = QuestionOf<typeof storageMethods.backUp>;
+
+export type BackupNotice = QuestionOf<typeof storageMethods.backupTaken>;
+
+export interface BackupParts {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly register: Register;
+  readonly copies: HostCopies;
+  readonly links: HostLinks;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export async function backUpCopy(
+  parts: BackupParts,
+  order: BackupOrder,
+  onProgress: (line: string) => void,
+): Promise<AnswerOf<typeof storageMethods.backUp>> {
+  const { register, copies, logger } = parts;
+  const { storageGroup, copy, path, type } = order;
+  const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+  const group = member(document?.storageGroups ?? {}, storageGroup);
+  if (document === undefined || group === undefined) {
+    throw temporaryProblem(
+      'NoQuorum',
+      `Cannot back up ${storageGroup}: the cluster register cannot be read. Try again.`,
+    );
+  }
+  const summary = await copies.remote(storageGroup, copy).backUp(join(path, storageGroup), type, onProgress);
+  logger.info({ storageGroup, type, ...summary }, 'a backup was taken');
+  const { takenMs, endLsn } = summary;
+  const taken = { type, takenMs, endLsn };
+  await Promise.all(group.copies.map((each) => tell(parts, { storageGroup, copy: each, taken })));
+  await writeBesideBackups(path, `${summary.id} ${storageGroup}`, await describe(parts, document));
+  return summary;
+}
+
+/** `before`: the register when the backup began, which will do if it cannot be read now. */
+async function describe(parts: BackupParts, before: RegisterDocument): Promise<ClusterDescription> {
+  const { config, register, clock } = parts;
+  const hosts = new HostDescriptions(parts);
+  await hosts.gather();
+  const { document = before } = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS })) ?? {};
+  const takenMs = Math.floor(clock.wallMs());
+  return { format: 1, takenMs, writtenBy: config.host, register: lastingPart(document), hosts: hosts.answered };
+}
+
+/** A copy that does not hear of it keeps its log until the next backup. */
+async function tell(
+  { config, copies, links, logger }: BackupParts,
+  notice: BackupNotice & { copy: string },
+): Promise<void> {
+  const { storageGroup, copy, taken } = notice;
+  try {
+    if (isOn(copy, config.host)) await copies.remote(storageGroup, copy).noteBackup(taken);
+    else await links.ask(hostOf(copy), storageMethods.backupTaken, notice);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    logger.warn({ peer: copy, reason: error.message }, 'a copy was not told of a backup');
+  }
+}

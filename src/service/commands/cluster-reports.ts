@@ -1,0 +1,151 @@
+/**
+ * What hosts say of themselves and of their copies, gathered for a command. One that does not answer in time is told as
+ * silent: a status must come most of all when something hangs.
+ */
+import type { CopyReport, HostProbe, HostReport } from '../../admin/context.ts';
+import { hostMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+import type { HostNetworks } from '../network/host-networks.ts';
+import type { HostCopies } from '../supervision/host-copies.ts';
+import type { HostFrontEnds } from '../supervision/host-front-ends.ts';
+
+export const REPORT_TIMEOUT_MS = hostMethods.ping.timeoutMs;
+/** For a read through a front end, and for a sync of a disk. What takes longer is not `Online`. */
+const PROBE_LIMIT_MS = 2_000;
+
+export interface ClusterReportsOptions {
+  readonly config: HostConfig;
+  readonly cluster: ClusterService;
+  readonly copies: HostCopies;
+  readonly frontEnds: HostFrontEnds;
+  readonly links: HostLinks;
+  readonly networks: HostNetworks;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class ClusterReports {
+  readonly #options: ClusterReportsOptions;
+  /** Hosts of which it was said: somebody who watches asks every second. */
+  readonly #silent = new Set<string>();
+
+  constructor(options: ClusterReportsOptions) {
+    this.#options = options;
+  }
+
+  local(): CopyReport[] {
+    const { copies, cluster } = this.#options;
+    const { resources } = cluster.status();
+    return copies.all.map((own) => {
+      const facts = { view: null, logs: null, maintenance: null, upkeep: null, turns: null, ...copies.facts(own) };
+      const waitReason = copies.failureOf(own) ?? resources.get(own.storageGroup)?.waitReason;
+      const report = { storageGroup: own.storageGroup, host: own.copy, ...facts };
+      return waitReason === undefined ? report : { ...report, waitReason };
+    });
+  }
+
+  async ofCopies(document: RegisterDocument): Promise<readonly CopyReport[]> {
+    const hosts = new Set(Object.values(document.storageGroups).flatMap((group) => group.copies.map(hostOf)));
+    const byHost = new Map(
+      await Promise.all([...hosts].map(async (host) => [host, await this.ofCopiesOn(host)] as const)),
+    );
+    return Object.entries(document.storageGroups).flatMap(([storageGroup, group]) =>
+      group.copies.map((copy) => {
+        const reports = byHost.get(hostOf(copy)) ?? [];
+        const found = reports.find((report) => report.storageGroup === storageGroup && report.host === copy);
+        return found ?? { storageGroup, host: copy, view: null, logs: null };
+      }),
+    );
+  }
+
+  async ofCopiesOn(host: string): Promise<readonly CopyReport[]> {
+    const { config, links, logger } = this.#options;
+    if (host === config.host) return this.local();
+    try {
+      const reports = await links.ask(host, hostMethods.copyReports, undefined);
+      this.#silent.delete(host);
+      return reports;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      if (!this.#silent.has(host)) logger.info({ peer: host, reason: error.message }, 'a host did not report');
+      this.#silent.add(host);
+      return [];
+    }
+  }
+
+  ofHosts(): Promise<readonly HostReport[]> {
+    const { config, links, networks, clock } = this.#options;
+    return Promise.all(
+      config.hosts.map(async ({ name, roles }) => {
+        if (name === config.host)
+          return {
+            host: name,
+            reachable: true,
+            roles,
+            links: networks.status(),
+            clockAheadMs: 0,
+            highestLevel: HIGHEST_LEVEL,
+          };
+        try {
+          const askedMs = clock.wallMs();
+          const answer = await links.ask(name, hostMethods.ping, undefined);
+          const { wallMs, links: heard = [], storageGroups, highestLevel } = answer;
+          const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
+          const listed = storageGroups === undefined ? {} : { storageGroups };
+          return { host: name, reachable: true, roles, links: heard, highestLevel, ...clockAheadMs, ...listed };
+        } catch (error) {
+          if (!isProblem(error)) throw error;
+          return { host: name, reachable: false, roles };
+        }
+      }),
+    );
+  }
+
+  /** This host tries these storage groups out. */
+  async localProbe(storageGroups: readonly string[]): Promise<HostProbe> {
+    const { config, copies, frontEnds } = this.#options;
+    const diskOf = async (storageGroup: string) => {
+      const fault = await copies.probe(storageGroup, PROBE_LIMIT_MS);
+      return fault === undefined ? [] : [{ storageGroup, fault }];
+    };
+    const [read, ...disks] = await Promise.all([
+      frontEnds.probe(storageGroups, PROBE_LIMIT_MS),
+      ...storageGroups.map(diskOf),
+    ]);
+    return { host: config.host, doors: read, disks: disks.flat() };
+  }
+
+  async probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]> {
+    const { config, links } = this.#options;
+    const probeOn = async (host: string): Promise<readonly HostProbe[]> => {
+      if (host === config.host) return [await this.localProbe(storageGroups)];
+      try {
+        return [await links.ask(host, hostMethods.probe, storageGroups, PROBE_LIMIT_MS + REPORT_TIMEOUT_MS)];
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        return error.code === 'UnknownMethod' ? [] : [silentProbe(config, host, storageGroups)];
+      }
+    };
+    return (await Promise.all(hosts.map(probeOn))).flat();
+  }
+}
+
+/** Of a host that has fallen silent just now: nothing was shown to work there. */
+function silentProbe(config: HostConfig, host: string, storageGroups: readonly string[]): HostProbe {
+  const failed = (role: 'hub' | 'access') =>
+    storageGroups.map((storageGroup) => ({ role, storageGroup, fault: `${host} does not answer`, unreadMs: 0 }));
+  const { roles = [] } = config.hosts.find(({ name }) => name === host) ?? {};
+  return {
+    host,
+    doors: (['hub', 'access'] as const).filter((role) => roles.includes(role)).flatMap(failed),
+    disks: [],
+  };
+}

@@ -1,0 +1,46 @@
+/**
+ * A place for a new copy, as its host prepares it. Whether that needs a port follows from the cluster's format level.
+ */
+import { existsSync, readdirSync, renameSync } from 'node:fs';
+import type { Clock } from '../../base/clock.ts';
+import { lookUntil } from '../../base/look-until.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { syncOwnFolder } from '../../platform/disk/folders.ts';
+import { type CopyPlace, type CopyPlaceOrder, prepareCopyPlace } from '../../processes/copy/copy-place.ts';
+
+interface Parts {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly copies: { runs(storageGroup: string): boolean };
+  readonly clock: Clock;
+  /** Problem('NoQuorum') */
+  readRegister(): Promise<RegisterDocument>;
+}
+
+/** For the copy of a storage group that was removed a moment ago. */
+const END_OF_COPY = { limitMs: 5_000, pauseMs: 100 };
+
+export async function prepareCopy(parts: Parts, order: CopyPlaceOrder): Promise<CopyPlace> {
+  const document = await parts.readRegister();
+  if (member(document.storageGroups, order.storageGroup) === undefined) await setAside(parts, order.storageGroup);
+  return await prepareCopyPlace(parts.config, parts.dataFolder, order, formatLevelOf(document));
+}
+
+/** A removed storage group leaves its files. A new one of the same name would open them, with their old mailboxes. */
+async function setAside({ dataFolder, copies, clock }: Parts, storageGroup: string): Promise<void> {
+  if (!(await lookUntil(clock, END_OF_COPY, () => !copies.runs(storageGroup)))) {
+    const state = 'a copy of that name is still running here. Run the command again';
+    throw temporaryProblem('Busy', `Cannot create ${storageGroup}: ${state}.`);
+  }
+  const folder = hostFiles.copy(dataFolder, storageGroup);
+  if (!existsSync(folder) || readdirSync(folder).length === 0) return;
+  // No storage group has a dot in its name.
+  let number = 1;
+  while (existsSync(`${folder}.removed-${number}`)) number += 1;
+  renameSync(folder, `${folder}.removed-${number}`);
+  await syncOwnFolder(hostFiles.copies(dataFolder));
+}

@@ -1,0 +1,242 @@
+/**
+ * Keeps the cluster's description in the archive current. As with the log, the nodes do not talk about it: each sees a
+ * change by itself, waits for its turn, and writes if the archive still has something else. So nothing is handed over
+ * at a takeover, and it goes on while no storage group is served. Nobody waits for it; what fails is in its report.
+ *
+ * It also begins the history of a restored cluster, and notices a later history of its own family: then this cluster
+ * was restored elsewhere, and is the old site.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { type DescriptionReport, successorWarning } from '../../admin/archive/description-standing.ts';
+import { type AgeFile, AgeLedger } from '../../base/age/age-ledger.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf, temporaryProblem } from '../../base/problem.ts';
+import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
+import { changeRegister } from '../../cluster/register/change-register.ts';
+import type { Register } from '../../cluster/register/register.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { familyOf, resumeArchive } from '../../cluster/register/restored-record.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import type { Archive } from '../../replication/archive/archive.ts';
+import { historiesIn, newHistoryId, putHistory } from '../../replication/archive/histories.ts';
+import {
+  expiredDescriptions,
+  type ListedDescription,
+  lastDescription,
+  listDescriptions,
+  putDescription,
+} from './archived-descriptions.ts';
+import { type ClusterDescription, lastingPart } from './cluster-description.ts';
+import type { HostDescriptions } from './host-descriptions.ts';
+import { descriptionLimits as limits } from './limits.ts';
+
+export interface DescriptionKeeperOptions {
+  readonly config: HostConfig;
+  readonly hosts: Pick<HostDescriptions, 'answered' | 'state' | 'gather'>;
+  readonly register: Register;
+  /** The top of the archive. */
+  readonly open: (record: ArchiveRecord) => Archive;
+  /** For the ages of the descriptions in the archive. */
+  readonly ageFile?: AgeFile;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Of one history. Times are of the monotonic clock, but for `describedMs`. */
+interface Standing {
+  readonly history: string;
+  /** Of register and hosts, when the archive was last found to have them. */
+  state?: string;
+  changedMs?: number | undefined;
+  describedMs?: number;
+  lookDueMs: number;
+  /** This node's last one: a store may list it late. */
+  written?: ListedDescription;
+  /** The last list, unless this node has removed a description since. */
+  listed?: { readonly all: readonly ListedDescription[]; readonly atMs: number } | undefined;
+  /** Undefined until the histories were read once. */
+  successor?: DescriptionReport['successor'];
+}
+
+export class DescriptionKeeper {
+  readonly #options: DescriptionKeeperOptions;
+  readonly #hosts: DescriptionKeeperOptions['hosts'];
+  readonly #ages: AgeLedger;
+  #document: RegisterDocument | undefined;
+  #standing: Standing | undefined;
+  #opened: { readonly settings: string; readonly top: Archive } | undefined;
+  /** By job, why it failed last. */
+  readonly #failures = new Map<string, string>();
+  readonly #dueMs = new Map<string, number>();
+
+  constructor(options: DescriptionKeeperOptions) {
+    this.#options = options;
+    this.#hosts = options.hosts;
+    this.#ages = new AgeLedger({ ...options, file: options.ageFile });
+  }
+
+  /** For each look at the register. */
+  seen(document: RegisterDocument): void {
+    this.#document = document;
+  }
+
+  /** On a node. */
+  start(): Periodical {
+    const { clock, logger } = this.#options;
+    const period = { clock, logger, name: "the cluster's description", intervalMs: limits.tickMs };
+    return runPeriodically(period, async () => this.#tick());
+  }
+
+  /** Undefined: there is no archive, or this host is no node. */
+  get report(): DescriptionReport | undefined {
+    if (this.#standing === undefined) return undefined;
+    const { history, describedMs = null, successor = null } = this.#standing;
+    const behindSeconds = Math.floor(this.#behindMs(this.#standing) / 1000);
+    return { history, describedMs, behindSeconds, failure: [...this.#failures.values()][0] ?? null, successor };
+  }
+
+  #behindMs({ changedMs }: Standing): number {
+    return changedMs === undefined ? 0 : this.#options.clock.monotonicMs() - changedMs;
+  }
+
+  #tick(): void {
+    const document = this.#document;
+    const before = document?.restored?.archive;
+    if (before !== undefined) void this.#run('beginning', limits.retryMs, () => this.#beginHistory(before));
+    else this.#failures.delete('beginning');
+    if (document?.archive === undefined) this.#standing = undefined;
+    else this.#follow(document, document.archive);
+  }
+
+  #follow(document: RegisterDocument, record: ArchiveRecord): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#standing?.history !== record.history) this.#standing = { history: record.history, lookDueMs: 0 };
+    const standing = this.#standing;
+    void this.#run('hosts', limits.hostsMs, () => this.#hosts.gather());
+    standing.changedMs = this.#stateOf(document) === standing.state ? undefined : (standing.changedMs ?? nowMs);
+    const isDue =
+      standing.changedMs === undefined ? nowMs >= standing.lookDueMs : this.#behindMs(standing) >= this.#turnMs;
+    if (isDue && this.#hosts.state !== '') void this.#run('store', 0, () => this.#look(document, record, standing));
+  }
+
+  /** Never twice at a time, and `pauseMs` after the last time. Never rejects. */
+  async #run(job: string, pauseMs: number, work: () => Promise<void>): Promise<void> {
+    const { clock, logger } = this.#options;
+    const startMs = clock.monotonicMs();
+    if (startMs < (this.#dueMs.get(job) ?? startMs)) return;
+    this.#dueMs.set(job, Number.POSITIVE_INFINITY);
+    try {
+      await work();
+      if (this.#failures.delete(job)) logger.info({}, "the cluster's description goes to the archive again");
+      this.#dueMs.set(job, startMs + pauseMs);
+    } catch (error) {
+      const reason = messageOf(error);
+      if (!this.#failures.has(job)) logger.error({ reason }, "the cluster's description does not reach the archive");
+      this.#failures.set(job, reason);
+      this.#dueMs.set(job, clock.monotonicMs() + limits.retryMs);
+    }
+  }
+
+  get #turnMs(): number {
+    const { hosts, host } = this.#options.config;
+    const rank = hosts.filter(({ roles }) => roles.includes('mailbox')).findIndex(({ name }) => name === host);
+    return Math.min(rank * limits.turnMs, limits.lastTurnMs);
+  }
+
+  #stateOf(document: RegisterDocument): string {
+    return JSON.stringify(lastingPart(document)) + this.#hosts.state;
+  }
+
+  /** The store is not asked: the copies keep their logs from now on, also if it is away. */
+  async #beginHistory(before: ArchiveRecord): Promise<void> {
+    const { register, clock, logger } = this.#options;
+    const sinceMs = Math.max(Math.floor(clock.wallMs()), before.sinceMs + 1);
+    const begun = { history: newHistoryId(this.#top(before), sinceMs), sinceMs };
+    if (await changeRegister(register, (document) => resumeArchive(document, begun)))
+      logger.info({ history: begun.history, parent: before.history }, 'the restored cluster begins a history');
+  }
+
+  #top(record: ArchiveRecord): Archive {
+    const settings = JSON.stringify(record);
+    if (this.#opened?.settings !== settings) this.#opened = { settings, top: this.#options.open(record) };
+    return this.#opened.top;
+  }
+
+  async #look(document: RegisterDocument, record: ArchiveRecord, standing: Standing): Promise<void> {
+    const { clock } = this.#options;
+    const top = this.#top(record);
+    const history = top.below(record.history);
+    const isUpkeepDue = clock.monotonicMs() >= standing.lookDueMs;
+    if (isUpkeepDue) await this.#lookAtHistories(top, document, record, standing);
+    let listed = await this.#listedAtRest(history, standing);
+    if (listed === undefined) {
+      listed = await listDescriptions(history);
+      standing.listed = { all: listed, atMs: clock.monotonicMs() };
+      await this.#bringUpToDate(history, listed, standing);
+    }
+    if (!isUpkeepDue) return;
+    await this.#ages.update(listed.map(({ name }) => name));
+    const isOld = ({ name }: ListedDescription): boolean => this.#ages.ageMs(name) >= record.keepMs;
+    const expired = expiredDescriptions(listed, isOld, limits.alwaysKept);
+    if (expired.length > 0) standing.listed = undefined;
+    for (const { name } of expired.slice(0, limits.removedPerLook)) await history.remove(name);
+    standing.lookDueMs = clock.monotonicMs() + limits.lookMs;
+  }
+
+  /** The last list, if it is recent, nothing has changed, and its newest description is still intact. */
+  async #listedAtRest(history: Archive, { listed, changedMs, written }: Standing) {
+    if (listed === undefined || changedMs !== undefined) return undefined;
+    const isCurrent = (written?.name ?? '') <= (listed.all.at(-1)?.name ?? '');
+    if (!isCurrent || this.#options.clock.monotonicMs() - listed.atMs >= limits.listMs) return undefined;
+    const { description } = await lastDescription(history, listed.all.slice(-1));
+    return description && listed.all;
+  }
+
+  async #lookAtHistories(top: Archive, document: RegisterDocument, record: ArchiveRecord, standing: Standing) {
+    const { config, logger } = this.#options;
+    const { history: id, parent, sinceMs: startedMs } = record;
+    const family = familyOf(document);
+    const checksOwn = parent !== undefined && (standing.successor === undefined || standing.listed === undefined);
+    const { histories } = await historiesIn(top, (each) => each > id || (checksOwn && each === id));
+    if (checksOwn && !histories.some((each) => each.id === id))
+      await putHistory(top, { id, cluster: config.cluster.name, family, startedMs, parent });
+    const later = histories.findLast((each) => each.family === family && each.id > id);
+    const successor = later && { history: later.id, startedMs: later.startedMs };
+    if (successor !== undefined && successor.history !== standing.successor?.history)
+      logger.error({ reason: successorWarning(successor) }, 'this cluster was restored elsewhere');
+    standing.successor = successor ?? null;
+  }
+
+  /** The register is read after the list, so what is written is never older than what it follows. */
+  async #bringUpToDate(history: Archive, listed: readonly ListedDescription[], standing: Standing): Promise<void> {
+    const { written } = standing;
+    const all = written !== undefined && written.name > (listed.at(-1)?.name ?? '') ? [...listed, written] : listed;
+    const { description: last, damage } = await lastDescription(history, all);
+    const document = await this.#peek();
+    if (document.archive?.history !== standing.history) return;
+    const [state, wanted] = [this.#stateOf(document), this.#describe(document, last)];
+    const isSame =
+      damage.length === 0 && isDeepStrictEqual([last?.register, last?.hosts], [wanted.register, wanted.hosts]);
+    const order = { number: (all.at(-1)?.number ?? 0) + 1, version: document.version };
+    if (!isSame) standing.written = await putDescription(history, wanted, order);
+    Object.assign(standing, { state, changedMs: undefined, describedMs: (isSame ? last : wanted)?.takenMs });
+  }
+
+  async #peek(): Promise<RegisterDocument> {
+    const peeked = await this.#options.register.peek({ timeoutMs: limits.registerMs });
+    if (peeked !== undefined) return peeked.document;
+    const state = 'no majority of its acceptors answers';
+    throw temporaryProblem('NoQuorum', `Cannot read the cluster register: ${state}. See Get-ClusterQuorum.`);
+  }
+
+  /** A host that is silent stays as it was described last. */
+  #describe(document: RegisterDocument, last: ClusterDescription | undefined): ClusterDescription {
+    const { config, clock } = this.#options;
+    const known = Object.entries({ ...last?.hosts, ...this.#hosts.answered });
+    const hosts = Object.fromEntries(known.filter(([host]) => config.hosts.some(({ name }) => name === host)));
+    const takenMs = Math.floor(clock.wallMs());
+    return { format: 1, takenMs, writtenBy: config.host, register: lastingPart(document), hosts };
+  }
+}

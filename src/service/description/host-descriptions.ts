@@ -1,0 +1,126 @@
+/** What each host has of its own, for the cluster's description: read on that host, and gathered by a node. */
+import { access, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { sha256 } from '../../base/checksum.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { type Answering, answering, defineMethod } from '../../base/wire/method.ts';
+import { text, unchecked } from '../../base/wire/schemas.ts';
+import { type Identity, identityFolders, identityPaths } from '../../platform/certificates/identity.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+
+export interface HostDescription {
+  /** What holds of its holdfast.yaml. */
+  readonly config: HostConfig;
+  /** The certificate of the cluster's authority, PEM. Never its key. */
+  readonly authority: string;
+  /** Hex. Settings are sealed with it, and return addresses signed. */
+  readonly heartbeatKey?: string;
+  /** What it shows to mail programs. */
+  readonly clients?: Identity;
+  /** The demo has started it. */
+  readonly isDemo?: boolean;
+}
+
+/** Question: the digest that the caller has. Answer null: it is still that. */
+const describeHostMethod = defineMethod('describe-host', {
+  callers: ['mailbox'],
+  timeoutMs: 1_500,
+  level: neededLevel.archive,
+  question: text(64),
+  answer: unchecked<Known | null>(),
+});
+
+interface DescribingHost {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly links: Pick<HostLinks, 'ask'>;
+}
+
+interface Known {
+  readonly digest: string;
+  readonly description: HostDescription;
+}
+
+export class HostDescriptions {
+  readonly #host: DescribingHost;
+  #known: ReadonlyMap<string, Known> = new Map();
+
+  constructor(host: DescribingHost) {
+    this.#host = host;
+  }
+
+  /** Of the hosts that answered last time. */
+  get answered(): Readonly<Record<string, HostDescription>> {
+    return Object.fromEntries([...this.#known].map(([name, { description }]) => [name, description]));
+  }
+
+  /** Changes when `answered` does. */
+  get state(): string {
+    return [...this.#known.values()].map(({ digest }) => digest).join();
+  }
+
+  /** Problem('HostNotDescribed'), of this host. Why another one does not answer, status says. */
+  async gather(): Promise<void> {
+    const answers = this.#host.config.hosts.map(async ({ name }) => {
+      const known = await this.#ask(name);
+      return known === undefined ? [] : [[name, known] as const];
+    });
+    this.#known = new Map((await Promise.all(answers)).flat());
+  }
+
+  async #ask(name: string): Promise<Known | undefined> {
+    if (name === this.#host.config.host) return await describeOwn(this.#host);
+    const before = this.#known.get(name);
+    try {
+      const answer = await this.#host.links.ask(name, describeHostMethod, before?.digest ?? '');
+      return (answer as Known | null) ?? before;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return undefined;
+    }
+  }
+}
+
+export function describeHostAnswer(host: DescribingHost): Answering<unknown> {
+  return answering(describeHostMethod, async (knownDigest) => {
+    const own = await describeOwn(host);
+    return own.digest === knownDigest ? null : own;
+  });
+}
+
+async function describeOwn({ config, dataFolder }: DescribingHost): Promise<Known> {
+  try {
+    const json = JSON.stringify(await readOwn(config, dataFolder));
+    return { digest: sha256(Buffer.from(json)).toString('hex'), description: JSON.parse(json) as HostDescription };
+  } catch (cause) {
+    throw new Problem('HostNotDescribed', `Cannot describe ${config.host}: ${messageOf(cause)}.`, { cause });
+  }
+}
+
+/** On libuv's pool, and nothing is parsed: this is the thread that renews the lease. */
+async function readOwn(config: HostConfig, dataFolder: string): Promise<HostDescription> {
+  const authority = await readFile(identityPaths(join(dataFolder, identityFolders.host)).ca, 'utf8');
+  const heartbeatKey = await ifThere(readFile(hostFiles.heartbeatKey(dataFolder), 'hex'));
+  const clients = config.clients && (await ifThere(readPem(join(dataFolder, identityFolders.clients))));
+  const isDemo = await ifThere(access(hostFiles.processGroup(dataFolder)).then(() => true));
+  return {
+    config,
+    authority,
+    ...(heartbeatKey && { heartbeatKey }),
+    ...(clients && { clients }),
+    ...(isDemo && { isDemo }),
+  };
+}
+
+async function readPem(folder: string): Promise<Identity> {
+  const paths = identityPaths(folder);
+  const read = (path: string): Promise<string> => readFile(path, 'utf8');
+  return { certificate: await read(paths.certificate), key: await read(paths.key), ca: await read(paths.ca) };
+}
+
+function ifThere<T>(reading: Promise<T>): Promise<T | undefined> {
+  return reading.catch((error: unknown) => (isMissing(error) ? undefined : Promise.reject(error)));
+}

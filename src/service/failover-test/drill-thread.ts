@@ -1,0 +1,24 @@
+/** The thread behind Test-Failover: its clients are many small steps, and the service beside it renews leases. */
+import { workerData } from 'node:worker_threads';
+import { sleep } from '../../base/clock.ts';
+import { machineClock } from '../../platform/process/machine.ts';
+import { runThread } from '../../transfer/merge/merge-thread.ts';
+import { type DrillAccount, FailoverDrill } from './failover-drill.ts';
+
+export interface DrillOrder extends DrillAccount {
+  /** How long it goes on after both clients were served. */
+  readonly lastsMs: number;
+}
+
+/** The progress by which the clients say that they are served. */
+export const CLIENTS_SERVED = 'the clients of the test are served';
+
+await runThread(async (_port, onProgress) => {
+  const { lastsMs, ...account } = workerData as DrillOrder;
+  const served = Promise.withResolvers<void>();
+  const ended = served.promise.then(() => sleep(machineClock, lastsMs));
+  return await new FailoverDrill(account, machineClock).run(ended, () => {
+    onProgress(CLIENTS_SERVED);
+    served.resolve();
+  });
+});

@@ -1,0 +1,91 @@
+/**
+ * The folder of a host that comes later: its configuration like that of a host which knows the cluster as
+ * it is now, a certificate of the cluster's authority, the key of the heartbeats, and who votes. It
+ * begins without a vote and without a copy.
+ */
+import { copyFileSync, existsSync, readFileSync } from 'node:fs';
+import { Problem } from '../../base/problem.ts';
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import type { Identity } from '../../platform/certificates/identity.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { type HostConfig, type HostEntry, hostEntry } from '../../platform/config/config.ts';
+import { clientPortsOf } from './cluster-specification.ts';
+import { issuedBy, makeHostFolder } from './form-cluster.ts';
+import { etcdIn, presentEtcd, withEtcd } from './reach-etcd.ts';
+
+export interface NewNode {
+  readonly name: string;
+  readonly address: string;
+  /** Absent: that of the present nodes. */
+  readonly clusterPort?: number;
+  /** By network, where there is a list of networks. */
+  readonly addresses: Readonly<Record<string, string>>;
+  /** Absent: those of the present nodes. */
+  readonly roles?: HostEntry['roles'];
+  /** It is the witness from now on. Its own file must say so before a second node is added to it. */
+  readonly isWitness?: boolean;
+}
+
+export interface NodeOrigin {
+  /** Of a host that knows the cluster as it is now. */
+  readonly known: HostConfig;
+  readonly knownFolder: string;
+  readonly authority: Identity;
+}
+
+/** Makes `dataFolder`, which is not there. Problem('ConfigInvalid' | 'NetworksUnfit' | 'NoNodeToBeLike') */
+export async function makeNodeFolder(dataFolder: string, node: NewNode, origin: NodeOrigin): Promise<void> {
+  const token = hostFiles.apiTokenSha256(origin.knownFolder);
+  const tokenSha256 = existsSync(token) ? readFileSync(token, 'utf8').trim() : undefined;
+  const config = nodeConfiguration(withEtcd(origin.known, presentEtcd(origin.knownFolder)), node);
+  await makeHostFolder(dataFolder, config, issuedBy(origin.authority), tokenSha256);
+  for (const file of [hostFiles.heartbeatKey, hostFiles.votes])
+    copyFileSync(file(origin.knownFolder), file(dataFolder));
+}
+
+/** Like that of a host which knows the cluster as it is now. Problem('NoNodeToBeLike') */
+export function nodeConfiguration(known: HostConfig, node: NewNode): HostConfig {
+  const config = withFrontEnd(withNode(known, node), known);
+  const hasOneVote = known.quorumDisk !== undefined || etcdIn(known) !== undefined;
+  return node.isWitness && !hasOneVote ? { ...config, witness: { host: node.name } } : config;
+}
+
+/** People come in by the same ports as at the host that it is made from. */
+function withFrontEnd(config: HostConfig, { clients }: HostConfig): HostConfig {
+  const entry = hostEntry(config, config.host);
+  if (!isFrontEnd(entry)) return config;
+  return { ...config, clients: clients === undefined ? clientPortsOf(entry) : { ...clients, address: entry.address } };
+}
+
+function withRoles(like: HostEntry, roles = like.roles): HostEntry {
+  return { ...like, roles, copyPorts: roles.includes('mailbox') ? like.copyPorts : {} };
+}
+
+function withoutKey({ key: _key, ...host }: HostEntry): HostEntry {
+  return host;
+}
+
+/** One that the cluster knows already is made as it is known there: its folder was lost. */
+function withNode(known: HostConfig, node: NewNode): HostConfig {
+  const { clients: _clients, location: _location, ...config } = structuredClone(known);
+  const { name, address, addresses, roles } = node;
+  const { hosts } = config;
+  // Its key is a new one, too, and it must not refuse itself.
+  if (hosts.some((host) => host.name === name))
+    return { ...config, host: name, hosts: hosts.map((host) => (host.name === name ? withoutKey(host) : host)) };
+  const like = config.hosts.find(({ roles }) => roles.includes('mailbox'));
+  if (like === undefined) {
+    throw new Problem('NoNodeToBeLike', `Cannot create ${name}: the cluster has no node to use as a template.`);
+  }
+  const { clusterPort = like.clusterPort } = node;
+  const networks = config.networks?.map((network) => {
+    const there = addresses[network.name];
+    return there === undefined ? network : { ...network, addresses: { ...network.addresses, [name]: there } };
+  });
+  return {
+    ...config,
+    host: name,
+    hosts: [...hosts, { ...withRoles(withoutKey(like), roles), name, address, clusterPort }],
+    ...(networks === undefined ? {} : { networks }),
+  };
+}

@@ -1,0 +1,91 @@
+/**
+ * What a host has to make up for, where the register describes the cluster otherwise than it knows. Only the difference
+ * goes into its file: an edit there that waits for the next start, or was refused, stays.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { isSameLocation, locationOf } from '../../cluster/placement/placement-changes.ts';
+import { describesCluster, networksToLearn, portsOf } from '../../cluster/register/description.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { type HostConfig, parseWrittenConfig } from '../../platform/config/config.ts';
+import {
+  textWithDomains,
+  textWithLocation,
+  textWithNetworks,
+  textWithStorageGroups,
+} from '../../platform/config/config-edit.ts';
+
+export interface Lesson {
+  readonly what: string;
+  /** Of a configuration's text. */
+  readonly change: (text: string, path: string) => string;
+}
+
+/** `moved`: hosts whose lines were edited here. Their ports stay, like those of this host itself. */
+export function lessonsOf(document: RegisterDocument, config: HostConfig, moved: readonly string[]): readonly Lesson[] {
+  if (!describesCluster(document)) return [];
+  return [
+    ...domainLessons(document, config),
+    ...storageGroupLessons(document, config, [config.host, ...moved]),
+    ...networkLessons(document, config),
+    ...locationLessons(document, config),
+  ];
+}
+
+function domainLessons({ acceptedDomains: wanted }: RegisterDocument, config: HostConfig): readonly Lesson[] {
+  if (wanted === undefined) return [];
+  const add = without(wanted, config.acceptedDomains, canonicalDomain);
+  const remove = without(config.acceptedDomains, wanted, canonicalDomain);
+  if (add.length + remove.length === 0) return [];
+  const change = { add, remove, canonical: canonicalDomain };
+  return [{ what: 'accepted domains', change: (text, path) => textWithDomains(text, path, change) }];
+}
+
+function storageGroupLessons(
+  document: RegisterDocument,
+  config: HostConfig,
+  kept: readonly string[],
+): readonly Lesson[] {
+  const wanted = Object.keys(document.storageGroups);
+  const known = config.clusteredMailboxServer.storageGroups;
+  const [add, remove] = [without(wanted, known), without(known, wanted)];
+  const newPorts = new Map(
+    config.hosts.map(({ name, copyPorts }) => {
+      const isNew = ([group, port]: [string, number]): boolean =>
+        kept.includes(name) ? !Object.hasOwn(copyPorts, group) : member(copyPorts, group) !== port;
+      return [name, Object.entries(portsOf(document, name)).filter(isNew)];
+    }),
+  );
+  if (add.length + remove.length + [...newPorts.values()].flat().length === 0) return [];
+  const change = (text: string, path: string): string => {
+    const { hosts, clusteredMailboxServer: server } = parseWrittenConfig(text, path);
+    const listed = [...new Set([...without(server.storageGroups, remove), ...add])];
+    const ports = hosts.flatMap(({ name, copyPorts }) => {
+      const staying = Object.entries(copyPorts).filter(([copy]) => !remove.includes(hostOf(copy)));
+      const next = Object.fromEntries([...staying, ...(newPorts.get(name) ?? [])]);
+      return isDeepStrictEqual(next, copyPorts) ? [] : [[name, next]];
+    });
+    const storageGroups = listed.length > 0 ? listed : wanted;
+    return textWithStorageGroups(text, path, { storageGroups, copyPorts: Object.fromEntries(ports) });
+  };
+  return [{ what: 'storage groups', change }];
+}
+
+function networkLessons(document: RegisterDocument, { networks = [] }: HostConfig): readonly Lesson[] {
+  const changes = networksToLearn(document, networks);
+  if (changes.length === 0) return [];
+  return [{ what: 'settings of networks', change: (text, path) => textWithNetworks(text, path, ...changes) }];
+}
+
+function locationLessons(document: RegisterDocument, config: HostConfig): readonly Lesson[] {
+  const { site, rack } = locationOf(document, config.host);
+  const location = { ...(site !== undefined && { site }), ...(rack !== undefined && { rack }) };
+  if (isSameLocation(location, config.location)) return [];
+  return [{ what: 'site and rack', change: (text, path) => textWithLocation(text, path, location) }];
+}
+
+export function without(names: readonly string[], others: readonly string[], keyOf = (name: string) => name): string[] {
+  const keys = new Set(others.map(keyOf));
+  return names.filter((name) => !keys.has(keyOf(name)));
+}

@@ -1,0 +1,171 @@
+/**
+ * Takes an edited holdfast.yaml over, once, at the start of its host: what config-edits.ts makes of it, each command as
+ * if an administrator had given it now. One that must wait for other hosts is given again; one that is refused is not,
+ * and what holds stays. The difference is shown until the file is corrected.
+ */
+import type { AdminRequest } from '../../admin/registry.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { placeNode } from '../../cluster/register/configuration-changes.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type HostConfig, hostEntry, loadConfig, loadWrittenConfig } from '../../platform/config/config.ts';
+import { mustBeHere } from '../../platform/network/own-address.ts';
+import { type Agreed, readAgreed, writeAgreed } from './agreed-config.ts';
+import { addressesOf, type ConfigEdit, editsOf, movedHosts, ownPlace, type Start, startOf } from './config-edits.ts';
+import type { HostList } from './host-list.ts';
+
+const LOOK_INTERVAL_MS = 3_000;
+
+/** The folder is ours already. Problem('NetworksUnfit') when the file has nothing before it to go by. */
+export async function startConfig(
+  dataFolder: string,
+  logger: Logger,
+): Promise<Start & { readonly moved: readonly string[] }> {
+  const written = loadWrittenConfig(dataFolder);
+  const agreed = readAgreed(dataFolder, written);
+  // A location that was written before the first start is an edit too: the register has not heard of it.
+  const first = (): Start => ({ config: { ...loadConfig(dataFolder), location: undefined }, refused: [] });
+  const start = agreed === undefined ? first() : await started(agreed, written);
+  const open = editsOf(start.config, written).map(({ line }) => line);
+  try {
+    await writeAgreed(dataFolder, {
+      config: start.config,
+      // Who has corrected the file may ask for the same again.
+      refused: Object.fromEntries(Object.entries(agreed?.refused ?? {}).filter(([line]) => open.includes(line))),
+      hasMoved: agreed !== undefined && (agreed.hasMoved || isElsewhere(agreed.config, start.config)),
+    });
+  } catch (error) {
+    // On a full disk the host serves all the same. The next start finds the same edits.
+    logger.warn({ reason: messageOf(error) }, 'what holds of holdfast.yaml cannot be noted');
+  }
+  return { ...start, moved: agreed === undefined ? [] : movedHosts(agreed.config, start.config) };
+}
+
+async function started({ config: agreed }: Agreed, written: HostConfig): Promise<Start> {
+  const start = startOf(agreed, written);
+  if (!isElsewhere(agreed, start.config)) return start;
+  const fault = await placeFault(start.config);
+  if (fault === undefined || (await placeFault(agreed)) !== undefined) return start;
+  const { hosts, networks } = agreed;
+  return { config: { ...start.config, hosts, networks }, refused: [...start.refused, fault] };
+}
+
+function isElsewhere(before: HostConfig, after: HostConfig): boolean {
+  return JSON.stringify(ownPlace(before)) !== JSON.stringify(ownPlace(after));
+}
+
+/** A slip of the pen must not keep a host from its old address, while it has that. */
+async function placeFault(config: HostConfig): Promise<string | undefined> {
+  const { address } = hostEntry(config, config.host);
+  try {
+    for (const each of [address, ...Object.values(addressesOf(config, config.host))]) await mustBeHere(each);
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+export interface EditedConfigOptions {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly refused: Start['refused'];
+  readonly hostList: Pick<HostList, 'agree' | 'note' | 'hasMoved'>;
+  /** As by an administrator. */
+  readonly run: (request: AdminRequest) => Promise<unknown>;
+  /** Problem('NoQuorum') */
+  readonly readRegister: () => Promise<RegisterDocument>;
+  readonly changeRegister: (change: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class EditedConfig {
+  readonly #options: EditedConfigOptions;
+  /** What stood in the file at the start, and is not done. Later edits wait for the next one. */
+  readonly #wanted: Set<string>;
+  readonly #waiting = new Map<string, string>();
+
+  constructor(options: EditedConfigOptions) {
+    this.#options = options;
+    this.#wanted = new Set(this.#inFile().map(({ line }) => line));
+    for (const reason of options.refused) options.logger.warn({ reason }, 'an edit of holdfast.yaml is refused');
+  }
+
+  watch(): Periodical {
+    const { clock, logger } = this.#options;
+    return runPeriodically({ clock, logger, name: 'edited holdfast.yaml', intervalMs: LOOK_INTERVAL_MS }, () =>
+      this.takeOver(),
+    );
+  }
+
+  /** What the file says, and the cluster does not; each with the reason. */
+  faults(): readonly string[] {
+    const refused = this.#agreed()?.refused ?? {};
+    const edits = this.#edits().flatMap(({ line }) => {
+      const reason = refused[line] ?? this.#waiting.get(line);
+      return reason === undefined ? [] : [`it asks for ${line}. ${reason}`];
+    });
+    return [...this.#options.refused, ...edits];
+  }
+
+  /** As far as it goes now. */
+  async takeOver(): Promise<void> {
+    await this.#tellPlace();
+    for (const edit of this.#edits()) {
+      if (this.#agreed()?.refused[edit.line] === undefined) await this.#take(edit);
+    }
+  }
+
+  async #tellPlace(): Promise<void> {
+    const { config, changeRegister, hostList, logger } = this.#options;
+    if (!hostList.hasMoved) return;
+    const place = ownPlace(config);
+    await changeRegister((document) => placeNode(document, config.host, place));
+    await hostList.note({ hasMoved: false });
+    logger.warn({ address: place.address }, 'the cluster knows where this host is now');
+  }
+
+  async #take(edit: ConfigEdit): Promise<void> {
+    const { readRegister, run, hostList, logger } = this.#options;
+    const { line, request, isDone, agree } = edit;
+    try {
+      if (isDone === undefined || !isDone(await readRegister())) await run(request);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      if (error.code !== 'VotesSame') return this.#refused(line, error.message, error.temporary);
+    }
+    if (agree !== undefined) await hostList.agree(line, agree);
+    this.#wanted.delete(line);
+    logger.warn({ command: line }, 'an edit of holdfast.yaml is taken over');
+  }
+
+  async #refused(line: string, reason: string, isTemporary: boolean): Promise<void> {
+    const { hostList, logger } = this.#options;
+    const isNew = this.#waiting.get(line) !== reason;
+    this.#waiting.set(line, reason);
+    if (isNew) logger.warn({ command: line, reason, isTemporary }, 'an edit of holdfast.yaml is not taken over');
+    if (isTemporary) return;
+    await hostList.note({ refused: { ...this.#agreed()?.refused, [line]: reason } });
+  }
+
+  #agreed(): Agreed | undefined {
+    return readAgreed(this.#options.dataFolder, this.#options.config);
+  }
+
+  #edits(): readonly ConfigEdit[] {
+    return this.#wanted.size === 0 ? [] : this.#inFile().filter(({ line }) => this.#wanted.has(line));
+  }
+
+  /** None while the file cannot be read: somebody is at it. */
+  #inFile(): readonly ConfigEdit[] {
+    const { config, dataFolder } = this.#options;
+    try {
+      return editsOf(config, loadWrittenConfig(dataFolder));
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return [];
+    }
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * A host that was down, or cut off, when a node came or went learns it from the register, and so needs no order:
+ * Add-ClusterNode and Remove-ClusterNode go on without it. What is seen may never have been decided; then the list
+ * names a host too many for a moment. Domains, storage groups and the settings of networks decide about mail: there a
+ * look only tells that it is time to read what was decided.
+ */
+import type { Learned } from '../../admin/cluster-nodes.ts';
+import type { descriptionMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
+import type { AnswerOf } from '../../base/wire/method.ts';
+import { describesCluster } from '../../cluster/register/description.ts';
+import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
+import type { Register } from '../../cluster/register/register.ts';
+import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { type HostConfig, rolesSchema } from '../../platform/config/config.ts';
+import { takesCommands } from '../security/host-callers.ts';
+import type { HostKeys } from '../security/host-keys.ts';
+import { addressesOf } from './config-edits.ts';
+import { without } from './description-lessons.ts';
+import type { HostList } from './host-list.ts';
+
+const LOOK_INTERVAL_MS = 3_000;
+const PEEK_TIMEOUT_MS = 2_000;
+const READ_TIMEOUT_MS = 3_000;
+
+export interface HostListWatchOptions {
+  readonly config: HostConfig;
+  readonly register: Pick<Register, 'peek'>;
+  readonly hostList: HostList;
+  /** Whoever else wants to know what the register says, every few seconds. */
+  readonly onSeen?: (document: RegisterDocument) => void;
+  readonly keys?: Pick<HostKeys, 'look'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+type Learner = Pick<HostListWatchOptions, 'config' | 'hostList'> & { readonly register: Register };
+
+/** Looks from now on. `onLooked`: after each look, whatever came of it. */
+export function watchHostList(options: HostListWatchOptions & Learner, onLooked: () => void): Periodical {
+  const { clock, logger } = options;
+  const period = { clock, logger, name: 'list of hosts', intervalMs: LOOK_INTERVAL_MS };
+  return runPeriodically(period, () => look(options).finally(onLooked));
+}
+
+/** Problem('NoQuorum'), or of HostList. */
+export async function look(options: HostListWatchOptions & Learner): Promise<void> {
+  let isBehind = false;
+  const onSeen = (document: RegisterDocument): void => {
+    isBehind = options.hostList.hasToLearn(document);
+    options.onSeen?.(document);
+  };
+  try {
+    await learnHosts({ ...options, onSeen });
+  } finally {
+    if (isBehind) await learnDescription(options);
+  }
+}
+
+/** Also on a command's word, which says no more than that, and so is never stale. Problem('NoQuorum') */
+export async function learnDescription({ config, register, hostList }: Learner): Promise<Learned> {
+  const within = { timeoutMs: READ_TIMEOUT_MS };
+  // A mere witness may only look. It has no mail, and its next look mends what was never decided.
+  const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
+  if (read === undefined || !('document' in read) || read.document === undefined) throw noQuorum(config);
+  await hostList.learn(read.document);
+  const { acceptedDomains, networks } = config;
+  return { acceptedDomains, listsNetworks: networks !== undefined, faults: hostList.unlearned };
+}
+
+export type MailScope = AnswerOf<typeof descriptionMethods.mailScope>;
+
+/**
+ * What the cluster has now; this host knows it afterwards, if it can. Strangers make a front end ask for it, so it
+ * takes no ballot unless there is something to learn. Problem('NoQuorum')
+ */
+export async function learnMailScope(learner: Learner): Promise<MailScope> {
+  const { config, register } = learner;
+  const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
+  if (peeked === undefined) throw noQuorum(config);
+  const { storageGroups, acceptedDomains = [] } = peeked.document;
+  const scope = { storageGroups: Object.keys(storageGroups), acceptedDomains };
+  if (!covers(config, scope) && describesCluster(peeked.document)) await learnDescription(learner);
+  return scope;
+}
+
+export function covers({ clusteredMailboxServer, acceptedDomains }: HostConfig, scope: MailScope): boolean {
+  const unknownGroups = without(scope.storageGroups, clusteredMailboxServer.storageGroups);
+  return unknownGroups.length + without(scope.acceptedDomains, acceptedDomains, canonicalDomain).length === 0;
+}
+
+function noQuorum({ host }: HostConfig): Problem {
+  const message = `Cannot read the cluster register on ${host}: no majority of its acceptors answers. See Get-ClusterQuorum.`;
+  return temporaryProblem('NoQuorum', message);
+}
+
+/** Problem of HostList, which the next look may not have. */
+export async function learnHosts(options: HostListWatchOptions): Promise<void> {
+  const { config, register, hostList, onSeen, keys: ownKeys } = options;
+  const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
+  if (peeked === undefined) return;
+  onSeen?.(peeked.document);
+  // A node hears it from its cluster service, several times a second.
+  if (isEvicted(peeked.document, config.host)) return hostList.evictedByRegister();
+  const known = config.hosts.map((host) => ({ ...host, addresses: addressesOf(config, host.name) }));
+  const { add, remove, keys } = hostsToLearn(peeked.document, known, config.host, hostList.addedOver);
+  // All are in line before an order can come between them.
+  const changes = remove.map((host) => hostList.remove({ host }));
+  const past = hostList.pastIn(peeked.document);
+  const etcd = etcdAmong(peeked.document.votes?.places ?? [])?.etcd;
+  const witness = etcd && { witness: { etcd } };
+  for (const { name, place } of add) {
+    // It says itself where it is (edited-config.ts), and the register may not know it yet.
+    if ((name === config.host && hostList.hasMoved) || past.includes(name)) continue;
+    const { address, clusterPort, key } = place;
+    // Since it was placed it may have got copies and addresses, of which every host has heard.
+    const before = known.find((host) => host.name === name);
+    const copyPorts = { ...before?.copyPorts, ...withPorts(peeked.document, place).copyPorts };
+    const addresses = { ...before?.addresses, ...place.addresses };
+    const where = { name, address, clusterPort, copyPorts, roles: rolesSchema.parse(place.roles) };
+    const entry = key === undefined ? where : { ...where, key };
+    changes.push(hostList.add({ entry, addresses, version: peeked.document.version, ...witness }));
+  }
+  if (keys.length > 0) changes.push(hostList.noteKeys(new Map(keys.map(({ name, key }) => [name, key]))));
+  await Promise.all(changes);
+  await ownKeys?.look(peeked.document);
+}

@@ -1,0 +1,48 @@
+/**
+ * Copies the certificates that ACME has brought from the organisation's settings into the files that this host's front
+ * ends read. So they are shown after a restart too, and while no storage group is served.
+ */
+import { mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { AdminContext } from '../../admin/context.ts';
+import { unlessSilent } from '../../admin/each-storage-group.ts';
+import { isMissing } from '../../base/problem.ts';
+import { isCurrent, organisationOf, servedFromHome } from '../../cluster/register/organisation.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type StoredCertificate, settingsMethods } from '../../copy-api/settings-methods.ts';
+import { domainCertificatesFolder } from '../../platform/certificates/domain-certificates.ts';
+import { identityFolders, identityPaths } from '../../platform/certificates/identity.ts';
+import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
+import { SERVER_CERTIFICATE } from './certificate-plan.ts';
+
+/** False: no storage group that answers has the version that counts. */
+export async function copyCertificates(
+  context: Pick<AdminContext, 'askActiveCopy'>,
+  document: RegisterDocument,
+  dataFolder: string,
+): Promise<boolean> {
+  for (const storageGroup of servedFromHome(document)) {
+    const answer = await unlessSilent(context.askActiveCopy(storageGroup, settingsMethods.certificates, undefined));
+    if (answer === undefined || !isCurrent(answer, organisationOf(document))) continue;
+    for (const [id, certificate] of Object.entries(answer.certificates)) await write(dataFolder, id, certificate);
+    return true;
+  }
+  return false;
+}
+
+/** Between the server's two files a front end finds that they do not fit, and keeps the certificate before. */
+async function write(dataFolder: string, id: string, { certificate, key }: StoredCertificate): Promise<void> {
+  if (id === SERVER_CERTIFICATE) {
+    const paths = identityPaths(join(dataFolder, identityFolders.clients));
+    await replaceIfOther(paths.key, key);
+    return await replaceIfOther(paths.certificate, certificate);
+  }
+  const folder = domainCertificatesFolder(dataFolder);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await replaceIfOther(join(folder, `${id}.pem`), key + certificate);
+}
+
+async function replaceIfOther(path: string, text: string): Promise<void> {
+  const present = await readFile(path, 'utf8').catch((error) => (isMissing(error) ? '' : Promise.reject(error)));
+  if (present !== text) await replaceFileOnPool(path, text);
+}

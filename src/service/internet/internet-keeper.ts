@@ -1,0 +1,181 @@
+/**
+ * What a host does by itself once the cluster has a public name. Every host with front ends keeps its certificate files
+ * current. One node, that of the organisation's home, renews the certificates and tests the domains, and the checks
+ * have its findings from its report. The next node begins with both after a takeover.
+ */
+import type { AdminContext, InternetReport } from '../../admin/context.ts';
+import { domainFaults, testDomains } from '../../admin/internet/domain-test.ts';
+import { asciiDomain, gatherInternetFacts, internetOf } from '../../admin/internet/internet-facts.ts';
+import { internetHost, internetMethods } from '../../admin/internet/internet-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { type Answering, answering } from '../../base/wire/method.ts';
+import { isLoopback } from '../../cluster/addresses/moving-address.ts';
+import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
+import { sourceAddresses } from '../../platform/network/source-addresses.ts';
+import { copyCertificates } from './certificate-files.ts';
+import { CertificateRenewal } from './certificate-renewal.ts';
+
+const HOUR_MS = 60 * 60_000;
+/** After the cluster has failed a duty, as during a takeover. */
+const RETRY_MS = 5_000;
+/** After a first fault of a domain: sooner than an alert, so that a lost packet raises none. It doubles from there. */
+const FIRST_RETEST_MS = 15_000;
+const LONGEST_RETEST_MS = 10 * 60_000;
+
+export interface InternetKeeperOptions {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly context: (reportProgress: (line: string) => void) => AdminContext;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class InternetKeeper {
+  readonly #options: InternetKeeperOptions;
+  readonly #renewal: CertificateRenewal;
+  readonly #duties: Readonly<Record<'files' | 'certificates' | 'domains', Duty>>;
+  /** By domain; '': nothing fails. */
+  #domainFaults: Readonly<Record<string, string>> = {};
+  #retestMs = FIRST_RETEST_MS;
+
+  constructor(options: InternetKeeperOptions) {
+    this.#options = options;
+    this.#renewal = new CertificateRenewal(options);
+    const context = (): AdminContext => options.context(() => undefined);
+    this.#duties = {
+      files: new Duty(options, 'copying certificates', async (document) =>
+        (await copyCertificates(context(), document, options.dataFolder)) ? Infinity : RETRY_MS,
+      ),
+      certificates: new Duty(options, 'renewing certificates', () => this.#renewal.renew(context())),
+      domains: new Duty(options, 'testing domains', () => this.#testDomains(context())),
+    };
+  }
+
+  get answers(): readonly Answering<{ readonly onProgress: (line: string) => void }>[] {
+    const { context, config } = this.#options;
+    return [
+      answering(internetMethods.sourceAddresses, () => {
+        const { address } = hostEntry(config, config.host);
+        const ip = parseIpAddress(address);
+        return ip !== undefined && isLoopback(ip) ? [address] : sourceAddresses();
+      }),
+      answering(internetMethods.noteDomains, (faults) => {
+        this.#domainFaults = { ...this.#domainFaults, ...faults };
+      }),
+      answering(internetMethods.certificates, () => this.#renewal.states(context(() => undefined))),
+      answering(internetMethods.enableAcme, (order, { onProgress }: { onProgress: (line: string) => void }) =>
+        this.#renewal.enable(context(onProgress), order),
+      ),
+    ];
+  }
+
+  get report(): InternetReport {
+    const { files, certificates, domains } = this.#duties;
+    const accepted = this.#options.config.acceptedDomains.map(asciiDomain);
+    const failing = accepted.filter((domain) => this.#domainFaults[domain]);
+    const acmeFaults = [...(certificates.isOn ? this.#renewal.faults : []), ...certificates.faults, ...files.faults];
+    return {
+      ...(domains.isOn && {
+        domainFaults: [...failing.map((domain) => `${domain}: ${this.#domainFaults[domain]}`), ...domains.faults],
+      }),
+      ...((certificates.isOn || acmeFaults.length > 0) && { acmeFaults }),
+    };
+  }
+
+  /** For each look at the register. */
+  seen(document: RegisterDocument): void {
+    const { config } = this.#options;
+    const { fqdn, acme, checksDomains } = internetOf(document);
+    const isOurs = fqdn !== '' && internetHost(document) === config.host;
+    const stamp = document.organisation?.stamp ?? '';
+    const state = isOurs ? JSON.stringify([document.internet, config.acceptedDomains, stamp]) : undefined;
+    this.#duties.files.look(acme && config.clients !== undefined ? stamp : undefined, document);
+    this.#duties.certificates.look(acme ? state : undefined, document);
+    this.#duties.domains.look(checksDomains ? state : undefined, document);
+  }
+
+  /** Resolves when the files are as the register was last seen, or the log says why not. */
+  filesWritten(): Promise<void> {
+    return this.#duties.files.idle;
+  }
+
+  async #testDomains(context: AdminContext): Promise<number> {
+    const facts = await gatherInternetFacts(context, 'Cannot test the domains');
+    const results = await testDomains(context, facts, context.acceptedDomains.map(asciiDomain), HOUR_MS);
+    this.#domainFaults = domainFaults(results);
+    const isWell = Object.values(this.#domainFaults).every((fault) => fault === '');
+    const delayMs = isWell ? HOUR_MS : this.#retestMs;
+    this.#retestMs = isWell ? FIRST_RETEST_MS : Math.min(2 * delayMs, LONGEST_RETEST_MS);
+    return delayMs;
+  }
+}
+
+/** Work that runs when what it depends on has changed, and when its time has come; never twice at once. */
+class Duty {
+  readonly #options: Pick<InternetKeeperOptions, 'clock' | 'logger'>;
+  readonly #name: string;
+  readonly #work: (document: RegisterDocument) => Promise<number>;
+  #wanted: { readonly state: string; readonly document: RegisterDocument } | undefined;
+  #doneState: string | undefined;
+  #dueMs = 0;
+  #running: Promise<void> | undefined;
+  #fault: string | undefined;
+
+  /** `work` returns in how many milliseconds it is due again. */
+  constructor(options: InternetKeeperOptions, name: string, work: (document: RegisterDocument) => Promise<number>) {
+    this.#options = options;
+    this.#name = name;
+    this.#work = work;
+  }
+
+  get isOn(): boolean {
+    return this.#wanted !== undefined;
+  }
+
+  get faults(): readonly string[] {
+    return this.isOn && this.#fault !== undefined ? [`${this.#name} has failed: ${this.#fault}`] : [];
+  }
+
+  get idle(): Promise<void> {
+    return this.#running ?? Promise.resolve();
+  }
+
+  /** `state` undefined: it is not this host's duty now. */
+  look(state: string | undefined, document: RegisterDocument): void {
+    this.#wanted = state === undefined ? undefined : { state, document };
+    if (state === undefined) this.#doneState = undefined;
+    else if (state !== this.#doneState || this.#options.clock.monotonicMs() >= this.#dueMs)
+      this.#running ??= this.#run().finally(() => {
+        this.#running = undefined;
+      });
+  }
+
+  async #run(): Promise<void> {
+    do {
+      if (this.#wanted === undefined) return;
+      this.#doneState = this.#wanted.state;
+      const delayMs = await this.#attempt(this.#wanted.document);
+      this.#dueMs = this.#options.clock.monotonicMs() + delayMs;
+    } while (this.#wanted?.state !== this.#doneState);
+  }
+
+  /** What passes by itself is a failure of the cluster, of which other checks tell. */
+  async #attempt(document: RegisterDocument): Promise<number> {
+    const before = this.#fault;
+    try {
+      const delayMs = await this.#work(document);
+      this.#fault = undefined;
+      return delayMs;
+    } catch (error) {
+      if (isProblem(error) && error.temporary) return RETRY_MS;
+      this.#fault = messageOf(error);
+      if (this.#fault !== before)
+        this.#options.logger.error({ work: this.#name, error: this.#fault }, 'periodic work failed');
+      return LONGEST_RETEST_MS;
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** The look from outside (admin/internet/internet-probes.ts), with this machine's resolver and sockets. */
+import type { InternetProbes } from '../../admin/internet/internet-probes.ts';
+import type { Logger } from '../../base/logger.ts';
+import { AuthenticationWorker } from '../../integrations/mailauth/authentication-worker.ts';
+import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
+import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
+import { dnsLookup } from '../../platform/network/dns-lookup.ts';
+import { portFault } from '../../platform/network/probe-port.ts';
+import { clientPortsOf } from '../formation/cluster-specification.ts';
+
+const PORT_TIMEOUT_MS = 5_000;
+const SPF_TIMEOUT_MS = 10_000;
+
+export function machineProbes(config: HostConfig, logger: Logger): InternetProbes {
+  return {
+    ports: config.clients ?? clientPortsOf(hostEntry(config, config.host)),
+    dnsAt: dnsLookup,
+    spfResults: spfEvaluator(logger),
+    portFault: ({ tlsName, ...place }) => {
+      const trust = tlsName === undefined ? undefined : { servername: tlsName, secureContext: trustedAuthorities() };
+      return portFault({ ...place, isTls: trust !== undefined, trust }, PORT_TIMEOUT_MS);
+    },
+  };
+}
+
+/** The library's thread takes 40 MB, so it ends with the last question. */
+function spfEvaluator(logger: Logger): InternetProbes['spfResults'] {
+  const threads = new Map<string | undefined, { readonly worker: AuthenticationWorker; questions: number }>();
+  return async (domain, addresses, server) => {
+    const settings = { dnsServers: server === undefined ? undefined : [server] };
+    const thread = threads.get(server) ?? { worker: new AuthenticationWorker(settings, logger), questions: 0 };
+    threads.set(server, thread);
+    thread.questions += 1;
+    const results = await thread.worker.ask({ kind: 'spf', domain, addresses, dnsMs: SPF_TIMEOUT_MS });
+    if (--thread.questions === 0 && threads.delete(server)) await thread.worker.close();
+    return results;
+  };
+}

@@ -1,0 +1,127 @@
+/**
+ * What the renewing host remembers about each certificate: the order under way with its key, and what has failed. It is
+ * kept in a file of the host, because it matters most while the cluster stores nothing. So a restart neither loses an
+ * issued certificate nor ignores a rate limit. The file is an aid: without it the host only orders again.
+ */
+
+import { readFile, rm } from 'node:fs/promises';
+import { z } from 'zod';
+import { sha256 } from '../../base/checksum.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isMissing, messageOf } from '../../base/problem.ts';
+import type { StoredCertificate } from '../../copy-api/settings-methods.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
+import { retryDelayMs, setbackKinds, type WantedCertificate } from './certificate-plan.ts';
+
+const setbackSchema = z.object({
+  kind: z.enum(setbackKinds),
+  fault: z.string(),
+  /** Failures of this kind in a row. */
+  count: z.number(),
+  /** Of the first and the latest failure, on the wall clock. */
+  sinceMs: z.number(),
+  atMs: z.number(),
+  delayMs: z.number(),
+  /** It holds up the orders of all certificates. */
+  isGeneral: z.boolean(),
+  /** An optional name that DNS does not lead here: no fault as long as it costs nothing. */
+  isHarmless: z.boolean(),
+});
+export type Setback = z.infer<typeof setbackSchema>;
+
+const noteSchema = z.object({
+  /** The note counts only for this authority and these wanted names, */
+  request: z.string(),
+  /** and while this certificate is stored. Another host may have renewed it meanwhile. */
+  replaces: z.string(),
+  order: z
+    .object({
+      url: z.string(),
+      names: z.array(z.string()).readonly(),
+      key: z.string(),
+      csr: z.string(),
+      placedMs: z.number(),
+      certificate: z.string().optional(),
+    })
+    .optional(),
+  setback: setbackSchema.optional(),
+  names: z.record(z.string(), setbackSchema),
+});
+export type RenewalNote = z.infer<typeof noteSchema>;
+
+/**
+ * What of `known` still applies. An order is forgotten only when its certificate has been read back from the cluster.
+ */
+export function currentNote(
+  known: RenewalNote | undefined,
+  directory: string,
+  wanted: WantedCertificate,
+  stored: StoredCertificate | undefined,
+): RenewalNote {
+  const request = [directory, ...wanted.names].join(' ');
+  const replaces = stored === undefined ? '' : sha256(Buffer.from(stored.certificate)).toString('hex');
+  if (known?.request !== request) return { request, replaces, names: {} };
+  if (stored !== undefined && known.order?.certificate === stored.certificate)
+    return {
+      ...known,
+      replaces,
+      order: undefined,
+      setback: known.setback?.kind === 'storage' ? undefined : known.setback,
+    };
+  return known.replaces === replaces ? known : { request, replaces, names: {} };
+}
+
+/** 0 if it is over, or if the clock was set back. */
+export function waitLeftMs(setback: Setback | undefined, nowMs: number): number {
+  return setback === undefined || nowMs < setback.atMs ? 0 : Math.max(0, setback.atMs + setback.delayMs - nowMs);
+}
+
+export function setbacksOf({ setback, names }: RenewalNote): readonly Setback[] {
+  return [...(setback === undefined ? [] : [setback]), ...Object.values(names)];
+}
+
+function outlastsRestart({ kind, count, delayMs }: Setback): boolean {
+  const hasRetryAfter = delayMs > retryDelayMs(kind, count, 0);
+  return hasRetryAfter || kind === 'refused' || kind === 'limited';
+}
+
+export class RenewalNotes {
+  readonly #path: string;
+  readonly #logger: Logger;
+  #written: string | undefined;
+
+  constructor(dataFolder: string, logger: Logger) {
+    this.#path = hostFiles.acmeOrders(dataFolder);
+    this.#logger = logger;
+  }
+
+  /**
+   * By the certificate's id. Only the authority's waits outlast a restart: it may be the cure for the other failures.
+   */
+  async read(): Promise<Map<string, RenewalNote>> {
+    try {
+      const notes = z.record(z.string(), noteSchema).parse(JSON.parse(await readFile(this.#path, 'utf8')));
+      for (const setback of Object.values(notes).flatMap(setbacksOf))
+        if (!outlastsRestart(setback)) setback.delayMs = 0;
+      return new Map(Object.entries(notes));
+    } catch (error) {
+      // A parser's message may quote the file, which holds keys.
+      if (!isMissing(error)) this.#logger.warn({ path: this.#path }, 'acme: the orders under way cannot be read');
+      return new Map();
+    }
+  }
+
+  /** Never throws: the notes in memory still serve. */
+  async write(notes: ReadonlyMap<string, RenewalNote>): Promise<void> {
+    const needed = [...notes].filter(([, note]) => note.order !== undefined || setbacksOf(note).length > 0);
+    const text = JSON.stringify(Object.fromEntries(needed));
+    if (text === this.#written) return;
+    try {
+      await (needed.length === 0 ? rm(this.#path, { force: true }) : replaceFileOnPool(this.#path, text));
+      this.#written = text;
+    } catch (error) {
+      this.#logger.warn({ path: this.#path, reason: messageOf(error) }, 'acme: the orders under way cannot be saved');
+    }
+  }
+}

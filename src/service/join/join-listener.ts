@@ -1,0 +1,321 @@
+/**
+ * Where a machine without a certificate is heard: with a token it gets one, and becomes a node as Add-ClusterNode makes
+ * it one. What cannot work is refused before the token is claimed and anything is changed: a name or an address that
+ * somebody has, one that this host does not reach, votes that would not make a majority.
+ *
+ * Strangers can knock here, so they are few, their time is short, and one is served after the other.
+ */
+import { nodesOf } from '../../admin/cluster/quorum.ts';
+import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
+import type { AcceptorReport, AdminContext } from '../../admin/context.ts';
+import { joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { OneAtATime } from '../../base/one-at-a-time.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
+import { addressOwners } from '../../cluster/addresses/address-owners.ts';
+import { claimJoinRecord, finishJoinRecord, type JoinRecord, usableRecord } from '../../cluster/join/join-records.ts';
+import { type NewcomerPlace, placeOfNewcomer } from '../../cluster/join/newcomer.ts';
+import { provenKey } from '../../platform/certificates/certificates.ts';
+import { type HostConfig, hostEntry, hostNameSchema } from '../../platform/config/config.ts';
+import { portsOf } from '../../platform/network/endpoints.ts';
+import type { CommandWay } from '../commands/command-caller.ts';
+import { type NewNode, nodeConfiguration } from '../formation/make-node.ts';
+import { withEtcd } from '../formation/reach-etcd.ts';
+import { certifyHost } from './certify-host.ts';
+import { clusterAuthority } from './cluster-authority.ts';
+import {
+  JOIN_PROGRESS_NOTICE,
+  type JoinPlan,
+  type JoinRequest,
+  joinLimits,
+  joinRequestSchema,
+} from './join-protocol.ts';
+import { mustReach } from './reach-newcomer.ts';
+
+export interface JoinListenerOptions {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly context: (reportProgress: (line: string) => void) => AdminContext;
+  /** Runs an administrator's command. */
+  readonly command: (body: Buffer, way: CommandWay, reportProgress: (line: string) => void) => Promise<unknown>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Whoever has shown a token that counts. */
+interface Guest {
+  readonly request: JoinRequest;
+  readonly id: string;
+  readonly secret: Buffer;
+  readonly record: JoinRecord;
+  /** Of the certificate that it has or gets. */
+  readonly key: string;
+}
+
+const FAULTS_OF_VOTES: ReadonlySet<string> = new Set([
+  'NoQuorum',
+  'OutcomeUnknown',
+  'VotesChanged',
+  'VotesNotMoved',
+  'AcceptorOutbid',
+]);
+
+export class JoinListener {
+  readonly #options: JoinListenerOptions;
+  /** Who guesses secrets guesses slowly. */
+  readonly #questions = new OneAtATime('the listener for new machines', joinLimits.guests);
+  readonly #changes = new OneAtATime('the listener for new machines', joinLimits.guests);
+  #guests = 0;
+
+  constructor(options: JoinListenerOptions) {
+    this.#options = options;
+  }
+
+  accept(channel: Channel): void {
+    const { clock, logger } = this.#options;
+    if (this.#guests >= joinLimits.guests) return channel.close('too many machines join at once');
+    this.#guests += 1;
+    let end = clock.after(joinLimits.strangerMs, () => channel.close('no token was shown'));
+    const onKnown = (): void => {
+      end();
+      end = clock.after(joinLimits.guestMs, () => channel.close('it takes too long'));
+    };
+    const rpc: Rpc = new Rpc(channel, {
+      clock,
+      handlers: this.#handlers(onKnown, (line) => rpc.notify(JOIN_PROGRESS_NOTICE, Buffer.from(line))),
+      onClose: () => {
+        end();
+        this.#guests -= 1;
+      },
+      onInternalError: (method, error) => logger.error({ method, reason: String(error) }, 'a machine cannot join'),
+    });
+  }
+
+  #handlers(onKnown: () => void, reportProgress: (line: string) => void): Readonly<Record<string, RpcHandler>> {
+    const answering =
+      (answer: (guest: Guest, context: AdminContext) => Promise<object>): RpcHandler =>
+      async (body) => {
+        const context = this.#options.context(reportProgress);
+        const guest = await this.#questions.run(() => this.#identify(body, context));
+        onKnown();
+        return Buffer.from(JSON.stringify(await this.#changes.run(() => answer(guest, context))));
+      };
+    return {
+      welcome: () => Buffer.from(JSON.stringify(this.#welcome())),
+      plan: answering((guest, context) => this.#plan(guest, context)),
+      certify: answering((guest, context) => this.#certify(guest, context)),
+      add: answering((guest, context) => this.#patiently(() => this.#add(guest, context, reportProgress), context)),
+    };
+  }
+
+  /**
+   * Beside a dead node every vote is needed, and a host that starts contends for them. A join that gave up halfway
+   * would stop a machine whose vote may count already.
+   */
+  async #patiently<T>(step: () => Promise<T>, context: AdminContext): Promise<T> {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!isProblem(error) || !FAULTS_OF_VOTES.has(error.code) || tries === joinLimits.tries) throw error;
+        this.#options.logger.warn({ reason: error.message }, 'a step of a join is tried again');
+        context.reportProgress('The votes did not agree. It is tried again');
+        await sleep(this.#options.clock, joinLimits.pauseMs);
+      }
+    }
+  }
+
+  #welcome(): object {
+    const { config, dataFolder } = this.#options;
+    const { certificate: authority } = clusterAuthority(dataFolder);
+    return { cluster: config.cluster.name, host: config.host, authority };
+  }
+
+  /** Problem('RequestInvalid' | 'ProofInvalid' | 'TokenUnknown' | 'TokenUsed' | 'ClockApart') */
+  async #identify(body: Buffer, context: AdminContext): Promise<Guest> {
+    const request = parseRequest(body);
+    const { key } = await provenKey(request.proofs.host);
+    const secret = Buffer.from(request.secret, 'hex');
+    const id = joinTokenId(secret);
+    const nowMs = this.#options.clock.wallMs();
+    const record = usableRecord(await context.register(), id, nowMs, key);
+    refuseClock(request.wallMs - nowMs, this.#options.config.host);
+    return { request, id, secret, record, key };
+  }
+
+  async #plan(guest: Guest, context: AdminContext): Promise<JoinPlan> {
+    this.#refuseKnown(guest);
+    const place = this.#placeOf(guest);
+    const { kind } = guest.record;
+    const acceptors = await context.acceptorReports();
+    const etcd = acceptors[0]?.etcd;
+    if (kind !== 'witness') await mustHaveMajority(context, acceptors, place.name, kind === 'with-copies');
+    else if (etcd !== undefined)
+      throw new Problem(
+        'WitnessNotNeeded',
+        'Cannot join as a witness: the register is in etcd, which needs none. Use a token without -Witness.',
+      );
+    const config = nodeConfiguration(this.#options.config, { ...place, ...rolesOf(guest) });
+    const owners = addressOwners(await context.register()).map(([, owner]) => owner);
+    const movesAddress = kind !== 'witness' && owners.some((each) => each.addresses?.length && !each.addressCommand);
+    return {
+      ...place,
+      clusterPort: hostEntry(config, place.name).clusterPort,
+      kind,
+      ports: portsOf(config),
+      movesAddress,
+      etcd,
+    };
+  }
+
+  /** Nobody gets a certificate in the name of a host that is there. Problem('NodeExists' | 'NameMissing') */
+  #refuseKnown({ request, record, key }: Guest): void {
+    const name = nameOf(request, record);
+    const present = this.#options.config.hosts.find((host) => host.name.toLowerCase() === name.toLowerCase());
+    const isItself = record.claimedBy?.key === key && record.claimedBy.host === name;
+    if (present !== undefined && !isItself && present.key !== key) throw exists(name, present.address);
+  }
+
+  /** Problem('NameMissing'), or what its addresses have. */
+  #placeOf({ request, record }: Guest): NewcomerPlace {
+    const { config } = this.#options;
+    const hosts = config.hosts.map((host) => ({ ...host, isNode: host.roles.includes('mailbox') }));
+    const newcomer = { ...request, name: nameOf(request, record), isNode: record.kind !== 'witness' };
+    return placeOfNewcomer(newcomer, { networks: config.networks, hosts });
+  }
+
+  async #certify(guest: Guest, context: AdminContext): Promise<object> {
+    const { config, dataFolder, clock, logger } = this.#options;
+    const { name, address, addresses, clusterPort, etcd } = await this.#plan(guest, context);
+    const node = { name, address, addresses, ...rolesOf(guest) };
+    const key = openAuthority(guest.secret, guest.record.authority);
+    if (key === undefined) throw joined(name);
+    await mustReach(node, clusterPort, guest.request.greeting, config);
+    await this.#claim(guest, name, context);
+    logger.warn({ host: name, address, by: config.host }, 'a machine gets a certificate of this cluster');
+    const { certificate } = clusterAuthority(dataFolder);
+    const owners = addressOwners(await context.register());
+    const moving = owners.flatMap(([, { addresses = [] }]) => addresses).map((each) => each.replace(/\/.*$/, ''));
+    return await certifyHost({
+      known: { config: withEtcd(config, etcd), dataFolder },
+      authority: { certificate, key },
+      node,
+      administers: guest.record.kind === 'with-copies',
+      proofs: guest.request.proofs,
+      addresses: moving,
+      nowMs: clock.wallMs(),
+    });
+  }
+
+  /** Nobody else can use it from now on. Problem('TokenUsed') when somebody was faster. */
+  async #claim({ id, key }: Guest, host: string, context: AdminContext): Promise<void> {
+    await context.changeRegister((document) => claimJoinRecord(document, id, { host, key }));
+    usableRecord(await context.register(), id, this.#options.clock.wallMs(), key);
+  }
+
+  async #add(guest: Guest, context: AdminContext, reportProgress: (line: string) => void): Promise<object> {
+    const place = this.#placeOf(guest);
+    await this.#claim(guest, place.name, context);
+    const NetworkAddresses = Object.entries(place.addresses).map(([network, there]) => `${network}=${there}`);
+    const parameters = { Identity: place.name, Address: place.address, NetworkAddresses };
+    const way = { from: `${place.name}, which joins`, source: 'Join', address: place.address } as const;
+    const run: Run = (command, given, onProgress = reportProgress) =>
+      this.#options.command(Buffer.from(JSON.stringify({ command, parameters: given })), way, onProgress);
+    const { kind } = guest.record;
+    await (kind === 'witness' ? addWitness(context, run, parameters) : run('Add-ClusterNode', parameters));
+    await context.changeRegister((document) => finishJoinRecord(document, guest.id));
+    const { clusteredMailboxServers } = await context.register();
+    const storageGroups = Object.entries(clusteredMailboxServers).flatMap(([server, record]) =>
+      record.storageGroups.map((group) => `${server}\\${group}`),
+    );
+    return { storageGroups, kind };
+  }
+}
+
+type Run = (command: string, parameters: object, onProgress?: (line: string) => void) => Promise<unknown>;
+
+function rolesOf({ record }: Guest): Pick<NewNode, 'roles' | 'isWitness'> {
+  return record.kind === 'witness' ? { roles: ['witness'], isWitness: true } : {};
+}
+
+/** A host must be known before it can be named the witness. Beside an odd number of nodes it does not vote yet. */
+async function addWitness(context: AdminContext, run: Run, place: { readonly Identity: string }): Promise<void> {
+  const host = { ...place, Roles: ['witness'] };
+  await run('Add-ClusterNode', host);
+  await run('Add-ClusterNode', { ...host, WitnessHost: place.Identity }, () => undefined);
+  const votes = await context.acceptorReports();
+  const voting = nodesOf(votes).length;
+  if (voting > 0 && voting % 2 === 0 && !votes.some(({ name }) => name === place.Identity))
+    await run('Set-ClusterQuorum', { WitnessHost: place.Identity });
+}
+
+function parseRequest(body: Buffer): JoinRequest {
+  try {
+    return joinRequestSchema.parse(JSON.parse(body.toString('utf8')));
+  } catch (error) {
+    throw new Problem('RequestInvalid', 'Cannot let this machine join: it runs another version. Install the same.', {
+      cause: error,
+    });
+  }
+}
+
+function refuseClock(aheadMs: number, host: string): void {
+  if (Math.abs(aheadMs) <= joinLimits.clockDifferenceMs) return;
+  const minutes = Math.round(Math.abs(aheadMs) / 60_000);
+  throw new Problem(
+    'ClockApart',
+    `Cannot join: the clock of this machine is ${minutes} minutes ${aheadMs > 0 ? 'ahead of' : 'behind'} that of ${host}. Correct the wrong one, and synchronize it with a time server (NTP); then run the command again.`,
+  );
+}
+
+/** What the token says, what was typed, or what the machine is called, without its domain. */
+function nameOf({ name, machineName }: JoinRequest, { host }: JoinRecord): string {
+  if (host !== undefined && name !== undefined && host !== name) {
+    throw new Problem('NameDiffers', `Cannot join as ${name}: this token is for ${host}. Leave --name out.`);
+  }
+  const found = host ?? name ?? machineName.replace(/\..*$/, '');
+  if (found !== 'localhost' && hostNameSchema.safeParse(found).success) return found;
+  throw new Problem(
+    'NameMissing',
+    `Cannot join as ${JSON.stringify(found)}: that is not a valid host name. Give one with --name: letters, digits and hyphens.`,
+  );
+}
+
+/** Before anything is changed. Problem('QuorumInvalid'), or Problem('WitnessMissing') for a machine that may wait. */
+async function mustHaveMajority(
+  context: AdminContext,
+  acceptors: readonly AcceptorReport[],
+  name: string,
+  mayWait: boolean,
+): Promise<void> {
+  const next = await nextWitness(context, {}, acceptors);
+  try {
+    nextPlaces(acceptors, (nodes) => [...new Set([...nodes, name])], next);
+  } catch (error) {
+    if (!isProblem(error, 'QuorumInvalid')) throw error;
+    if (mayWait && next.witness === undefined) {
+      const state =
+        'two nodes need a witness. Run its join command on a third machine; New-ClusterToken -Witness prints one';
+      throw temporaryProblem('WitnessMissing', `Cannot join as ${name} yet: ${state}.`);
+    }
+    const then = 'Join a witness first (New-ClusterToken -Witness), then run the command again.';
+    throw new Problem(error.code, `Cannot join as ${name}: ${error.message} ${then}`, { cause: error });
+  }
+}
+
+function exists(name: string, address: string): Problem {
+  return new Problem(
+    'NodeExists',
+    `Cannot join as ${name}: a host of this name is at ${address}. Give another name with --name; if that one is lost, evict it first with Remove-ClusterNode.`,
+  );
+}
+
+function joined(name: string): Problem {
+  return new Problem(
+    'TokenUsed',
+    `Cannot join with this token: ${name} is a node already. Start it with holdfast host, or create a new token with New-ClusterToken.`,
+  );
+}

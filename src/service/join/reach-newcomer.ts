@@ -1,0 +1,97 @@
+/**
+ * Do the others reach a machine where it is to be found? It listens there for a moment and says a word that only it
+ * knows. Asked before it gets anything: a node that nobody reaches would have a vote that is always missing.
+ */
+import { connect, createServer, type Server } from 'node:net';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { networksBetween } from '../../cluster/networks/cluster-network.ts';
+import { type HostConfig, networkHosts } from '../../platform/config/config.ts';
+import type { NewNode } from '../formation/make-node.ts';
+import { joinLimits } from './join-protocol.ts';
+
+/** By every network on which this host would. Problem('NotReached') */
+export async function mustReach(node: NewNode, port: number, greeting: string, config: HostConfig): Promise<void> {
+  const faults = await Promise.all(
+    waysTo(node, config).map(async ({ network, address }) => {
+      const fault = await greetingFault(address, port, greeting);
+      return fault === undefined ? undefined : { network, fault: `${address}:${port} ${fault}` };
+    }),
+  );
+  const found = faults.find((fault) => fault !== undefined);
+  if (found === undefined) return;
+  const option = found.network === undefined ? '--address ADDRESS' : `--network ${found.network}=ADDRESS`;
+  throw new Problem(
+    'NotReached',
+    `Cannot join as ${node.name}: ${config.host} does not reach it at ${found.fault}. Open that port in the firewall, or give the right address with ${option}.`,
+  );
+}
+
+function waysTo(node: NewNode, config: HostConfig): readonly { network?: string; address: string }[] {
+  if (config.networks === undefined) return [{ address: node.address }];
+  const networks = config.networks.map((network) => {
+    const address = node.addresses[network.name];
+    return address === undefined ? network : { ...network, addresses: { ...network.addresses, [node.name]: address } };
+  });
+  const self = networkHosts(config).find(({ name }) => name === config.host);
+  if (self === undefined) return [];
+  const between = networksBetween(networks, self, { name: node.name, isNode: !node.isWitness }, () => false);
+  return between.map(({ name, addresses }) => ({ network: name, address: addresses[node.name] ?? '' }));
+}
+
+/** Behind the address. */
+function greetingFault(address: string, port: number, greeting: string): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: address, port, timeout: joinLimits.reachMs });
+    let heard = '';
+    const end = (fault: string | undefined): void => {
+      socket.destroy();
+      resolve(fault);
+    };
+    socket.on('data', (bytes: Buffer) => {
+      heard += bytes.toString('latin1');
+      if (heard.length >= greeting.length) end(heard === greeting ? undefined : '(another machine answers there)');
+    });
+    socket.on('timeout', () => end(`(no answer within ${joinLimits.reachMs / 1000} s)`));
+    socket.on('error', (error) => end(`(${messageOf(error)})`));
+    socket.on('end', () => end('(another machine answers there)'));
+  });
+}
+
+/** Says `greeting` to everybody who connects, until the returned function is called. Problem('CannotListenHere') */
+export async function greetAt(addresses: readonly string[], port: number, greeting: string): Promise<() => void> {
+  const servers: Server[] = [];
+  const close = (): void => {
+    for (const server of servers) server.close();
+  };
+  try {
+    for (const address of new Set(addresses)) servers.push(await greetingServer(address, port, greeting));
+    return close;
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+function greetingServer(address: string, port: number, greeting: string): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => {
+      socket.on('error', () => socket.destroy());
+      socket.end(greeting);
+    });
+    server.once('error', (error) => reject(cannotListen(address, port, error)));
+    server.listen({ host: address, port, exclusive: true }, () => resolve(server));
+  });
+}
+
+function cannotListen(address: string, port: number, error: Error): Problem {
+  const code = 'code' in error ? error.code : undefined;
+  if (code === 'EADDRINUSE') {
+    const state = 'another program listens there, perhaps another host of Holdfast';
+    return new Problem('CannotListenHere', `Cannot join at ${address}:${port}: ${state}. Stop it first.`);
+  }
+  const state = code === 'EADDRNOTAVAIL' ? 'this machine does not have that address' : messageOf(error);
+  return new Problem(
+    'CannotListenHere',
+    `Cannot join at ${address}:${port}: ${state}. Give an address of this machine with --address or --network.`,
+  );
+}

@@ -1,0 +1,90 @@
+/** An alert as a mail message, sent directly from this process: the queues may be what has failed. */
+import type { AlertText } from '../../admin/monitoring/alerts.ts';
+import type { Clock } from '../../base/clock.ts';
+import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { withinTime } from '../../cluster/within-time.ts';
+import { formatMessageDate } from '../../mail/internal-date.ts';
+import { encodeWords } from '../../mail/message/encoded-word.ts';
+import { parseSmartHost, type SendConnector } from '../../mail/transit/send-connector.ts';
+import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
+import { DnsMailExchangers } from '../../platform/network/mail-exchangers.ts';
+import { SmtpSender } from '../../transport/sending/smtp-sender.ts';
+
+interface AlertMail extends Pick<SendConnector, 'user' | 'password'> {
+  readonly to: string;
+  readonly from: string | undefined;
+  readonly relay: string | undefined;
+  readonly isImplicitTls: boolean;
+  readonly hostName: string;
+  readonly domain: string;
+  readonly clock: Clock;
+}
+
+/** A connection that hangs keeps the next message waiting for no longer than this. */
+const TURN_MS = 15_000;
+/** One failure raises several alerts at once, and Microsoft 365 refuses a fourth connection of a login. */
+const relayTurns = new KeyedTurnstile<string>(Number.POSITIVE_INFINITY);
+
+/** Resolves with the reason if the message was not accepted. A relay gets one message at a time. */
+export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<string | undefined> {
+  const { relay, clock } = mail;
+  if (relay === undefined) return await send(mail, text);
+  const { result } = await relayTurns.pass(relay, async () => {
+    const sending = send(mail, text);
+    await Promise.allSettled([withinTime(clock, clock.monotonicMs() + TURN_MS, 'send an alert', sending)]);
+    // Wrapped, since returning the promise itself would keep the turn until it settles.
+    return { result: sending };
+  });
+  return await result;
+}
+
+async function send(mail: AlertMail, { subject, text }: AlertText): Promise<string | undefined> {
+  const { to, hostName, domain, clock, from: sender = `postmaster@${domain}` } = mail;
+  // Many servers take no mail from a name without a domain (RFC 5321 4.1.1.1).
+  const fullName = `${hostName}.${domain}`;
+  const head = [
+    `From: Holdfast <${sender}>`,
+    `To: ${to}`,
+    `Subject: ${encodeWords(subject)}`,
+    `Date: ${formatMessageDate(clock.wallMs())}`,
+    `Message-ID: <${crypto.randomUUID()}@${fullName}>`,
+    'Auto-Submitted: auto-generated',
+    'MIME-Version: 1.0',
+    'Content-Type: text/plain; charset=utf-8',
+    'Content-Transfer-Encoding: base64',
+  ];
+  const body = Buffer.from(text).toString('base64').replace(/.{76}/g, '$&\r\n');
+  const bytes = Buffer.from(`${head.join('\r\n')}\r\n\r\n${body}\r\n`);
+  const transport = new SmtpSender({
+    hostName: fullName,
+    exchangers: new DnsMailExchangers(),
+    trust: trustedAuthorities,
+    isImplicitTls: mail.isImplicitTls,
+    clock,
+    // Its lines quote the relay, which may repeat the password. The caller logs the reason without it.
+    logger: silentLogger,
+  });
+  try {
+    const job = { sender, recipients: [to], bytes, domain: to.split('@').at(-1) ?? '', isMine: () => true };
+    const [result] = await transport.send({ ...job, connector: connectorOf(mail) });
+    return result?.outcome === 'delivered' ? undefined : `the answer was ${result?.reply ?? 'none'}`;
+  } finally {
+    transport.close();
+  }
+}
+
+/** With a login, the SMTP client requires TLS and a valid certificate unless the relay is on this machine. */
+function connectorOf({ relay, user, password }: AlertMail): SendConnector {
+  const smartHost = relay === undefined ? undefined : parseSmartHost(relay);
+  return {
+    name: 'alerts',
+    addressSpaces: ['*'],
+    smartHosts: smartHost === undefined ? [] : [smartHost],
+    user,
+    password,
+    fqdn: null,
+    requiresTls: false,
+    isEnabled: true,
+  };
+}

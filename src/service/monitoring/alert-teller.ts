@@ -1,0 +1,173 @@
+/**
+ * Tells a person what is wrong (admin/monitoring/alerts.ts), from the process of the role access: the service that
+ * holds the lease sends nothing. What was told stands in a file, so that a restart repeats nothing. When the ways in
+ * holdfast.yaml are new, each gets a first message: then the administrator knows that they work, before they have to.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
+import type { FrontEndReport } from '../../admin/context.ts';
+import {
+  type AlertText,
+  alertLimits,
+  alertText,
+  decideAlerts,
+  isSender,
+  type KnownTrouble,
+} from '../../admin/monitoring/alerts.ts';
+import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { withinTime } from '../../cluster/within-time.ts';
+import { WriteBehind } from '../../platform/disk/write-behind.ts';
+import { type FileAlertSettings, withoutSecrets } from '../../settings/alert-settings.ts';
+import type { AlertWay } from './alert-ways.ts';
+
+const TRIES = 3;
+const RETRY_MS = 20_000;
+
+const noteSchema = z.object({
+  ways: z.string(),
+  told: z.array(z.object({ title: z.string(), sinceMs: z.number() })),
+});
+type Note = z.infer<typeof noteSchema>;
+
+export interface AlertTellerOptions {
+  readonly host: string;
+  /** Where it is kept what was told. */
+  readonly path: string;
+  /** Called for each alert, since the settings change while the process runs. */
+  readonly ways: () => readonly AlertWay[];
+  /** The section of holdfast.yaml, as it stands there. */
+  readonly file: FileAlertSettings | undefined;
+  readonly picture: () => Promise<ClusterPicture>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class AlertTeller {
+  readonly #options: AlertTellerOptions;
+  readonly #ways: string;
+  #known: readonly KnownTrouble[];
+  #written: string;
+  readonly #file: WriteBehind;
+  readonly #work: Periodical;
+
+  constructor(options: AlertTellerOptions) {
+    const { path, clock, logger, host, file } = options;
+    this.#file = new WriteBehind(path, (error) => {
+      this.#written = '';
+      logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts could not be written');
+    });
+    this.#options = options;
+    this.#ways = file === undefined ? '' : createHash('sha256').update(JSON.stringify(file)).digest('hex');
+    const note = readNote(options);
+    this.#known = note.told.map((each) => knownBefore(each, clock.monotonicMs()));
+    this.#written = JSON.stringify(note);
+    if (note.ways !== this.#ways) {
+      const text = `${host} sends its alerts here from now on. There is nothing to do.\n`;
+      this.#send({ subject: `Holdfast ${host}: alerts come here`, text }, fromFile(options.ways()));
+    }
+    this.#write();
+    const name = 'alerts';
+    this.#work = runPeriodically({ clock, logger, name, intervalMs: alertLimits.intervalMs }, () => this.#look());
+  }
+
+  async stop(): Promise<void> {
+    this.#work.stop();
+    await this.#file.written();
+  }
+
+  report(): Pick<FrontEndReport, 'sendsAlerts' | 'alertFile'> {
+    const { ways, file } = this.#options;
+    return { sendsAlerts: ways().length > 0, ...(file && { alertFile: withoutSecrets(file) }) };
+  }
+
+  /** One attempt for each destination, whether or not it is this host's turn to send. */
+  test(): Promise<TestAlertResults> {
+    const { host, ways, clock } = this.#options;
+    const text = {
+      subject: `Holdfast ${host}: test alert`,
+      text: `${host} can send alerts here. There is nothing to do.\n`,
+    };
+    const attempt = async (way: AlertWay) => {
+      const sent = withinTime(clock, clock.monotonicMs() + TEST_ALERT_MS, 'send an alert', way.send(text));
+      return { destination: way.name, error: await sent.then(() => null, messageOf) };
+    };
+    return Promise.all(ways().map(attempt));
+  }
+
+  async #look(): Promise<void> {
+    const { ways, picture, clock } = this.#options;
+    // Without a destination nothing counts as told, so that a new one hears of the problems that exist already.
+    if (ways().length === 0) this.#known = [];
+    else {
+      const seen = await picture();
+      const { known, alerts } = decideAlerts(this.#known, seen, clock.monotonicMs());
+      this.#known = known;
+      for (const alert of alerts) this.#send(alertText(alert, seen), this.#ownWays(seen));
+    }
+    this.#write();
+  }
+
+  /** With the cluster's destinations every host can send, and the first one may lack those of this host's file. */
+  #ownWays({ hosts }: ClusterPicture): readonly AlertWay[] {
+    const { host } = this.#options;
+    const ways = this.#options.ways();
+    if (isSender(host, { hosts })) return ways;
+    const hasClusterWays = ways.some(({ isFromFile }) => !isFromFile);
+    const withFiles = hosts.filter(({ hasAlertFile }) => hasAlertFile);
+    return hasClusterWays && isSender(host, { hosts: withFiles }) ? fromFile(ways) : [];
+  }
+
+  /** By every way at once; one that fails is tried again, and the others are not held up by it. */
+  #send(text: AlertText, ways: readonly AlertWay[]): void {
+    for (const way of ways) void this.#sendBy(way, text);
+  }
+
+  async #sendBy(way: AlertWay, text: AlertText): Promise<void> {
+    const { clock, logger } = this.#options;
+    const { subject } = text;
+    for (let attempt = 1; attempt <= TRIES; attempt++) {
+      try {
+        await way.send(text);
+        return logger.info({ way: way.name, subject }, 'an alert was sent');
+      } catch (error) {
+        logger.error({ way: way.name, subject, attempt, reason: messageOf(error) }, 'an alert could not be sent');
+      }
+      if (attempt < TRIES) await sleep(clock, RETRY_MS);
+    }
+  }
+
+  #write(): void {
+    const told = this.#known.filter(({ isTold }) => isTold);
+    const note: Note = { ways: this.#ways, told: told.map(({ trouble: { title }, sinceMs }) => ({ title, sinceMs })) };
+    const text = JSON.stringify(note);
+    if (text === this.#written) return;
+    this.#file.write(text);
+    this.#written = text;
+  }
+}
+
+function fromFile(ways: readonly AlertWay[]): readonly AlertWay[] {
+  return ways.filter(({ isFromFile }) => isFromFile);
+}
+
+/** Nothing that cannot be read is worth a process: then somebody is told twice. */
+function readNote({ path, logger }: AlertTellerOptions): Note {
+  try {
+    if (existsSync(path)) return noteSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch (error) {
+    logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts cannot be read');
+  }
+  return { ways: '', told: [] };
+}
+
+/** Of the last run: if it is there no more, its end is told. */
+function knownBefore({ title, sinceMs }: Note['told'][number], nowMs: number): KnownTrouble {
+  const trouble = { title, next: '', page: '', details: [], places: [] };
+  return { trouble, sinceMs, firstMs: nowMs, lastMs: nowMs, isTold: true };
+}

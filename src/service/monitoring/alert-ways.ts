@@ -1,0 +1,109 @@
+/**
+ * How an alert reaches somebody: by mail, by a webhook, by the administrator's own command. None of them needs a copy
+ * that serves: mail goes from this host to a relay, or to the servers that DNS names.
+ */
+import type { AlertText } from '../../admin/monitoring/alerts.ts';
+import type { Clock } from '../../base/clock.ts';
+import { messageOf, temporaryProblem } from '../../base/problem.ts';
+import { webRequest } from '../../platform/http-client/web-request.ts';
+import { runShellCommand } from '../../platform/process/shell-command.ts';
+import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
+
+export interface AlertWay {
+  /** It holds no secret. */
+  readonly name: string;
+  /** The destination is from this host's holdfast.yaml, so other hosts may not have it. */
+  readonly isFromFile: boolean;
+  /** Problem('AlertNotSent') */
+  send(text: AlertText): Promise<void>;
+}
+
+export interface AlertWaysOptions {
+  readonly cluster: AlertSettings;
+  readonly file: FileAlertSettings;
+  /** Decrypts a sealed setting. If it throws, only the destination that needs the setting fails. */
+  readonly open: (sealed: string) => string;
+  readonly hostName: string;
+  /** Of the sender's address: one of ours, so that others take the mail. */
+  readonly domain: string;
+  readonly clock: Clock;
+}
+
+const WEBHOOK_TIMEOUT_MS = 10_000;
+const COMMAND_TIMEOUT_MS = 30_000;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
+const MAX_QUOTED_CHARACTERS = 200;
+/** Shorter parts of a URL are ordinary words, such as `api` or `hooks`. */
+const MIN_TOKEN_CHARACTERS = 8;
+
+export function alertWays(options: AlertWaysOptions): readonly AlertWay[] {
+  const { cluster, file, open } = options;
+  const sealedOr = (sealed: string | undefined, inFile: string | undefined, name: string, use: typeof callWebhook) => {
+    if (sealed !== undefined) return [way(name, false, (text) => use(open(sealed), text))];
+    return inFile === undefined ? [] : [way(name, true, (text) => use(inFile, text))];
+  };
+  const mail = cluster.mail ?? file.mail ?? [];
+  return [
+    ...mail.map((to) => way(`mail to ${to}`, cluster.mail === undefined, (text) => sendMail(options, to, text))),
+    ...sealedOr(cluster.sealedWebhook, file.webhook, 'webhook', callWebhook),
+    ...sealedOr(cluster.sealedCommand, file.command, 'command', runCommand),
+  ];
+}
+
+function way(name: string, isFromFile: boolean, deliver: AlertWay['send']): AlertWay {
+  const send = async (text: AlertText): Promise<void> => {
+    try {
+      await deliver(text);
+    } catch (error) {
+      throw temporaryProblem('AlertNotSent', `Cannot send an alert: ${messageOf(error).replace(/\.$/, '')}.`);
+    }
+  };
+  return { name, isFromFile, send };
+}
+
+/** The SMTP client is loaded for the first alert: most hosts never send one. */
+async function sendMail(options: AlertWaysOptions, to: string, text: AlertText): Promise<void> {
+  const { cluster, file, open } = options;
+  const { sendAlertMail } = await import('./alert-mail.ts');
+  const { from, relay = file.relay, isImplicitTls = false, relayUser: user = null, sealedRelayPassword } = cluster;
+  const password = sealedRelayPassword === undefined ? null : open(sealedRelayPassword);
+  const refusal = await sendAlertMail({ ...options, to, from, relay, isImplicitTls, user, password }, text);
+  if (refusal === undefined) return;
+  const base64 = (plain: string): string => Buffer.from(plain).toString('base64');
+  const secrets = password === null ? [] : [base64(`\0${user}\0${password}`), base64(password), password];
+  throw new Error(hiding(secrets, refusal));
+}
+
+/** `text` is what chat programs show. */
+async function callWebhook(url: string, { subject, text }: AlertText): Promise<void> {
+  const { origin, pathname, search, password } = new URL(url);
+  const response = await webRequest({
+    url,
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ subject, text: `${subject}\n\n${text}` }),
+    timeoutMs: WEBHOOK_TIMEOUT_MS,
+    maxResponseBytes: MAX_RESPONSE_BYTES,
+  }).catch((error: unknown) => {
+    throw new Error(`the webhook at ${origin} failed: ${messageOf(error)}`);
+  });
+  if (response.status >= 200 && response.status < 300) return;
+  const tokens = (pathname + search).split(/[/?&=]/).filter((part) => part.length >= MIN_TOKEN_CHARACTERS);
+  const secrets = [pathname + search, pathname, password, ...tokens].filter((secret) => secret.length > 1);
+  const quoted = hiding(secrets, response.text)
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+    .slice(0, MAX_QUOTED_CHARACTERS);
+  throw new Error(`the webhook answered ${response.status}${quoted && ` "${quoted}"`}`);
+}
+
+/** By a shell; the text comes on its standard input, the subject in HOLDFAST_SUBJECT. */
+function runCommand(command: string, { subject, text }: AlertText): Promise<void> {
+  const environment = { HOLDFAST_SUBJECT: subject };
+  return runShellCommand(command, { environment, input: text, timeoutMs: COMMAND_TIMEOUT_MS });
+}
+
+/** Servers repeat parts of a request in their errors, and these go into the log. */
+function hiding(secrets: readonly string[], response: string): string {
+  return secrets.reduce((text, secret) => text.replaceAll(secret, '…'), response);
+}

@@ -1,0 +1,101 @@
+/**
+ * Keeps the history that the console plots, in memory and in a file of this host. One look a minute is all that it
+ * costs; a file that cannot be read begins again.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import {
+  type History,
+  historySchema,
+  historyUntil,
+  joinedTakeOvers,
+  noHistory,
+  PictureReader,
+  withReading,
+} from '../../admin/monitoring/history.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { WriteBehind } from '../../platform/disk/write-behind.ts';
+
+const LOOK_INTERVAL_MS = 60_000;
+/** A host that dies loses the plots of so many looks. */
+const LOOKS_PER_WRITE = 10;
+
+export interface HistoryKeeperOptions {
+  readonly path: string;
+  readonly picture: () => Promise<ClusterPicture>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class HistoryKeeper {
+  readonly #options: HistoryKeeperOptions;
+  readonly #reader = new PictureReader();
+  readonly #work: Periodical;
+  readonly #file: WriteBehind;
+  #history: History;
+  #unwritten = 0;
+  /** The date of the last reading. */
+  #lookedMs = Number.POSITIVE_INFINITY;
+
+  constructor(options: HistoryKeeperOptions) {
+    const { path, clock, logger } = options;
+    this.#file = new WriteBehind(path, (error) =>
+      logger.warn({ path, reason: messageOf(error) }, 'the history for plots could not be written'),
+    );
+    this.#options = options;
+    this.#history = readHistory(options);
+    this.#work = runPeriodically({ clock, logger, name: 'history', intervalMs: LOOK_INTERVAL_MS }, () => this.#look());
+  }
+
+  get history(): History {
+    return historyUntil(this.#history, this.#lookedMs);
+  }
+
+  /**
+   * The present one, for everybody who watches. A takeover in it is kept at once: the next thing that happens may be
+   * that too few votes are left to read the register.
+   */
+  async picture(): Promise<ClusterPicture> {
+    const picture = await this.#options.picture();
+    const takeOvers = joinedTakeOvers(this.#history.takeOvers, picture.takeOvers);
+    if (JSON.stringify(takeOvers) !== JSON.stringify(this.#history.takeOvers)) {
+      this.#history = { ...this.#history, takeOvers };
+      this.#unwritten += 1;
+      this.#write();
+    }
+    return picture;
+  }
+
+  async stop(): Promise<void> {
+    this.#work.stop();
+    this.#write();
+    await this.#file.written();
+  }
+
+  async #look(): Promise<void> {
+    const picture = await this.picture();
+    this.#lookedMs = picture.atMs;
+    this.#history = withReading(this.#history, picture.atMs, this.#reader.read(picture));
+    this.#unwritten += 1;
+    if (this.#unwritten >= LOOKS_PER_WRITE) this.#write();
+  }
+
+  #write(): void {
+    if (this.#unwritten === 0) return;
+    this.#unwritten = 0;
+    this.#file.write(JSON.stringify(this.#history));
+  }
+}
+
+function readHistory({ path, logger }: HistoryKeeperOptions): History {
+  if (!existsSync(path)) return noHistory;
+  try {
+    return historySchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch (error) {
+    logger.warn({ path, reason: messageOf(error) }, 'the history for plots cannot be read, and begins again');
+    return noHistory;
+  }
+}

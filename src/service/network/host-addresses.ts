@@ -1,0 +1,168 @@
+/**
+ * What the cluster service needs for the addresses that move (cluster/addresses/): how the front ends of this host are,
+ * looked at three times a second, and a hand that gives addresses to it and takes them back.
+ */
+import { hostMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { type Answering, answering } from '../../base/wire/method.ts';
+import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
+import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type HostConfig, networksOf } from '../../platform/config/config.ts';
+import { addressFault } from '../../platform/network/address-fitness.ts';
+import { runAddressCommand } from '../../platform/network/address-program.ts';
+import { HeldAddresses } from '../../platform/network/held-addresses.ts';
+import { isConnected } from '../../platform/network/network-cards.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+import type { HostFrontEnds } from '../supervision/host-front-ends.ts';
+import type { HostNetworks } from './host-networks.ts';
+
+const LOOK_INTERVAL_MS = 300;
+/** A process that is busy says nothing for a while, and is no less alive. */
+const REPORT_LIMIT_MS = 3_000;
+
+export interface HostAddressesOptions {
+  readonly config: HostConfig;
+  readonly frontEnds: HostFrontEnds;
+  readonly networks: Pick<HostNetworks, 'status'>;
+  readonly cluster: Pick<ClusterService, 'status'>;
+  readonly links: Pick<HostLinks, 'ask'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class HostAddresses implements AddressPort {
+  readonly #options: HostAddressesOptions;
+  readonly #steady = new SteadyFrontEnd();
+  readonly #held: HeldAddresses;
+  readonly #outage: OutageHold;
+  /** What the cluster service holds under its lease. */
+  #leased: readonly MovingAddress[] = [];
+  #loops: readonly Periodical[] = [];
+
+  constructor(options: HostAddressesOptions) {
+    const { config, frontEnds, cluster, links, clock, logger } = options;
+    this.#options = options;
+    this.#outage = new OutageHold({
+      host: config.host,
+      status: () => cluster.status(),
+      askClaim: (node) => links.ask(node, hostMethods.addressClaim, undefined),
+      clock,
+    });
+    this.#held = new HeldAddresses({
+      neighbours: () => neighboursOf(config),
+      listenAt: (addresses) => frontEnds.listenAt(addresses),
+      runCommand: runAddressCommand,
+      notifyNodes: (address) => this.#notifyNodes(address),
+      isNodeUnreachable: () => this.#isNodeUnreachable(),
+      clock,
+      logger,
+    });
+  }
+
+  start(): void {
+    const { frontEnds, clock, logger } = this.#options;
+    if (frontEnds.processes.length === 0) return;
+    const period = { clock, logger, intervalMs: LOOK_INTERVAL_MS };
+    this.#loops = [
+      runPeriodically({ ...period, name: 'front ends' }, () => this.#look()),
+      runPeriodically({ ...period, name: 'addresses in an outage' }, () => this.#checkOutage()),
+    ];
+  }
+
+  /**
+   * A front end that cannot have the address is as good as any other for whoever knows the host by name. One whose disk
+   * hangs still leads to the active copy.
+   */
+  frontEnd(): FrontEndState | undefined {
+    const { state } = this.#steady;
+    const isImpaired = this.#held.fault !== undefined || this.#options.frontEnds.hasHungDisk;
+    return state === 'open' && isImpaired ? 'doubtful' : state;
+  }
+
+  hold(addresses: readonly MovingAddress[]): void {
+    this.#leased = addresses;
+    this.#held.hold(addresses.length > 0 ? addresses : this.#outage.addresses);
+  }
+
+  /** For the requests of other hosts. */
+  handlers(): readonly Answering<unknown>[] {
+    const { host } = this.#options.config;
+    return [
+      answering(hostMethods.addressClaim, () => this.#outage.claim()),
+      answering(hostMethods.addressCommandRan, (address) => this.#held.commandRanElsewhere(address)),
+      answering(hostMethods.checkAddresses, async (question) => ({
+        fault: (await addressFault({ ...question, host })) ?? null,
+      })),
+    ];
+  }
+
+  /** A node that misses this repeats its `add` anyway, only later. */
+  async #notifyNodes(address: string): Promise<void> {
+    const { config, links } = this.#options;
+    const notify = (node: string) => links.ask(node, hostMethods.addressCommandRan, address);
+    await Promise.allSettled(otherCandidates(config).map(notify));
+  }
+
+  #isNodeUnreachable(): boolean {
+    const { config, networks } = this.#options;
+    const status = networks.status();
+    return otherCandidates(config).some((node) => !status.some(({ peer, state }) => peer === node && state === 'up'));
+  }
+
+  /** A check that ends after `stop` must not bring an address back. */
+  async #checkOutage(): Promise<void> {
+    await this.#outage.check();
+    if (this.#loops.length > 0) this.hold(this.#leased);
+  }
+
+  /** For the checks. A front end with an address that another machine has too is no worse than the next one. */
+  get fault(): string | undefined {
+    const { fault, duplicates } = this.#held;
+    const all = fault === undefined ? duplicates : [fault, ...duplicates];
+    return all.length === 0 ? undefined : all.join('; ');
+  }
+
+  async stop(): Promise<void> {
+    for (const loop of this.#loops) loop.stop();
+    this.#loops = [];
+    await this.#held.stop();
+  }
+
+  async #look(): Promise<void> {
+    const { config, frontEnds, clock } = this.#options;
+    const answers = await frontEnds.answer(REPORT_LIMIT_MS);
+    const connected = config.clients === undefined || isConnected(config.clients.address);
+    this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, clock.monotonicMs());
+  }
+
+  /**
+   * Networks for clients alone have no heartbeats, so they say nothing. Half the silence that ends a network is enough
+   * here: all others must be silent at once, and the addresses go only to a host that hears somebody.
+   */
+  #heard(): readonly boolean[] {
+    const forClients = networksOf(this.#options.config)
+      .filter(({ role }) => role !== 'private')
+      .map(({ name }) => name);
+    return this.#options.networks
+      .status()
+      .filter(({ network, state }) => forClients.includes(network) && state !== 'starting')
+      .map(({ state, isLate }) => state === 'up' && !isLate);
+  }
+}
+
+/** The other nodes that can hold an address. */
+function otherCandidates({ host, hosts }: HostConfig): readonly string[] {
+  const candidates = hosts.filter((each) => each.name !== host && each.roles.includes('mailbox') && isFrontEnd(each));
+  return candidates.map(({ name }) => name);
+}
+
+function neighboursOf(config: HostConfig): readonly string[] {
+  const onNetworks = networksOf(config).flatMap(({ addresses }) =>
+    Object.entries(addresses).flatMap(([host, address]) => (host === config.host ? [] : [address])),
+  );
+  return [...onNetworks, ...config.hosts.filter(({ name }) => name !== config.host).map(({ address }) => address)];
+}

@@ -1,0 +1,48 @@
+/** Sees to it that people reach what this host serves (cluster/ownership/reach-watch.ts): whom it asks, and what. */
+import { hostMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
+import type { CopyView } from '../../cluster/copy-control.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { type WatchedCopy, watchReach } from '../../cluster/ownership/reach-watch.ts';
+import type { Periodical } from '../../cluster/run-periodically.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+import type { HostCopies } from '../supervision/host-copies.ts';
+
+const ANSWER_TIMEOUT_MS = 1_000;
+/** Front ends start again within this time, also on a busy machine. */
+const UNREACHED_PATIENCE_MS = 15_000;
+
+export interface HostReachOptions {
+  readonly config: HostConfig;
+  readonly cluster: ClusterService;
+  readonly copies: HostCopies;
+  readonly links: HostLinks;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Looks from now on. */
+export function watchHostReach({ config, links, ...parts }: HostReachOptions): Periodical {
+  return watchReach({
+    ...parts,
+    frontEndHosts: () => config.hosts.filter(isFrontEnd).map(({ name }) => name),
+    unreachedPatienceMs: UNREACHED_PATIENCE_MS,
+    askView: (copy) => viewOf(links, copy),
+  });
+}
+
+async function viewOf(links: HostLinks, { storageGroup, copy }: WatchedCopy): Promise<CopyView | undefined> {
+  try {
+    const reports = await links.ask(hostOf(copy), hostMethods.copyReports, undefined, ANSWER_TIMEOUT_MS);
+    const found = reports.find((each) => each.host === copy && each.storageGroup === storageGroup);
+    return found?.view ?? undefined;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * The newest document that this host has read in etcd (cluster/etcd/register-memory.ts has the reason) or on a quorum
+ * disk, in a file.
+ */
+import { readFileSync } from 'node:fs';
+import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isMissing, messageOf } from '../../base/problem.ts';
+import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
+import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
+
+interface Options {
+  readonly path: string;
+  readonly clusterId: string;
+  readonly logger: Logger;
+}
+
+export class KeptRegister implements RegisterMemory {
+  readonly #options: Options;
+  #document: RegisterDocument | undefined;
+  #written = Promise.resolve();
+  #isWaiting = false;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#document = this.#load();
+  }
+
+  get document(): RegisterDocument | undefined {
+    return this.#document;
+  }
+
+  /** Leases and hints alone are not worth a write. Versions that come during one share the next. */
+  keep(document: RegisterDocument): Promise<void> {
+    const version = this.#document?.version ?? 0;
+    if (document.version >= version) this.#document = document;
+    if (document.version > version && !this.#isWaiting) {
+      this.#isWaiting = true;
+      this.#written = this.#written.then(() => this.#write());
+    }
+    return this.#written;
+  }
+
+  async #write(): Promise<void> {
+    const { path, logger } = this.#options;
+    this.#isWaiting = false;
+    try {
+      await replaceFileOnPool(path, encodeNote({ format: 1, document: this.#document }));
+    } catch (error) {
+      logger.warn({ path, reason: messageOf(error) }, 'the register cannot be kept on this host');
+    }
+  }
+
+  #load(): RegisterDocument | undefined {
+    const { path, clusterId, logger } = this.#options;
+    try {
+      const document = parseRegisterDocument((decodeNote(readFileSync(path)) as { document?: unknown }).document);
+      return document.clusterId === clusterId ? document : undefined;
+    } catch (error) {
+      if (!isMissing(error)) logger.warn({ path, reason: messageOf(error) }, 'the kept register cannot be read');
+      return undefined;
+    }
+  }
+}

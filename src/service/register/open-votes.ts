@@ -1,0 +1,124 @@
+/**
+ * From the places of acceptors to votes that can be asked: this host's own file, another host's over its connection (a
+ * node, or a witness process: the same question, the same answer), a directory that every host reaches.
+ */
+import type { Gate } from '../../base/wire/callers.ts';
+import { defineMethod } from '../../base/wire/method.ts';
+import type { RpcHandler } from '../../base/wire/rpc.ts';
+import { unchecked } from '../../base/wire/schemas.ts';
+import type { Vote } from '../../cluster/quorum/acceptor-set.ts';
+import { isOutranked, setForOutranked } from '../../cluster/quorum/forced-set.ts';
+import { evictionNotice, evictionOf } from '../../cluster/register/known-hosts.ts';
+import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
+import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
+import { parseAcceptorReply, parseAcceptorRequest } from '../../cluster/votes/acceptor-message.ts';
+import type { AcceptorPlace, EtcdPlace } from '../../cluster/votes/acceptor-places.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
+import { FileAcceptor } from '../../platform/disk/file-acceptor.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+import { voteCallers } from '../security/host-callers.ts';
+import type { ShareVotes } from './share-votes.ts';
+
+/** With the default takeover time. */
+const ASK_TIMEOUT_MS = 1_000;
+
+/** Both are read by cluster/votes/acceptor-message.ts, and who may ask depends on what it is. */
+const acceptorMethod = defineMethod('acceptor', {
+  callers: voteCallers.look,
+  timeoutMs: ASK_TIMEOUT_MS,
+  question: unchecked<unknown>(),
+  answer: unchecked<unknown>(),
+});
+
+/** The vote on this host's disk, on hosts whose role lets them have one; whether it counts is the set's matter. */
+export function localVote(config: HostConfig, dataFolder: string): FileAcceptor | undefined {
+  const { roles } = hostEntry(config, config.host);
+  if (!roles.includes('mailbox') && !roles.includes('witness')) return undefined;
+  return new FileAcceptor({ name: config.host, identity: identityOf(config), folder: hostFiles.acceptor(dataFolder) });
+}
+
+export function openVote(
+  config: HostConfig,
+  place: Exclude<AcceptorPlace, EtcdPlace>,
+  links: HostLinks,
+  local: FileAcceptor | undefined,
+  shares: Pick<ShareVotes, 'ask'>,
+): Vote {
+  const { name } = place;
+  if ('path' in place) {
+    const { path } = place;
+    return { name, ask: (request) => shares.ask({ name, clusterId: config.cluster.id, path, request }) };
+  }
+  if (name === config.host && local !== undefined) return { name, ask: (request) => local.ask(request) };
+  const ask: Vote['ask'] = async (request) =>
+    parseAcceptorReply(await links.ask(name, acceptorMethod, request, ASK_TIMEOUT_MS * links.timeoutScale()));
+  return { name, ask };
+}
+
+/** Tells when the vote stops answering, or answers again. Every host asks every vote every few seconds anyway. */
+export function noticing(vote: Vote, onChange: () => void): Vote {
+  let didAnswer = true;
+  const note = (doesAnswer: boolean): void => {
+    if (doesAnswer !== didAnswer) onChange();
+    didAnswer = doesAnswer;
+  };
+  const ask: Vote['ask'] = (request) => {
+    const reply = vote.ask(request);
+    // Only a look: a change may also fail because another host was faster.
+    if (request.kind === 'peek')
+      reply.then(
+        ({ kind }) => note(kind === 'state'),
+        () => note(false),
+      );
+    return reply;
+  };
+  return { name: vote.name, ask };
+}
+
+/**
+ * This host's vote, for the other hosts of the cluster. A node that was evicted while it was dead looks at the votes
+ * when it is back: it is told that it was evicted, and nothing else of what they hold.
+ */
+export function voteHandler(gate: Gate, local: FileAcceptor | undefined): Record<string, RpcHandler> {
+  if (local === undefined) return {};
+  return {
+    acceptor: async (body, caller) => {
+      const request = parseAcceptorRequest(JSON.parse(body.toString('utf8')));
+      const isLook = request.kind === 'peek';
+      const refusal = gate({ caller, service: 'acceptor', roles: isLook ? voteCallers.look : voteCallers.change });
+      const reply = refusal === undefined ? await local.ask(request) : await noticeOf(request, caller, local);
+      if (reply === undefined) throw refusal;
+      return Buffer.from(JSON.stringify(reply));
+    },
+  };
+}
+
+/** What a look at the vote answers to a host that was evicted: a register that says so, and nothing else. */
+async function noticeOf(
+  request: AcceptorRequest,
+  host: string,
+  local: FileAcceptor,
+): Promise<AcceptorReply | undefined> {
+  if (request.kind !== 'peek') return undefined;
+  const asked = request.identity.incarnation;
+  let reply = await local.ask(request);
+  // It comes with the set of votes that it last knew.
+  const incarnation = (reply.kind === 'not-admitted' ? reply.incarnation : undefined) ?? asked;
+  const wasLeftBehind = isOutranked(asked, incarnation);
+  const set = setForOutranked(local.name, incarnation);
+  // Among the replies of its old majority, one notice would count for nothing. So it leaves that set first.
+  if (wasLeftBehind && asked < set.incarnation)
+    return { kind: 'not-admitted', why: 'newer-incarnation', incarnation: set.incarnation, set };
+  if (incarnation !== asked) reply = await local.ask({ kind: 'peek', identity: { ...request.identity, incarnation } });
+  if (reply.kind !== 'state' || reply.accepted === undefined) return undefined;
+  const { ballot, value } = reply.accepted;
+  // The absent hosts may have added this one, and then the survivors have never heard of it.
+  const document = (wasLeftBehind ? evictionNotice : evictionOf)(parseRegisterValue(value).document, host);
+  return document && { ...reply, accepted: { ballot, value: encodeRegisterValue({ document, writes: {} }) } };
+}
+
+/** Files answer requests of every incarnation by what they hold; their own identity is not used here. */
+function identityOf(config: HostConfig): { clusterId: string; incarnation: number } {
+  return { clusterId: config.cluster.id, incarnation: 1 };
+}

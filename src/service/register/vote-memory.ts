@@ -1,0 +1,68 @@
+/**
+ * Who votes on the register, as this host last learned it, kept through restarts. The configuration says it only once,
+ * for a cluster as it was formed: afterwards the set changes by command, and an edited file must not make a second one.
+ */
+import { readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isMissing, messageOf } from '../../base/problem.ts';
+import type { KnownSet } from '../../cluster/quorum/acceptor-set.ts';
+import { isVoteSet, type VoteSet } from '../../cluster/register/vote-set.ts';
+import { type HostConfig, placesIn } from '../../platform/config/config.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
+
+const schema = z.strictObject({
+  format: z.literal(1),
+  clusterId: z.string(),
+  set: z.custom<VoteSet>(isVoteSet, 'not a set of votes'),
+});
+
+export class VoteMemory {
+  readonly #options: { path: string; config: HostConfig; logger: Logger };
+  readonly known: VoteSet;
+
+  constructor(options: { path: string; config: HostConfig; logger: Logger }) {
+    this.#options = options;
+    const remembered = this.#load();
+    this.known = remembered ?? asFormed(options.config);
+    if (remembered === undefined) this.learn(this.known);
+  }
+
+  learn(set: KnownSet): void {
+    const { path, config, logger } = this.#options;
+    const whole = { ...asFormed(config), ...set };
+    try {
+      replaceFile(path, encodeVotes(config.cluster.id, whole));
+    } catch (error) {
+      // The acceptors say it again at the next start.
+      logger.warn({ path, reason: messageOf(error) }, 'the set of acceptors cannot be remembered');
+    }
+  }
+
+  #load(): VoteSet | undefined {
+    const { path, config, logger } = this.#options;
+    try {
+      const { clusterId, set } = decodeVotes(readFileSync(path));
+      return clusterId === config.cluster.id ? set : undefined;
+    } catch (error) {
+      if (!isMissing(error))
+        logger.warn({ path, reason: messageOf(error) }, 'the remembered set of acceptors cannot be read');
+      return undefined;
+    }
+  }
+}
+
+export function encodeVotes(clusterId: string, set: VoteSet): Buffer {
+  return encodeNote({ format: 1, clusterId, set });
+}
+
+/** Throws when it is not what was encoded. */
+export function decodeVotes(bytes: Buffer): z.infer<typeof schema> {
+  return schema.parse(decodeNote(bytes));
+}
+
+function asFormed(config: HostConfig): VoteSet {
+  const places = placesIn(config);
+  return { incarnation: 1, places, previous: places, awaited: {} };
+}

@@ -1,0 +1,151 @@
+/**
+ * Makes the folders of a restored cluster: as forming does, and then the fetched storage groups and the certificates
+ * for mail programs are put in. Outside the cluster's folder nothing is written but the register's first vote. A copy
+ * that lies elsewhere is left for the administrator to move: the old files may still be there.
+ */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { member, type StorageGroupRecord, traitsOf } from '../../cluster/register/register-document.ts';
+import type { CertificateAuthority } from '../../platform/certificates/certificates.ts';
+import { unusable } from '../../platform/certificates/client-certificate.ts';
+import { type Identity, identityFolders, readIdentity, writeIdentity } from '../../platform/certificates/identity.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import { replaceFile, syncPath } from '../../platform/disk/synced-files.ts';
+import { LACK_FILE } from '../../replication/maintenance/lack-note.ts';
+import type { ClusterDescription } from '../description/cluster-description.ts';
+import { type Founding, foundCluster } from '../formation/form-cluster.ts';
+import { etcdIn, isPrefixTaken } from '../formation/reach-etcd.ts';
+import { firstOwner } from './restored-register.ts';
+import { writerOf } from './restored-site.ts';
+
+const OWNER_ONLY = 0o700;
+const DRILL_NOTE = 'This cluster was restored for a drill. While this file is here, its hub sends no mail.\n';
+
+export interface FolderOrder {
+  readonly folder: string;
+  readonly founding: Founding;
+  readonly description: ClusterDescription;
+  /** By storage group: where its restored files are. */
+  readonly fetched: Readonly<Record<string, string>>;
+  readonly isDrill: boolean;
+}
+
+/** The caller holds the folder's lock. Resolves with what the administrator has to do for copies that lie elsewhere. */
+export async function makeRestoredFolders(order: FolderOrder): Promise<readonly string[]> {
+  const { folder, description, isDrill } = order;
+  const founding = withOwnVotes(folder, order.founding);
+  const steps: string[] = [];
+  await foundCluster(folder, founding, () => {
+    for (const { host, clients } of founding.configurations) {
+      const dataFolder = clusterFiles.host(folder, host);
+      const certificate = clients && givenCertificate(description, host);
+      if (certificate !== undefined) writeIdentity(join(dataFolder, identityFolders.clients), certificate);
+      if (isDrill) replaceFile(hostFiles.drill(dataFolder), DRILL_NOTE);
+    }
+    for (const [name, group] of Object.entries(founding.document.storageGroups))
+      steps.push(...placeCopies(folder, name, group, member(order.fetched, name)));
+  });
+  return steps;
+}
+
+/** The directory with a vote, if that is not in the cluster's folder. */
+function outerVotes(folder: string, [config]: readonly HostConfig[]): string | undefined {
+  const path = config?.witness !== undefined && 'share' in config.witness ? config.witness.share : config?.quorumDisk;
+  return path === undefined || isInside(folder, path) ? undefined : path;
+}
+
+/** Before anything is fetched. Problem('WitnessMissing') */
+export function mustReachVotes(folder: string, { configurations }: Founding): void {
+  const path = outerVotes(folder, configurations);
+  if (path === undefined || (existsSync(path) && statSync(path).isDirectory())) return;
+  const next = 'Mount or make it, by the path that the hosts use, or name another witness with --plan';
+  throw new Problem(
+    'WitnessMissing',
+    `Cannot restore the cluster: its vote in ${path} has no directory here. ${next}.`,
+  );
+}
+
+/**
+ * Before anything is fetched. The old cluster's register may have outlived it in etcd: the new one then goes below its
+ * prefix, where the same user may write. Problem('WitnessMissing')
+ */
+export async function withFreePrefix<F extends Founding>(founding: F): Promise<F> {
+  const before = etcdIn(founding.configurations[0] ?? {});
+  if (before === undefined) return founding;
+  const isTaken = await isPrefixTaken(before).catch((error: unknown) => {
+    if (!isProblem(error)) throw error;
+    const state = `its register is to be in etcd. ${error.message} Or name another witness with --plan`;
+    throw new Problem('WitnessMissing', `Cannot restore the cluster: ${state}.`, { cause: error });
+  });
+  if (!isTaken) return founding;
+  const etcd = { ...before, prefix: `${before.prefix}restored-${founding.marker.clusterId}/` };
+  return { ...founding, configurations: founding.configurations.map((config) => ({ ...config, witness: { etcd } })) };
+}
+
+/** The old cluster's vote may have outlived it, and its hosts may come back for it: the new one goes beside it. */
+function withOwnVotes(folder: string, founding: Founding): Founding {
+  const before = outerVotes(folder, founding.configurations);
+  if (before === undefined || !readdirSync(before).some((name) => name.startsWith('state-'))) return founding;
+  const path = join(before, `restored-${founding.marker.clusterId}`);
+  mkdirSync(path);
+  const configurations = founding.configurations.map((config) =>
+    config.quorumDisk === undefined ? { ...config, witness: { share: path } } : { ...config, quorumDisk: path },
+  );
+  return { ...founding, configurations };
+}
+
+/** One of an administrator or of ACME: this host's, or another's if it is new. The authority's own are made again. */
+export function givenCertificate(description: ClusterDescription, host: string): Identity | undefined {
+  const authority = new X509Certificate(writerOf(description).authority);
+  const isGiven = (identity: Identity | undefined): boolean =>
+    identity !== undefined &&
+    unusable(identity) === undefined &&
+    !new X509Certificate(identity.certificate).verify(authority.publicKey);
+  const own = member(description.hosts, host)?.clients;
+  return (own === undefined ? Object.values(description.hosts).map(({ clients }) => clients) : [own]).find(isGiven);
+}
+
+/** `--authority`. Problem('CertificateUnreadable' | 'AuthorityOther') */
+export function oldAuthority(path: string, description: ClusterDescription): CertificateAuthority {
+  const identity = readIdentity(existsSync(clusterFiles.authority(path)) ? clusterFiles.authority(path) : path);
+  if (identity.certificate.trim() === writerOf(description).authority.trim() && unusable(identity) === undefined)
+    return { certificate: identity.certificate, key: identity.key };
+  const state = "it is not this cluster's certificate authority with its key";
+  throw new Problem('AuthorityOther', `Cannot use ${path}: ${state}. Give its folder ca, or leave --authority out.`);
+}
+
+function placeCopies(folder: string, name: string, group: StorageGroupRecord, files: string | undefined): string[] {
+  const owner = firstOwner(group);
+  const others = group.sharedStorage ? [] : group.copies.filter((copy) => copy !== owner);
+  const steps = others.flatMap((copy) => {
+    const { folder: place } = traitsOf(group, copy);
+    if (place === undefined) return [];
+    if (!isInside(folder, place)) return [`make the empty folder ${place} on ${hostOf(copy)}`];
+    mkdirSync(place, { recursive: true, mode: OWNER_ONLY });
+    return [];
+  });
+  const usual = group.sharedStorage
+    ? join(clusterFiles.sharedStorage(folder), name)
+    : hostFiles.copy(clusterFiles.host(folder, hostOf(owner)), name);
+  const { folder: wanted = usual } = traitsOf(group, owner);
+  const here = isInside(folder, wanted) ? wanted : usual;
+  mkdirSync(here, { recursive: true, mode: OWNER_ONLY });
+  if (files !== undefined) moveIn(files, here);
+  const where = group.sharedStorage ? 'on the shared storage' : `on ${hostOf(owner)}`;
+  return here === wanted ? steps : [`move ${here} to ${wanted} ${where}`, ...steps];
+}
+
+/** The register has the loss on record, which is what the note of a restored copy waits for. */
+function moveIn(files: string, place: string): void {
+  renameSync(files, place);
+  rmSync(join(place, LACK_FILE));
+  for (const path of [place, dirname(place)]) syncPath(path);
+}
+
+function isInside(folder: string, path: string): boolean {
+  return path.startsWith(folder + sep);
+}

@@ -1,0 +1,80 @@
+/**
+ * Tells the register the key by which this host is to be known (cluster/register/host-keys.ts), unless one is told
+ * already. A host that has nothing but its vote changes no register, so the others tell the key that it shows them.
+ */
+import { X509Certificate } from 'node:crypto';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { keyOfHost, tellKey } from '../../cluster/register/host-keys.ts';
+import type { Register } from '../../cluster/register/register.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type Identity, keyOfCertificate } from '../../platform/certificates/identity.ts';
+import type { HostConfig, HostEntry } from '../../platform/config/config.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+
+const CHANGE_TIMEOUT_MS = 3_000;
+
+export interface HostKeysOptions {
+  readonly config: HostConfig;
+  readonly identity: Pick<Identity, 'certificate'>;
+  readonly register: Pick<Register, 'change'>;
+  readonly links: Pick<HostLinks, 'keyShownBy'>;
+  readonly logger: Logger;
+}
+
+export class HostKeys {
+  readonly #options: HostKeysOptions;
+  readonly #own: string;
+  #isDisowned = false;
+
+  constructor(options: HostKeysOptions) {
+    this.#options = options;
+    this.#own = keyOfCertificate(new X509Certificate(options.identity.certificate));
+  }
+
+  /** What the register says, every few seconds. */
+  async look(document: RegisterDocument): Promise<void> {
+    const { config } = this.#options;
+    this.#noteOwn(keyOfHost(document, config.host));
+    if (!config.hosts.some((host) => host.name === config.host && changesRegister(host))) return;
+    if (tellKey(document, config.host, this.#own) !== undefined) await this.#tell(config.host, this.#own);
+    for (const host of config.hosts.filter((each) => !changesRegister(each))) {
+      if (tellKey(document, host.name, this.#own) === undefined) continue;
+      const key = await this.#shownBy(host.name);
+      if (key !== undefined) await this.#tell(host.name, key);
+    }
+  }
+
+  async #tell(host: string, key: string): Promise<void> {
+    const { register, logger } = this.#options;
+    const outcome = await register.change((document) => document && tellKey(document, host, key), {
+      timeoutMs: CHANGE_TIMEOUT_MS,
+    });
+    if (outcome.kind === 'changed') logger.info({ of: host, key }, 'from now on this host is known by its key');
+  }
+
+  async #shownBy(host: string): Promise<string | undefined> {
+    try {
+      return await this.#options.links.keyShownBy(host);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return undefined; // the next look asks again
+    }
+  }
+
+  /** The others refuse it, and it would not know why. */
+  #noteOwn(known: string | undefined): void {
+    const isDisowned = known !== undefined && known !== this.#own;
+    const { config, logger } = this.#options;
+    if (isDisowned && !this.#isDisowned) {
+      const next = `Add-ClusterNode ${config.host} registers this one`;
+      logger.error({ known, own: this.#own, next }, 'the cluster knows this host by another key');
+    }
+    this.#isDisowned = isDisowned;
+  }
+}
+
+function changesRegister({ roles }: HostEntry): boolean {
+  return roles.some((role) => commandHosts.includes(role));
+}

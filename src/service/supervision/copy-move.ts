@@ -1,0 +1,193 @@
+/**
+ * The files of a copy go to another folder of this host. Until the register says that the copy lies there, the old ones
+ * stay as they are: a move that fails, or is killed, has changed nothing. On the same disk files are linked, which
+ * takes no time and no room; elsewhere packs, which only grow, are copied before the copy's process ends.
+ */
+import { constants, existsSync, type Stats } from 'node:fs';
+import { copyFile, link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { storageMethods } from '../../admin/host-methods.ts';
+import { type CopyMove, moveState } from '../../admin/storage/copy-move-state.ts';
+import { ByteProgress } from '../../base/byte-progress.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { errorCode, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { hostOf, isOn } from '../../cluster/copy-name.ts';
+import { type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { diskProblem } from '../../platform/disk/disk-problem.ts';
+import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
+import { removeFolder } from '../../platform/disk/folders.ts';
+import { syncPathOnPool } from '../../platform/disk/synced-files.ts';
+import { takeFolder } from '../../processes/common/sole-process.ts';
+import type { HostCopies } from './host-copies.ts';
+
+export type CopyMoveOrder = QuestionOf<typeof storageMethods.moveFiles>;
+
+export interface CopyMoveParts {
+  readonly dataFolder: string;
+  readonly copies: Pick<HostCopies, 'whenEnded'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Problem('NoQuorum') */
+  readonly readRegister: () => Promise<RegisterDocument>;
+}
+
+/** In the new folder, until the old one is deleted: a command that is given again need not know that one. */
+const MOVED_FROM = 'moved-from';
+
+/** Files are given the time of others in whole milliseconds, and have finer ones themselves. */
+const TIMES_ARE_WHOLE_MS = 1;
+
+/** Problem('DiskFull' | 'DiskFailed' | 'CopyNotEnded' | 'FolderInUse' | 'PathRefused') */
+export async function moveCopy(
+  parts: CopyMoveParts,
+  order: CopyMoveOrder,
+  onProgress: (line: string) => void,
+): Promise<object> {
+  const { dataFolder, copies, clock, logger } = parts;
+  const { storageGroup, copy, step } = order;
+  const usual = hostFiles.copy(dataFolder, storageGroup);
+  const [from, to] = [order.from ?? usual, order.to ?? usual];
+  if (step === 'begin') {
+    if (!(await isSameDisk(from, to))) await bring({ from, to, part: 'packs', clock, onProgress });
+    return {};
+  }
+  const document = await parts.readRegister();
+  if (step === 'tidy') {
+    const old = order.from === undefined ? await notedIn(to) : from;
+    if (old === undefined) return { wasLeft: false };
+    if (foldersIn(document, hostOf(copy), dataFolder).includes(old))
+      throw new Problem('FolderInUse', `Cannot delete ${old}: a copy of this host is stored there.`);
+    // Where the disk of the copy is missing, these may be its last files.
+    if (isOfCopy(old) && isOfCopy(to)) removeFolder(old);
+    await rm(join(to, MOVED_FROM), { force: true });
+    return { wasLeft: true };
+  }
+  // Whoever comes late must not bring an old folder, which may be empty by now, over the one in use.
+  const state = moveState(document, { storageGroup, copy, from: order.from ?? null, to: order.to });
+  if (state === 'at-end') return {};
+  if (state !== 'on-the-way') {
+    const message = `Cannot move the files of ${storageGroup} on ${copy}: the move was rolled back meanwhile. Try again.`;
+    throw temporaryProblem('PathRefused', message);
+  }
+  await copies.whenEnded({ storageGroup, copy }, document.version);
+  const lock = await takeFolder({ folder: from, dataFolder, clock, logger });
+  try {
+    await bring({ from, to, part: '', clock, onProgress });
+    await writeFile(join(to, MOVED_FROM), from, { mode: 0o600 });
+  } finally {
+    lock.release();
+  }
+  return {};
+}
+
+/** After a restart either disk may not be mounted: then nothing is made in its place. */
+export function canGoOn(dataFolder: string, { storageGroup, from, to }: CopyMove): boolean {
+  const usual = hostFiles.copy(dataFolder, storageGroup);
+  return isOfCopy(from ?? usual) && existsSync(to ?? usual);
+}
+
+async function notedIn(folder: string): Promise<string | undefined> {
+  const text = await readFile(join(folder, MOVED_FROM), 'utf8').catch(unlessGone);
+  return text === '' ? undefined : text;
+}
+
+/** Of all copies of this host, as the register has them. */
+function foldersIn({ storageGroups }: RegisterDocument, host: string, dataFolder: string): readonly string[] {
+  return Object.entries(storageGroups).flatMap(([name, group]) =>
+    group.copies
+      .filter((copy) => isOn(copy, host))
+      .map((copy) => traitsOf(group, copy).folder ?? hostFiles.copy(dataFolder, name)),
+  );
+}
+
+/** Nothing else is deleted, whatever the order says. */
+function isOfCopy(folder: string): boolean {
+  return ['log', 'packs'].some((name) => existsSync(join(folder, name)));
+}
+
+interface Bringing {
+  readonly from: string;
+  readonly to: string;
+  /** Below both; '' is everything. */
+  readonly part: string;
+  readonly clock: Clock;
+  readonly onProgress: (line: string) => void;
+}
+
+/** Afterwards `to` has what `from` has. What is there already, by size and time, is left. Problem('DiskFull' | …) */
+async function bring({ from, to, part, clock, onProgress }: Bringing): Promise<void> {
+  try {
+    await mkdir(join(to, part), { recursive: true, mode: 0o700 });
+    const wanted = (await readdir(join(from, part), { withFileTypes: true, recursive: true })).map((entry) => ({
+      isFolder: entry.isDirectory(),
+      path: join(entry.parentPath, entry.name).slice(from.length + 1),
+    }));
+    const names = new Set(wanted.map(({ path }) => path));
+    for (const entry of await readdir(join(to, part), { withFileTypes: true, recursive: true })) {
+      const path = join(entry.parentPath, entry.name).slice(to.length + 1);
+      if (!names.has(path) && !isOfLock(path)) await rm(join(to, path), { recursive: true, force: true });
+    }
+    const files: { path: string; sizeBytes: number }[] = [];
+    for (const { path, isFolder } of wanted) {
+      if (isFolder) await mkdir(join(to, path), { recursive: true, mode: 0o700 });
+      else if (!isOfLock(path)) {
+        const source = await unlessThere(join(from, path), join(to, path));
+        files.push({ path, sizeBytes: source?.size ?? 0 });
+      }
+    }
+    const totalBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    const progress = totalBytes === 0 ? undefined : new ByteProgress(clock, totalBytes, onProgress);
+    for (const { path, sizeBytes } of files) {
+      await bringFile(join(from, path), join(to, path));
+      progress?.add(sizeBytes);
+    }
+    const folders = wanted.filter(({ isFolder }) => isFolder).map(({ path }) => join(to, path));
+    for (const folder of [...folders, join(to, part), dirname(to)]) await syncPathOnPool(folder);
+  } catch (error) {
+    throw diskProblem(error, `bring the files of ${from} to ${to}`);
+  }
+}
+
+function isOfLock(path: string): boolean {
+  return path.startsWith(FOLDER_LOCK_NAME);
+}
+
+/** Of `from`. Undefined when it is gone by now, or `to` is like it. */
+async function unlessThere(from: string, to: string): Promise<Stats | undefined> {
+  const source = await stat(from).catch(unlessGone);
+  if (source === undefined) return undefined;
+  const target = await stat(to).catch(unlessGone);
+  if (target?.ino === source.ino && target.dev === source.dev) return undefined;
+  if (target?.size === source.size && Math.abs(target.mtimeMs - source.mtimeMs) < TIMES_ARE_WHOLE_MS) return undefined;
+  return source;
+}
+
+async function bringFile(from: string, to: string): Promise<void> {
+  const source = await unlessThere(from, to);
+  if (source === undefined) return;
+  await rm(to, { force: true });
+  try {
+    await link(from, to);
+    return;
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') return;
+    // Another disk, or one without links.
+  }
+  const partial = `${to}.part`;
+  await copyFile(from, partial, constants.COPYFILE_FICLONE);
+  await utimes(partial, source.atime, source.mtime);
+  await syncPathOnPool(partial, 'r+');
+  await rename(partial, to);
+}
+
+function unlessGone(error: unknown): undefined {
+  if (errorCode(error) !== 'ENOENT') throw error;
+  return undefined;
+}
+
+async function isSameDisk(from: string, to: string): Promise<boolean> {
+  return (await stat(from)).dev === (await stat(to)).dev;
+}

@@ -1,0 +1,192 @@
+/**
+ * The moves of this host's copies to other folders, one step at a time (copy-move.ts). The command that gives the steps
+ * may die, and so may this host. A move of which nothing has been heard for a while is ended here: finished if the
+ * register has it on the way and the files can be brought, taken back otherwise. The copy then runs again.
+ *
+ * The register does not know of a move before its packs are copied, nor when only the old files are left. A note in the
+ * data folder does. Without that note files stay behind, and nothing worse happens.
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { z } from 'zod';
+import type { AdminContext } from '../../admin/context.ts';
+import {
+  advanceMove,
+  type CopyMove,
+  MOVING_COMMENT,
+  moveState,
+  USUAL_FOLDER,
+} from '../../admin/storage/copy-move-state.ts';
+import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { Turnstile } from '../../base/turnstile.ts';
+import { isOn } from '../../cluster/copy-name.ts';
+import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
+import { type CopyMoveOrder, type CopyMoveParts, canGoOn, moveCopy } from './copy-move.ts';
+
+/** Between two steps a command changes the register twice. One that is slower does no harm: it finds the move ended. */
+export const ABANDONED_AFTER_MS = 10_000;
+
+export interface CopyMovesOptions extends CopyMoveParts, Pick<AdminContext, 'changeRegister'> {
+  readonly host: string;
+  readonly resume: (storageGroup: string, copy: string) => Promise<unknown>;
+}
+
+type OwnCopy = Pick<CopyMove, 'storageGroup' | 'copy'>;
+
+interface Watched extends OwnCopy {
+  readonly turnstile: Turnstile;
+  /** Steps that are under way or wait for their turn. */
+  steps: number;
+  /** Since when it has been unfinished without a step. */
+  idleSinceMs: number | undefined;
+  noted: CopyMove | undefined;
+}
+
+const folder = z.string().nullable();
+const noteSchema = z.strictObject({
+  format: z.literal(1),
+  moves: z.array(z.strictObject({ storageGroup: z.string(), copy: z.string(), from: folder, to: folder })),
+});
+
+export class CopyMoves {
+  readonly #options: CopyMovesOptions;
+  readonly #watched = new Map<string, Watched>();
+
+  constructor(options: CopyMovesOptions) {
+    this.#options = options;
+    const path = hostFiles.moving(options.dataFolder);
+    const note = noteSchema.safeParse(existsSync(path) ? decodeNote(readFileSync(path)) : undefined);
+    for (const move of note.data?.moves ?? []) this.#watch(move).noted = move;
+  }
+
+  /** A command's step. Problems as of moveCopy. */
+  run(order: CopyMoveOrder, onProgress: (line: string) => void): Promise<object> {
+    const { storageGroup, copy, from = null, to, step } = order;
+    const watched = this.#watch(order);
+    return this.#inTurn(watched, async () => {
+      if (step === 'begin') this.#note(watched, { storageGroup, copy, from, to });
+      const answer = await moveCopy(this.#options, order, onProgress);
+      if (step === 'tidy') this.#note(watched, undefined);
+      return answer;
+    });
+  }
+
+  /** At every look at the register. Resolves when what it has begun is over; never rejects. */
+  async look(document: RegisterDocument): Promise<void> {
+    const nowMs = this.#options.clock.monotonicMs();
+    const unfinished = unfinishedIn(document, this.#options.host).map((own) => this.#watch(own));
+    const abandoned = [...this.#watched.values()].filter((watched) => {
+      const isIdle = watched.steps === 0 && (watched.noted !== undefined || unfinished.includes(watched));
+      watched.idleSinceMs = isIdle ? (watched.idleSinceMs ?? nowMs) : undefined;
+      return nowMs - (watched.idleSinceMs ?? nowMs) >= ABANDONED_AFTER_MS;
+    });
+    await Promise.all(abandoned.map((watched) => this.#inTurn(watched, () => this.#tryToEnd(watched))));
+  }
+
+  async #tryToEnd(watched: Watched): Promise<void> {
+    const { storageGroup, copy } = watched;
+    try {
+      await this.#end(watched);
+    } catch (error) {
+      const facts = { storageGroup, copy, reason: messageOf(error) };
+      this.#options.logger.error(facts, 'an interrupted move of files is not ended yet');
+    }
+  }
+
+  /** The copy runs again before anything is deleted: that may take long, or fail. */
+  async #end(watched: Watched): Promise<void> {
+    const { readRegister, resume, logger } = this.#options;
+    const { storageGroup, copy } = watched;
+    const onTheWay = moveIn(await readRegister(), watched);
+    if (onTheWay !== undefined) {
+      this.#note(watched, onTheWay);
+      await this.#finishOrTakeBack(onTheWay);
+    }
+    const document = await readRegister();
+    if (isSuspendedForMove(document, watched)) await resume(storageGroup, copy);
+    const { noted } = watched;
+    const state = noted && moveState(document, noted);
+    logger.warn({ storageGroup, copy, isFinished: state === 'at-end' }, 'an interrupted move of files is ended');
+    if (noted === undefined || state === 'on-the-way') return;
+    try {
+      // The new folder says which one it has come from, and only when it has everything.
+      if (state === 'at-end') await this.#step({ storageGroup, copy, to: noted.to, step: 'tidy' });
+      if (state === 'at-start') await this.#step({ ...noted, from: noted.to, to: noted.from, step: 'tidy' });
+    } catch (error) {
+      if (isProblem(error) && error.temporary) throw error;
+      logger.warn({ ...noted, reason: messageOf(error) }, 'files of a move stay behind');
+    }
+    this.#note(watched, undefined);
+  }
+
+  async #finishOrTakeBack(move: CopyMove): Promise<void> {
+    const { changeRegister, dataFolder, logger } = this.#options;
+    let isThere = canGoOn(dataFolder, move);
+    try {
+      if (isThere) await this.#step({ ...move, step: 'finish' });
+    } catch (error) {
+      logger.warn({ ...move, reason: messageOf(error) }, 'an interrupted move of files cannot be finished');
+      isThere = false;
+    }
+    await changeRegister((document) => advanceMove(document, move, isThere ? 'at-end' : 'at-start'));
+  }
+
+  #step(order: CopyMoveOrder): Promise<object> {
+    return moveCopy(this.#options, order, () => undefined);
+  }
+
+  async #inTurn<T>(watched: Watched, work: () => Promise<T>): Promise<T> {
+    watched.steps += 1;
+    try {
+      return await watched.turnstile.pass(0, work);
+    } finally {
+      watched.steps -= 1;
+      watched.idleSinceMs = undefined;
+    }
+  }
+
+  #watch({ storageGroup, copy }: OwnCopy): Watched {
+    const key = `${copy}\n${storageGroup}`;
+    const turnstile = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+    const fresh = { storageGroup, copy, turnstile, steps: 0, idleSinceMs: undefined, noted: undefined };
+    const watched = this.#watched.get(key) ?? fresh;
+    this.#watched.set(key, watched);
+    return watched;
+  }
+
+  #note(watched: Watched, move: CopyMove | undefined): void {
+    const { dataFolder, logger } = this.#options;
+    watched.noted = move;
+    const moves = [...this.#watched.values()].flatMap(({ noted }) => noted ?? []);
+    const path = hostFiles.moving(dataFolder);
+    try {
+      if (moves.length === 0) rmSync(path, { force: true });
+      else replaceFile(path, encodeNote({ format: 1, moves }));
+    } catch (error) {
+      // A full disk is a good reason to move.
+      logger.warn({ reason: messageOf(error) }, 'a move of files cannot be noted');
+    }
+  }
+}
+
+/** Copies of `host` that a move keeps from running. */
+function unfinishedIn(document: RegisterDocument, host: string): readonly OwnCopy[] {
+  return Object.entries(document.storageGroups)
+    .flatMap(([storageGroup, { copies }]) => copies.map((copy) => ({ storageGroup, copy })))
+    .filter(
+      (own) => isOn(own.copy, host) && (moveIn(document, own) !== undefined || isSuspendedForMove(document, own)),
+    );
+}
+
+function moveIn({ storageGroups }: RegisterDocument, { storageGroup, copy }: OwnCopy): CopyMove | undefined {
+  const group = member(storageGroups, storageGroup);
+  const { folder: from = null, movingTo } = group === undefined ? {} : traitsOf(group, copy);
+  if (movingTo === undefined) return undefined;
+  return { storageGroup, copy, from, to: movingTo === USUAL_FOLDER ? null : movingTo };
+}
+
+function isSuspendedForMove({ storageGroups }: RegisterDocument, { storageGroup, copy }: OwnCopy): boolean {
+  return member(member(storageGroups, storageGroup)?.suspended ?? {}, copy) === MOVING_COMMENT;
+}

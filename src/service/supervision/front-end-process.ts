@@ -1,0 +1,155 @@
+/**
+ * The process of a front end, hub or access, as its service asks it: how it is doing, whether its disk answers, and
+ * whether it can read in a storage group. The last is what `Online` means. It is asked all the time, so that the
+ * service knows for how long people have not been served here, whatever the process remembers and however often it was
+ * started.
+ */
+import type { FrontEndProbe, FrontEndReport } from '../../admin/context.ts';
+import type { LoginAccount } from '../../admin/recipients/login-methods.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { describeStall, PROBE_TIMEOUT_MS, type Stall, type Watchdog } from '../../base/watchdog.ts';
+import { callsOver } from '../../base/wire/calls.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
+import { IpcChannel } from '../../platform/network/ipc-channel.ts';
+import { roleMemory } from '../../platform/process/role-memory.ts';
+import type { ReadQuestion, RoleNotices, RoleQuestions, RoleReport } from '../../processes/common/lifeline.ts';
+import { RoleProcess } from './role-process.ts';
+
+/** Beyond the limit of a read: for the process to say why it has not ended. */
+const ANSWER_MS = 250;
+
+type FrontEndCalls = ReturnType<typeof callsOver<RoleQuestions & RoleNotices>>;
+
+export interface FrontEndProcessOptions {
+  readonly role: FrontEndReport['role'];
+  readonly dataFolder: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class FrontEndProcess {
+  readonly role: FrontEndReport['role'];
+  readonly process: RoleProcess;
+  readonly #options: FrontEndProcessOptions;
+  #running: { readonly calls: FrontEndCalls; readonly watchdog: Watchdog } | undefined;
+  /** Why the process before ended, until this one answers. */
+  #failure: string | undefined;
+  /** By storage group, on the monotonic clock: when it was last read here, or first wanted. */
+  readonly #readMs = new Map<string, number>();
+
+  constructor(options: FrontEndProcessOptions) {
+    const { role, dataFolder, clock, logger } = options;
+    this.role = role;
+    this.#options = options;
+    this.process = new RoleProcess({
+      name: role,
+      memory: roleMemory[role],
+      args: () => [role, '--data', dataFolder],
+      clock,
+      logger,
+      onStarted: (child, watchdog) => {
+        const rpc = new Rpc(new IpcChannel(child, role), { clock });
+        this.#running = { calls: callsOver(() => rpc), watchdog };
+      },
+      onEnded: async () => {
+        this.#running = undefined;
+        this.#failure = this.process.lastWords;
+      },
+    });
+  }
+
+  get stall(): Stall | undefined {
+    return this.#running?.watchdog.stall;
+  }
+
+  /** What is wrong with its process or its disk, as seen from outside. */
+  get fault(): string | undefined {
+    const { stall } = this;
+    return stall === undefined ? this.#failure : describeStall(stall, this.#options.dataFolder);
+  }
+
+  /** Within `limitMs`. It is asked several times a second, so it has nothing to gather. */
+  async answers(limitMs: number): Promise<boolean> {
+    return (await this.#ask((calls) => calls.question('isThere', limitMs)())) === true;
+  }
+
+  /** What it says of itself; undefined when it does not within `limitMs`. */
+  report(limitMs: number): Promise<RoleReport | undefined> {
+    return this.#ask((calls) => calls.question('report', limitMs)());
+  }
+
+  /** One that is not running learns it when it starts. */
+  tell<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleQuestions & RoleNotices)[Name]>): void {
+    this.#running?.calls.notice(name)(...args);
+  }
+
+  /** One that does not answer reads them within a second of going on. */
+  rereadSettings(limitMs: number): Promise<void> {
+    return this.#ask((calls) => calls.question('rereadSettings', limitMs)());
+  }
+
+  lastLogins(addresses: readonly string[], limitMs: number) {
+    return this.#ask((calls) => calls.question('lastLogins', limitMs)(addresses));
+  }
+
+  recentLogins(account: LoginAccount, limitMs: number) {
+    return this.#ask((calls) => calls.question('recentLogins', limitMs)(account));
+  }
+
+  openSessions(guid: string, limitMs: number) {
+    return this.#ask((calls) => calls.question('openSessions', limitMs)(guid));
+  }
+
+  testAlert(limitMs: number) {
+    return this.#ask((calls) => calls.question('testAlert', limitMs)());
+  }
+
+  /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
+  async read(question: ReadQuestion, needsDisk: boolean): Promise<FrontEndProbe> {
+    const { storageGroup, limitMs } = question;
+    const [answer, diskFault] = await Promise.all([
+      this.#ask(async (calls) => (await calls.question('read', limitMs + ANSWER_MS)(question)) ?? null),
+      needsDisk ? this.#diskFault(limitMs) : null,
+    ]);
+    const fault = answer === undefined ? (this.fault ?? 'its process does not answer') : (answer ?? diskFault);
+    if (fault === null) this.#readMs.delete(storageGroup);
+    return { ...this.lastRead(storageGroup), fault };
+  }
+
+  async #diskFault(limitMs: number): Promise<string | null> {
+    const probed = this.#running?.watchdog.probe().then(() => true);
+    const hasEnded = await Promise.race([probed, sleep(this.#options.clock, limitMs)]);
+    return this.fault ?? (hasEnded === true ? null : `the disk of its queue has not synced within ${limitMs} ms`);
+  }
+
+  /** Without a new read. */
+  lastRead(storageGroup: string): FrontEndProbe {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (!this.#readMs.has(storageGroup)) this.#readMs.set(storageGroup, nowMs);
+    const unreadMs = Math.round(nowMs - (this.#readMs.get(storageGroup) ?? nowMs));
+    return { role: this.role, storageGroup, fault: null, unreadMs };
+  }
+
+  /** Nobody waits for the others: their time counts from when they are wanted again. */
+  keepOnly(storageGroups: readonly string[]): void {
+    for (const known of this.#readMs.keys()) if (!storageGroups.includes(known)) this.#readMs.delete(known);
+  }
+
+  /** Undefined: no answer. */
+  async #ask<T>(ask: (calls: FrontEndCalls) => Promise<T>): Promise<T | undefined> {
+    if (this.#running === undefined) return undefined;
+    const { calls, watchdog } = this.#running;
+    try {
+      const answer = await ask(calls);
+      // Not before it is open: the time that it takes to begin is no fault of its disk.
+      watchdog.probeWith(calls.question('probe', PROBE_TIMEOUT_MS));
+      this.#failure = undefined;
+      return answer;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * What each host says of itself beside its copies: whether people can come in, its certificates, its disk. Looked at
+ * when somebody asks, and then kept for a moment, so that a dashboard costs no more than one look a second.
+ */
+
+import { freemem } from 'node:os';
+import { join } from 'node:path';
+import type { CertificateReport, FrontEndReport, HostCondition, InternetReport } from '../../admin/context.ts';
+import { hostMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isProblem } from '../../base/problem.ts';
+import { defaultTiming } from '../../cluster/timing.ts';
+import { reportCertificate } from '../../platform/certificates/certificate-report.ts';
+import { objectionTo, unusable } from '../../platform/certificates/client-certificate.ts';
+import { identityFolders } from '../../platform/certificates/identity.ts';
+import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
+import { freeBytesIn } from '../../platform/disk/folders.ts';
+import { type MailPort, probePort } from '../../platform/network/probe-port.ts';
+import { logWaitedMs } from '../../platform/process/pino-logger.ts';
+import { TurnWatch } from '../../platform/process/turn-watch.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
+import { hostCertificateFault } from '../security/host-identity.ts';
+import type { FrontEndProcess } from './front-end-process.ts';
+
+/** A look is good for this long. */
+const FRESH_MS = 1_000;
+const FRONT_END_TIMEOUT_MS = 1_000;
+
+export interface HostConditionsOptions {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly links: Pick<HostLinks, 'ask'>;
+  readonly roles: readonly FrontEndProcess[];
+  /** Why an address that moves is not here although it should be, or not here alone. */
+  readonly addressFault: () => string | undefined;
+  /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
+  readonly configFaults: () => readonly string[];
+  readonly etcdFault: () => Promise<string | undefined>;
+  readonly etcdSpace: () => HostCondition['etcdSpace'];
+  readonly internet: () => InternetReport;
+  readonly description: () => HostCondition['description'];
+  readonly overload: () => HostCondition['overload'];
+  readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
+  readonly clock: Clock;
+}
+
+export class HostConditions {
+  readonly #options: HostConditionsOptions;
+  readonly #turns = new TurnWatch();
+  #latest: { readonly condition: Promise<HostCondition>; readonly untilMs: number } | undefined;
+
+  constructor(options: HostConditionsOptions) {
+    this.#options = options;
+  }
+
+  own(): Promise<HostCondition> {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#latest === undefined || nowMs > this.#latest.untilMs)
+      this.#latest = { condition: this.#look(), untilMs: nowMs + FRESH_MS };
+    return this.#latest.condition;
+  }
+
+  /** Something has changed that the next one who asks is to see. */
+  forget(): void {
+    this.#latest = undefined;
+  }
+
+  async all(): Promise<readonly HostCondition[]> {
+    const { config, links } = this.#options;
+    const conditions = config.hosts.map(async ({ name }): Promise<readonly HostCondition[]> => {
+      if (name === config.host) return [await this.own()];
+      try {
+        return [await links.ask(name, hostMethods.condition, undefined)];
+      } catch (error) {
+        // One of an earlier version does not know the question.
+        if (!isProblem(error)) throw error;
+        return [];
+      }
+    });
+    return (await Promise.all(conditions)).flat();
+  }
+
+  async #look(): Promise<HostCondition> {
+    const { config, dataFolder, roles, clock } = this.#options;
+    const [freeBytes, etcdFault, ...frontEnds] = await Promise.all([
+      freeBytesIn(dataFolder).catch(() => null),
+      this.#options.etcdFault(),
+      ...roles.map((role) => lookAtFrontEnd(role, config.clients)),
+    ]);
+    const wallMs = clock.wallMs();
+    const certificates = certificatesOf(config, dataFolder, wallMs);
+    const fault = this.#options.addressFault();
+    const own = {
+      host: config.host,
+      wallMs,
+      freeBytes,
+      freeMemoryBytes: freemem(),
+      certificates,
+      doors: frontEnds,
+      configFaults: this.#options.configFaults(),
+      ...(etcdFault !== undefined && { etcdFault }),
+      etcdSpace: this.#options.etcdSpace(),
+      internet: this.#options.internet(),
+      description: this.#options.description(),
+      ...this.#options.balancing(),
+      overload: this.#options.overload(),
+      turns: this.#turns.report(),
+      isLogHung: logWaitedMs() > defaultTiming.hangMs,
+    };
+    return fault === undefined ? own : { ...own, addressFault: fault };
+  }
+}
+
+async function lookAtFrontEnd(process: FrontEndProcess, clients: ClientPorts | undefined): Promise<FrontEndReport> {
+  const { role } = process;
+  const frontEnds = clients === undefined ? [] : mailPorts(role, clients);
+  const [report, ...faults] = await Promise.all([
+    process.report(FRONT_END_TIMEOUT_MS),
+    ...frontEnds.map((frontEnd) => probePort(frontEnd, FRONT_END_TIMEOUT_MS)),
+  ]);
+  const { lost = null, ...rest } = report ?? {};
+  const own = process.fault && `the role ${role}: ${process.fault}`;
+  return { role, faults: [own, ...faults].filter((fault) => fault !== undefined), lost, ...rest };
+}
+
+/** LMTP is for programs of the same host, and stands and falls with SMTP. */
+function mailPorts(role: FrontEndReport['role'], { address, ...ports }: ClientPorts): readonly MailPort[] {
+  const frontEnd = (name: string, protocol: MailPort['protocol'], port: number, isTls = false): MailPort => {
+    return { name: isTls ? `${name} inside TLS` : name, protocol, address, port, isTls };
+  };
+  if (role === 'access') return [frontEnd('IMAP', 'imap', ports.imap), frontEnd('IMAP', 'imap', ports.imaps, true)];
+  return [
+    frontEnd('SMTP', 'smtp', ports.smtp),
+    frontEnd('Submission', 'smtp', ports.submission),
+    ...(ports.submissions === undefined ? [] : [frontEnd('Submission', 'smtp', ports.submissions, true)]),
+  ];
+}
+
+function certificatesOf(config: HostConfig, dataFolder: string, nowMs: number): readonly CertificateReport[] {
+  const own = reportCertificate(join(dataFolder, identityFolders.host), 'hosts', (identity) => {
+    const fault = hostCertificateFault(identity, config.host, nowMs);
+    return fault && `it ${fault}. Put back the one that was made for ${config.host}, or set the clock`;
+  });
+  if (config.clients === undefined) return [own];
+  const clients = join(dataFolder, identityFolders.clients);
+  return [own, reportCertificate(clients, 'clients', (identity) => unusable(identity) ?? objectionTo(identity, nowMs))];
+}

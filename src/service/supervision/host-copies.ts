@@ -1,0 +1,428 @@
+/**
+ * The copies of this host: one process each ("one database, one process": a sick one takes nobody with it), attached to
+ * the cluster service while it lives. What kills it twice within the period moves its storage group to another host
+ * (case 18); this process is started again in any case, as a passive copy.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { present } from '../../base/assert.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { lookUntil } from '../../base/look-until.ts';
+import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
+import type { CopyView } from '../../cluster/copy-control.ts';
+import { STOPPED } from '../../cluster/copy-control.ts';
+import { hangLimitMs } from '../../cluster/decisions/hang.ts';
+import { AttachedCopy } from '../../cluster/ownership/attached-copy.ts';
+import { type OpenFiles, SharedCopy } from '../../cluster/ownership/shared-copy.ts';
+import type { SurvivingCopy } from '../../cluster/quorum/forced-register.ts';
+import { formatLevelOf, formatRange, reads } from '../../cluster/register/format-level.ts';
+import {
+  knownCopies,
+  member,
+  type RegisterDocument,
+  type StorageGroupRecord,
+  traitsOf,
+} from '../../cluster/register/register-document.ts';
+import { copyEndpoint } from '../../copy-api/copy-protocol.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
+import { copiesIn, serverNameOf } from '../../platform/network/endpoints.ts';
+import { IpcChannel } from '../../platform/network/ipc-channel.ts';
+import type { Arrival } from '../../platform/network/socket-pipe.ts';
+import { takeFolder } from '../../processes/common/sole-process.ts';
+import { runStorageStep } from '../../processes/copy/attach-storage.ts';
+import type { CopyArguments } from '../../processes/copy/copy-arguments.ts';
+import { type CopyNews, NO_NEWS, RemoteCopy, type RemoteCopyOptions } from '../../processes/copy/copy-ipc.ts';
+import type { CopySettings } from '../../replication/copy-options.ts';
+import { RoleProcess } from './role-process.ts';
+import { openSharedCopy } from './shared-copy-process.ts';
+
+const REGISTER_RETRY_MS = 200;
+/** From the start of a copy's process until it has opened its files. */
+const OPEN_WAIT = { limitMs: 60_000, pauseMs: 200 };
+/** From the register's word until the copy serves. */
+const ACTIVE_LIMIT_MS = 15_000;
+const ACTIVE_POLL_MS = 25;
+/** From a change of the register until this host has looked at it. */
+const SEEN_LIMIT_MS = 3_000;
+/** The copies' processes learn settings that were changed in the register this often. */
+const SETTINGS_INTERVAL_MS = 1_000;
+
+export interface HostCopiesOptions {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly cluster: ClusterService;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** A host may have further copies of a storage group (cluster/copy-name.ts). */
+export interface OwnCopy {
+  readonly storageGroup: string;
+  readonly copy: string;
+}
+
+interface Entry extends OwnCopy {
+  /** On shared storage; its process runs only while this host owns the files. */
+  readonly shared?: SharedCopy;
+  readonly stop: () => Promise<void>;
+  /** By which callers ask for it at the cluster port. */
+  readonly serverName: string;
+  /** The one that runs now, or ran last. */
+  process: RoleProcess | undefined;
+  remote: RemoteCopy | undefined;
+  isEnding: boolean;
+}
+
+export class HostCopies {
+  readonly #options: HostCopiesOptions;
+  readonly #entries = new Map<string, Entry>();
+  /** Why the last process of a copy ended, until one has opened the files again. */
+  readonly #failures = new Map<string, string>();
+  #isStopping = false;
+
+  constructor(options: HostCopiesOptions) {
+    this.#options = options;
+  }
+
+  /** Those that its configuration lists; whether the register gives them to this host is another question. */
+  get all(): readonly OwnCopy[] {
+    const { config } = this.#options;
+    const hosts = [hostEntry(config, config.host)];
+    return config.clusteredMailboxServer.storageGroups.flatMap((storageGroup) =>
+      copiesIn({ hosts }, storageGroup).map((copy) => ({ storageGroup, copy })),
+    );
+  }
+
+  /** Whether a copy of it has been started here and has not ended yet. */
+  runs(storageGroup: string): boolean {
+    return [...this.#entries.values()].some((entry) => entry.storageGroup === storageGroup);
+  }
+
+  /** Starts every copy as soon as the register can be read: its process must know who else has one. */
+  start(): void {
+    this.#look(0);
+  }
+
+  /**
+   * Which copies the register gives to this host, and their settings. Over and over, whether they changed or not: a
+   * process that has just started may have heard older ones. What is seen may never have been decided; a copy that is
+   * started or stopped for that is stopped or started again. Nothing is begun while the cluster writes what no copy of
+   * this version could read: then the cluster service ends this host.
+   */
+  #look(attempt: number): void {
+    if (this.#isStopping) return;
+    const { cluster, clock, logger } = this.#options;
+    const document = cluster.status().document;
+    const all = this.all.map(keyOf);
+    for (const entry of this.#entries.values()) if (!all.includes(keyOf(entry))) this.#endCopy(entry);
+    if (document !== undefined) for (const own of this.all) this.#lookAt(document, own);
+    else if (attempt === 10) logger.warn({}, 'no majority of the register answers: the copies wait for it');
+    const pauseMs = document === undefined ? REGISTER_RETRY_MS : SETTINGS_INTERVAL_MS;
+    clock.after(pauseMs, () => this.#look(attempt + 1));
+  }
+
+  #lookAt(document: RegisterDocument, own: OwnCopy): void {
+    if (!reads(formatRange, formatLevelOf(document))) return;
+    const group = member(document.storageGroups, own.storageGroup);
+    const entry = this.#entries.get(keyOf(own));
+    const isHere = group?.copies.includes(own.copy) === true && traitsOf(group, own.copy).movingTo === undefined;
+    if (!isHere) return entry && this.#endCopy(entry);
+    if (hasOpened(entry?.remote)) this.#failures.delete(keyOf(own));
+    if (entry === undefined) this.#startCopy(own, group);
+    else entry.remote?.configure(settingsOf(group, own.copy));
+  }
+
+  /**
+   * A host that starts without a majority runs no copy, and a forced quorum must know where each log ends. Opening a
+   * copy decides nothing: it stays passive. One that does not open within the bound is left out.
+   */
+  async openWithoutQuorum(document: RegisterDocument): Promise<readonly SurvivingCopy[]> {
+    const unopened = this.all.filter((own) => !this.#entries.has(keyOf(own)));
+    for (const own of unopened) this.#lookAt(document, own);
+    const local = [...this.#entries.values()].filter(({ shared }) => shared === undefined);
+    const isSettled = (entry: Entry): boolean => hasOpened(entry.remote) || this.failureOf(entry) !== undefined;
+    await lookUntil(this.#options.clock, OPEN_WAIT, () => local.every(isSettled));
+    return local.flatMap(({ storageGroup, copy, remote }) =>
+      remote ? [{ storageGroup, copy, view: remote.view() }] : [],
+    );
+  }
+
+  /** The copy was removed, or is moved. Its files stay, for people to delete. */
+  #endCopy(entry: Entry): void {
+    if (entry.isEnding) return;
+    const { cluster, logger } = this.#options;
+    const { storageGroup, copy } = entry;
+    entry.isEnding = true;
+    this.#failures.delete(keyOf(entry));
+    logger.warn({ storageGroup, copy }, 'this copy was removed, or its files are moved: its process is ended');
+    cluster.detach(storageGroup, copy);
+    void entry.stop().then(() => {
+      this.#entries.delete(keyOf(entry));
+    });
+  }
+
+  #startCopy(own: OwnCopy, group: StorageGroupRecord): void {
+    if (group.sharedStorage) return void this.#attachShared(own, group);
+    const { cluster, clock, logger } = this.#options;
+    const process: RoleProcess = new RoleProcess({
+      name: `copy of ${own.storageGroup}`,
+      args: () => this.#argumentsOf(own, group),
+      clock,
+      logger,
+      hangMs: () => hangLimitMs(cluster.timing),
+      onStarted: (child, watchdog) => this.#attach(entry, child, { watchdog, folder: this.#folderOf(own, group) }),
+      onEnded: (hasHung) => this.#died(entry, hasHung, process.lastWords),
+    });
+    const entry: Entry = { ...newEntry(own), process, stop: () => process.stop() };
+    this.#entries.set(keyOf(own), entry);
+    process.start();
+  }
+
+  async #died(entry: Entry, hasHung: boolean, lastWords: string | undefined): Promise<void> {
+    const { storageGroup, copy } = entry;
+    entry.remote = undefined;
+    if (lastWords !== undefined) this.#failures.set(keyOf(entry), lastWords);
+    const decision = await this.#options.cluster.copyDied(storageGroup, copy, hasHung);
+    this.#options.logger.warn({ storageGroup, decision, copy }, 'the process of a copy ended');
+  }
+
+  /** Whoever had the files open under an earlier service of this host holds the folder's lock until it has ended. */
+  async #attachShared(own: OwnCopy, group: StorageGroupRecord): Promise<void> {
+    const { cluster, clock, logger, dataFolder } = this.#options;
+    const { storageGroup, copy } = own;
+    const attach = (): void => cluster.attach(storageGroup, shared, copy);
+    const options = { ...own, clock, logger, open: () => this.#openShared(entry, group), onClosed: attach };
+    const attached =
+      group.attachment && new AttachedCopy({ ...options, run: (step) => this.#runStep(own, group, step) });
+    const shared = attached ?? new SharedCopy(options);
+    const entry: Entry = { ...newEntry(own), shared, stop: () => shared.end() };
+    this.#entries.set(keyOf(own), entry);
+    try {
+      (await takeFolder({ folder: hostFiles.copy(dataFolder, storageGroup), dataFolder, clock, logger })).release();
+      await attached?.start();
+      if (!entry.isEnding && !this.#isStopping) attach();
+    } catch (error) {
+      logger.error({ storageGroup, reason: messageOf(error) }, 'an earlier process may have the files open');
+      this.#entries.delete(keyOf(own)); // it is tried again
+    }
+  }
+
+  /** With the command as it is by now: a wrong one may have been mended. */
+  async #runStep({ storageGroup, copy }: OwnCopy, group: StorageGroupRecord, step: 'attach' | 'detach'): Promise<void> {
+    const { cluster, dataFolder, config } = this.#options;
+    const latest = member(cluster.status().document?.storageGroups ?? {}, storageGroup);
+    const command = present(latest?.attachment ?? group.attachment, 'Only attached storage has steps')[step];
+    const folder = present(traitsOf(group, copy).folder, 'Shared storage has a folder');
+    const ownFolder = hostFiles.copy(dataFolder, storageGroup);
+    await runStorageStep({ step, command, host: config.host, storageGroup, folder, ownFolder });
+  }
+
+  #openShared(entry: Entry, group: StorageGroupRecord): Promise<OpenFiles> {
+    const { cluster, clock, logger } = this.#options;
+    return openSharedCopy({
+      storageGroup: entry.storageGroup,
+      folder: this.#folderOf(entry, group),
+      args: () => this.#argumentsOf(entry, group),
+      hangMs: () => hangLimitMs(cluster.timing),
+      requests: cluster,
+      clock,
+      logger,
+      onStarted: (remote, process) => {
+        entry.remote = remote;
+        entry.process = process;
+      },
+      onEnded: () => {
+        entry.remote = undefined;
+      },
+      onDied: async (hasHung, lastWords) => {
+        // Given up while it is mounted, it would cost this machine its power.
+        if (group.attachment !== undefined) await entry.stop();
+        await this.#died(entry, hasHung, lastWords);
+        this.#entries.delete(keyOf(entry)); // a new one begins closed
+      },
+    });
+  }
+
+  #argumentsOf({ storageGroup, copy }: OwnCopy, group: StorageGroupRecord): string[] {
+    const { config, dataFolder, cluster, clock } = this.#options;
+    const latest = member(cluster.status().document?.storageGroups ?? {}, storageGroup) ?? group;
+    const args: CopyArguments = {
+      config,
+      dataFolder,
+      storageGroup,
+      copy,
+      folder: this.#folderOf({ storageGroup, copy }, latest),
+      known: latest.sharedStorage ? { copies: [copy], reserve: [], standby: [] } : knownCopies(latest),
+      shared: latest.sharedStorage ? { hasLog: latest.hint.lsn > 0 } : null,
+      incarnation: Math.floor(clock.wallMs()),
+      ...settingsOf(latest, copy),
+      suspended: member(latest.suspended, copy) ?? null,
+    };
+    return ['copy', JSON.stringify(args)];
+  }
+
+  #folderOf({ storageGroup, copy }: OwnCopy, group: StorageGroupRecord): string {
+    return traitsOf(group, copy).folder ?? hostFiles.copy(this.#options.dataFolder, storageGroup);
+  }
+
+  #attach(entry: Entry, child: ChildProcess, watched: Pick<RemoteCopyOptions, 'watchdog' | 'folder'>): void {
+    const { cluster, clock } = this.#options;
+    const { storageGroup, copy } = entry;
+    const channel = new IpcChannel(child, storageGroup);
+    entry.remote = new RemoteCopy({ channel, clock, storageGroup, requests: cluster, ...watched });
+    cluster.attach(storageGroup, entry.remote, copy);
+  }
+
+  /** A connection to the cluster port goes to the copy that it names. Nobody waits for one that is starting. */
+  handOver(serverName: string, arrival: Arrival): void {
+    const { process, remote } = this.#entries.values().find((entry) => entry.serverName === serverName) ?? {};
+    if (process === undefined || remote?.isListening !== true) arrival.socket.destroy();
+    else process.handOver(arrival);
+  }
+
+  /** Each process keeps connections of its own, and has no heartbeats. */
+  networkLost(peer: string, network: string): void {
+    for (const { remote } of this.#entries.values()) remote?.networkLost(peer, network);
+  }
+
+  /** One that does not answer reads them within a second of going on. */
+  async rereadSettings(): Promise<void> {
+    await Promise.allSettled([...this.#entries.values()].flatMap(({ remote }) => remote?.rereadSettings() ?? []));
+  }
+
+  /** Each process locates the others by itself. */
+  hostsChanged(): void {
+    const { hosts, networks } = this.#options.config;
+    for (const { remote } of this.#entries.values()) remote?.hostsChanged({ hosts, networks });
+  }
+
+  /**
+   * The log returns to the network that it is meant for. What the service itself says is little, and stays where it is.
+   */
+  networkBack(peer: string, network: string): void {
+    for (const { remote } of this.#entries.values()) remote?.networkBack(peer, network);
+  }
+
+  /** `copy`: without it this host's first one; so in what follows. */
+  view(storageGroup: string, copy = this.#first): CopyView | undefined {
+    const entry = this.#entries.get(keyOf({ storageGroup, copy }));
+    return entry?.remote?.view() ?? entry?.shared?.view();
+  }
+
+  /** What the copy's process last told; undefined while there is none. */
+  facts(own: OwnCopy): CopyNews | undefined {
+    const { remote, shared } = this.#entries.get(keyOf(own)) ?? {};
+    if (remote === undefined && shared !== undefined) return { ...NO_NEWS, view: shared.view() };
+    // One that ends at each start is failed all the time, and not starting now and then.
+    const failure = this.failureOf(own);
+    if (failure !== undefined) return { ...NO_NEWS, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
+    return remote?.news();
+  }
+
+  /** Why its last process ended, while none has opened the files since. */
+  failureOf(own: OwnCopy): string | undefined {
+    return hasOpened(this.#entries.get(keyOf(own))?.remote) ? undefined : this.#failures.get(keyOf(own));
+  }
+
+  /** Why the copy that is active here has not synced its disk within `limitMs`. Undefined: it has, or none is. */
+  async probe(storageGroup: string, limitMs: number): Promise<string | undefined> {
+    const { clock } = this.#options;
+    const entries = [...this.#entries.values()].filter((entry) => entry.storageGroup === storageGroup);
+    const remote = entries.find((entry) => entry.remote?.view().state === 'active')?.remote;
+    if (remote === undefined) return undefined;
+    const hasEnded = await Promise.race([remote.probe().then(() => true), sleep(clock, limitMs)]);
+    return remote.view().stall?.reason ?? (hasEnded === true ? undefined : `it has not synced within ${limitMs} ms`);
+  }
+
+  /** Problem('CopyNotRunning') */
+  remote(storageGroup: string, copy = this.#first): RemoteCopy {
+    const entry = this.#entries.get(keyOf({ storageGroup, copy }));
+    if (entry?.remote !== undefined && !entry.isEnding) return entry.remote;
+    throw temporaryProblem(
+      'CopyNotRunning',
+      `Cannot reach the copy of ${storageGroup} on ${copy}: its process is not running. Try again.`,
+    );
+  }
+
+  /**
+   * As soon as its process has opened its files: that of the copy which the register's document of
+   * `version` gives to this host. Before, it may have been removed, and a process that is still to end
+   * serves nobody. Problem('CopyNotRunning')
+   */
+  async whenOpen(storageGroup: string, version: number, copy = this.#first): Promise<RemoteCopy> {
+    const { clock, cluster } = this.#options;
+    const isOpen = (): boolean =>
+      (cluster.status().document?.version ?? 0) >= version &&
+      this.#entries.get(keyOf({ storageGroup, copy }))?.isEnding === false &&
+      (this.view(storageGroup, copy)?.state ?? 'starting') !== 'starting';
+    await lookUntil(clock, OPEN_WAIT, isOpen);
+    return this.remote(storageGroup, copy);
+  }
+
+  /** While its files are moved, as the register's document of `version` says. Problem('CopyNotEnded') */
+  async whenEnded(own: OwnCopy, version: number): Promise<void> {
+    const { clock, cluster } = this.#options;
+    const hasEnded = (): boolean =>
+      (cluster.status().document?.version ?? 0) >= version && !this.#entries.has(keyOf(own));
+    if (await lookUntil(clock, OPEN_WAIT, hasEnded)) return;
+    const message = `Cannot touch the files of ${own.copy}: its process has not ended. Try again.`;
+    throw temporaryProblem('CopyNotEnded', message);
+  }
+
+  /** Within a bound: then whoever goes on finds the register as it was before, and says so. */
+  async whenSeen(version: number): Promise<void> {
+    const { clock, cluster } = this.#options;
+    const isSeen = (): boolean => (cluster.status().document?.version ?? 0) >= version;
+    await lookUntil(clock, { limitMs: SEEN_LIMIT_MS, pauseMs: ACTIVE_POLL_MS }, isSeen);
+  }
+
+  /** Problem('MoveUnfinished') */
+  async whenActive(storageGroup: string, copy: string): Promise<void> {
+    const wait = { limitMs: ACTIVE_LIMIT_MS, pauseMs: ACTIVE_POLL_MS };
+    if (await lookUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
+    throw new Problem(
+      'MoveUnfinished',
+      `Cannot confirm that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
+    );
+  }
+
+  /** As if it had crashed: a drill (Test-Failover). */
+  kill(storageGroup: string): void {
+    this.#options.logger.warn({ storageGroup }, 'the process of a copy is killed, for a test');
+    this.#entries.get(keyOf({ storageGroup, copy: this.#first }))?.process?.kill();
+  }
+
+  get #first(): string {
+    return this.#options.config.host;
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    const results = await Promise.allSettled([...this.#entries.values()].map((entry) => entry.stop()));
+    for (const result of results) {
+      if (result.status === 'rejected')
+        this.#options.logger.error({ reason: messageOf(result.reason) }, 'a copy did not stop');
+    }
+  }
+}
+
+function newEntry(own: OwnCopy): Omit<Entry, 'stop'> {
+  const serverName = serverNameOf(copyEndpoint(own.copy, own.storageGroup));
+  return { ...own, serverName, process: undefined, remote: undefined, isEnding: false };
+}
+
+function hasOpened(remote: RemoteCopy | undefined): boolean {
+  return remote !== undefined && !['starting', 'stopped'].includes(remote.view().state);
+}
+
+function keyOf({ storageGroup, copy }: OwnCopy): string {
+  return `${copy}\n${storageGroup}`;
+}
+
+function settingsOf(group: StorageGroupRecord, copy: string): CopySettings {
+  const { circularLogging, automaticSeeding: seedsItself = true } = group;
+  const { standby } = traitsOf(group, copy);
+  return { circularLogging, seedsItself, ...(standby === undefined ? {} : { standby }) };
+}

@@ -1,0 +1,162 @@
+/**
+ * A role process of a host, as its cluster service keeps it: started, watched, ended when it hangs, started again when
+ * it has ended. It ends with the service: the pipe between them is its lifeline.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import { Watchdog } from '../../base/watchdog.ts';
+import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
+import { defaultTiming } from '../../cluster/timing.ts';
+import { type Arrival, SocketSender } from '../../platform/network/socket-pipe.ts';
+import { neverWaitForReader } from '../../platform/process/pino-logger.ts';
+import { lastWordsIn } from '../../platform/process/pulse.ts';
+import {
+  mallocEnvironmentFor,
+  nodeOptionsFor,
+  type RoleMemory,
+  roleMemory,
+} from '../../platform/process/role-memory.ts';
+import { effortOf } from '../../platform/process/thread-effort.ts';
+
+const STOP_LIMIT_MS = 5_000;
+/** One that was killed and is still there waits for a disk or a share, and nobody can end it. */
+const KILLED_LIMIT_MS = 1_000;
+/**
+ * One that was ended while it computed may only have had long work, and may meet the same again. So the next one gets
+ * twice the time, up to this factor, until one has run for `defaultTiming.restartPeriodMs`.
+ */
+const MAX_LIMITS_TO_END = 64;
+
+export interface RoleProcessOptions {
+  readonly name: string;
+  /** Arguments of main.ts; asked before every start. */
+  readonly args: () => readonly string[];
+  /** Where the usual will not do. */
+  readonly memory?: RoleMemory;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Without a sign of life for so long, it hangs. Absent: as at the usual takeover time. */
+  readonly hangMs?: () => number;
+  readonly onStarted: (child: ChildProcess, watchdog: Watchdog) => void;
+  /** Resolves when a new one may be started. */
+  readonly onEnded: (hasHung: boolean) => Promise<void>;
+}
+
+export class RoleProcess {
+  readonly #options: RoleProcessOptions;
+  #child: ChildProcess | undefined;
+  #sockets: SocketSender | undefined;
+  #isStopping = false;
+  readonly #pause = new RestartPause();
+  #limitsToEnd = 1;
+  /** Why the newest process ends, if it has said so. */
+  lastWords: string | undefined;
+
+  constructor(options: RoleProcessOptions) {
+    this.#options = options;
+  }
+
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  start(): void {
+    const { name, clock, logger, memory = roleMemory.usual } = this.#options;
+    const startedMs = clock.monotonicMs();
+    const main = new URL('../../main.ts', import.meta.url);
+    const child = fork(main, this.#options.args(), {
+      serialization: 'advanced',
+      execArgv: nodeOptionsFor(memory),
+      env: { ...process.env, ...mallocEnvironmentFor(memory) },
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
+    this.#child = child;
+    this.#sockets = new SocketSender(child);
+    this.lastWords = undefined;
+    neverWaitForReader();
+    child.on('error', (error) =>
+      logger.error({ role: name, reason: error.message }, 'a role process cannot be started'),
+    );
+    let hasHung = false;
+    const watchdog = this.#watch(child, () => {
+      hasHung = true;
+    });
+    // Not `exit`: its last words may still be in the pipe then.
+    child.once('close', (code, signal) => {
+      const ranMs = clock.monotonicMs() - startedMs;
+      this.#child = undefined;
+      watchdog.stop();
+      if (ranMs > defaultTiming.restartPeriodMs) this.#limitsToEnd = Math.min(this.#limitsToEnd, hasHung ? 2 : 1);
+      if (this.#isStopping) return;
+      logger.error({ role: name, code, signal }, 'a role process has ended');
+      void this.#restartLater(this.#pause.afterRun(ranMs), hasHung);
+    });
+    this.#options.onStarted(child, watchdog);
+  }
+
+  #watch(child: ChildProcess, onHung: () => void): Watchdog {
+    const { name, clock, logger, hangMs = () => defaultTiming.hangMs } = this.#options;
+    const watchdog = new Watchdog({
+      clock,
+      limitMs: hangMs,
+      limitsToEnd: this.#limitsToEnd,
+      effort: () => (child.pid === undefined ? undefined : effortOf(child.pid)),
+      onDead: (wasComputing) => {
+        logger.error({ role: name, processId: child.pid, wasComputing }, 'a role process hangs: it is ended');
+        if (wasComputing) this.#limitsToEnd = Math.min(2 * this.#limitsToEnd, MAX_LIMITS_TO_END);
+        onHung();
+        child.kill('SIGKILL');
+      },
+    });
+    child.on('message', (message) => {
+      watchdog.heard();
+      this.lastWords = lastWordsIn(message) ?? this.lastWords;
+    });
+    return watchdog;
+  }
+
+  async #restartLater(pauseMs: number, hasHung: boolean): Promise<void> {
+    try {
+      await this.#options.onEnded(hasHung);
+    } catch (error) {
+      this.#options.logger.error(
+        { role: this.#options.name, reason: messageOf(error) },
+        'the end of a role process was not noted',
+      );
+    }
+    this.#options.clock.after(pauseMs, () => {
+      if (!this.#isStopping) this.start();
+    });
+  }
+
+  /** A connection for it, which is closed while there is no process. */
+  handOver(arrival: Arrival): void {
+    if (this.#sockets === undefined) arrival.socket.destroy();
+    else this.#sockets.send(arrival);
+  }
+
+  kill(): void {
+    this.#child?.kill('SIGKILL');
+  }
+
+  /** Ends it cleanly, by force after a bound. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    const child = this.#child;
+    if (child === undefined) return;
+    await new Promise<void>((resolve) => {
+      const { clock } = this.#options;
+      const cancels = [
+        clock.after(STOP_LIMIT_MS, () => child.kill('SIGKILL')),
+        clock.after(STOP_LIMIT_MS + KILLED_LIMIT_MS, resolve),
+      ];
+      child.once('close', () => {
+        for (const cancel of cancels) cancel();
+        resolve();
+      });
+      child.kill('SIGTERM');
+    });
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * The rows of schema 10's tables come from the annotations, in the record that makes these tables. It needs no turns:
+ * people are few beside messages, and commands and the outbox have their bounds (limits.ts). Every row is checked as it
+ * is read, so that no damage gets a new checksum.
+ */
+import type { Database } from '../database/database.ts';
+import { type MigratedTable, SCHEMA_VERSION_WITH_OWN_TABLES, strayRows } from '../database/migrations.ts';
+import { wholeRow } from '../database/row-sum.ts';
+import { TABLES } from '../database/schema.ts';
+import { wordsOf } from '../recipients/people-notes.ts';
+import { PeopleTables } from '../recipients/people-tables.ts';
+import { AnnotatedCommands } from './annotated-commands.ts';
+import { OUTGOING_STATES } from './annotated-outgoing.ts';
+import { AnnotatedPeople, RECIPIENTS, type RecipientsHere } from './annotated-people.ts';
+
+/** Problem('DatabaseDamaged') */
+export function leaveAnnotations(database: Database): void {
+  const left = [
+    ...movePeople(database),
+    ...new AnnotatedCommands(database).asColumns().map(({ rows, select }) => move(database, 'command', rows, select)),
+    move(database, 'outgoing_state', OUTGOING_STATES, 'folder, owner, value'),
+  ];
+  // Repair may have left annotations of a mailbox that was lost.
+  const strays = strayRows(SCHEMA_VERSION_WITH_OWN_TABLES).map(({ rows }) => rows);
+  for (const rows of [...left, ...strays]) database.prepare(`DELETE FROM ${rows}`).run();
+}
+
+/** Both of these return the rows that they have copied, as SQL behind FROM. */
+function movePeople(database: Database): readonly string[] {
+  const [from, to] = [new AnnotatedPeople(database), new PeopleTables(database)];
+  for (const removal of from.removals()) to.setRemoved(removal);
+  for (const id of from.groupIds()) to.addGroup(id);
+  for (const { mailboxId, name, value } of [...from.people.all(), ...from.senders.all()]) {
+    const [word, key] = wordsOf(name);
+    if (name === RECIPIENTS) {
+      const { keepsCopy, takerIds } = JSON.parse(value.toString()) as RecipientsHere;
+      to.setRecipients({ mailboxId, keepsCopy, recipientIds: takerIds });
+    } else if (word === 'address' && mailboxId !== 0)
+      to.addAddress(mailboxId, { key, address: value.toString() }, from.ownerOf(key) === mailboxId);
+    else if (!['address', 'removed', 'group'].includes(word)) to.note({ mailboxId, values: [{ name, value }] });
+  }
+  return [from.people.rows, from.senders.rows];
+}
+
+/**
+ * `rows`, `select`: SQL, behind FROM and behind SELECT. SQLite walks them in a fraction of the time that it would take
+ * here, and the copy must not look hung meanwhile.
+ */
+function move(database: Database, table: MigratedTable, rows: string, select: string): string {
+  const whole = `SELECT ${wholeRow('annotation')} FROM ${rows}`;
+  const damaged = database.prepare(`${whole} AND checksum <> row_sum(${TABLES.annotation.columns.join(', ')}) LIMIT 1`);
+  database.rows.get('annotation', damaged);
+  database.prepare(`INSERT INTO ${table} SELECT ${select} FROM ${rows}`).run();
+  return rows;
+}

@@ -1,0 +1,173 @@
+/**
+ * What is asked of deleted items, limits, rights and annotations, as kept, checked
+ * statements: as queries.ts for the rest.
+ */
+import { MAX_UID } from '../../mail/limits.ts';
+import { UNLIMITED } from '../../settings/setting.ts';
+import type { Database, Prepared } from '../database/database.ts';
+import { type Dates, type Period, parsePeriods } from '../database/passed-time.ts';
+import { type CheckedRows, type Row, wholeRow } from '../database/row-sum.ts';
+import { PERIODS_ROW } from '../database/schema.ts';
+import { DELETED_ITEM_RETENTION_MS } from '../limits.ts';
+import type {
+  Annotation,
+  AnnotationPlace,
+  DeletedItem,
+  FolderRights,
+  MailboxLimits,
+  MailboxQuota,
+} from '../mailbox-keeping.ts';
+import { GrantedRights } from '../sharing/granted-rights.ts';
+
+const DELETED_ITEM = wholeRow('retained');
+
+export interface StoredItem extends DeletedItem {
+  readonly flags: number;
+  readonly keywords: readonly string[];
+}
+
+const DATED = `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ?1 AND removed_ms`;
+
+const SQL = {
+  usage: `SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`,
+  limits: `SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`,
+  deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
+  deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
+  rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
+  shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
+        WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
+  rightsHeld: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE grantee = ? ORDER BY folder`,
+  sharing: `SELECT DISTINCT f.mailbox, r.grantee FROM folder_right r CROSS JOIN folder f ON f.id = r.folder
+        WHERE r.grantee <> 0`,
+  mailbox: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id = ?`,
+  itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
+  itemCounts:
+    'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
+  annotationOwners: 'SELECT DISTINCT owner FROM annotation WHERE mailbox = ? AND folder = ? ORDER BY owner',
+  annotations: `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
+  nextWithItems: 'SELECT min(mailbox) FROM retained WHERE mailbox > ?',
+  expired: `${DATED} < ?2 UNION ALL ${DATED} > ?3 LIMIT +?4`,
+  periods: `SELECT ${wholeRow('meta')} FROM meta WHERE name = '${PERIODS_ROW}'`,
+};
+
+export class KeepingQueries {
+  readonly granted: GrantedRights;
+  readonly #rows: CheckedRows;
+  readonly #sql: Prepared<typeof SQL>;
+
+  constructor(database: Database) {
+    this.granted = new GrantedRights(database);
+    this.#rows = database.rows;
+    this.#sql = database.prepareAll(SQL);
+  }
+
+  quota(mailboxId: number): MailboxQuota | undefined {
+    const row = this.#rows.get('mailbox_usage', this.#sql.usage, mailboxId);
+    if (row === undefined) return undefined;
+    const own = this.limits(mailboxId);
+    const general = this.limits(0);
+    return {
+      retentionMs: own.retentionMs ?? general.retentionMs ?? DELETED_ITEM_RETENTION_MS,
+      warningBytes: own.warningBytes ?? general.warningBytes ?? UNLIMITED,
+      storageBytes: own.storageBytes ?? general.storageBytes ?? UNLIMITED,
+      messages: own.messages ?? general.messages ?? UNLIMITED,
+      usedBytes: Number(row[1]),
+      usedMessages: Number(row[2]),
+    };
+  }
+
+  /** As set; nothing set is null everywhere. */
+  limits(mailboxId: number): MailboxLimits {
+    const row = (this.#rows.get('mailbox_limit', this.#sql.limits, mailboxId) ?? []) as readonly (number | null)[];
+    const [, retentionMs = null, warningBytes = null, storageBytes = null, messages = null] = row;
+    return { retentionMs, warningBytes, storageBytes, messages };
+  }
+
+  deletedItems(mailboxId: number, limit: number): DeletedItem[] {
+    return this.#rows.all('retained', this.#sql.deletedItems, mailboxId, limit).map(deletedItemOf);
+  }
+
+  deletedItem(mailboxId: number, folderId: number, uid: number): DeletedItem | undefined {
+    const row = this.#rows.get('retained', this.#sql.deletedItem, folderId, uid, mailboxId);
+    return row === undefined ? undefined : deletedItemOf(row);
+  }
+
+  /** Only those in the table `folder_right`. folder-rights.ts has all. */
+  rights(folderId: number): FolderRights[] {
+    const rows = this.#rows.all('folder_right', this.#sql.rights, folderId);
+    return rows.map(([, granteeId, rights]) => ({ granteeId: Number(granteeId), rights: String(rights) }));
+  }
+
+  rightsHeldBy(granteeId: number): { folderId: number; rights: string }[] {
+    const rows = this.#rows.all('folder_right', this.#sql.rightsHeld, granteeId);
+    return rows.map(([folderId, , rights]) => ({ folderId: Number(folderId), rights: String(rights) }));
+  }
+
+  /** As GrantedRights.pairs, for the table `folder_right`. */
+  sharingPairs(): readonly (readonly [number, number])[] {
+    return this.#sql.sharing.all() as unknown as readonly (readonly [number, number])[];
+  }
+
+  /** Also of a removed mailbox. */
+  guidOf(mailboxId: number): string | undefined {
+    return this.#rows.get('mailbox', this.#sql.mailbox, mailboxId)?.[1] as string | undefined;
+  }
+
+  /** Deleted items that were in this folder, by UID. */
+  itemsOf(folderId: number, first = 1, last = MAX_UID): StoredItem[] {
+    return this.#rows.all('retained', this.#sql.itemsOf, folderId, first, last).map((row) => {
+      const keywords = row[6] === null ? [] : String(row[6]).split(' ');
+      return { ...deletedItemOf(row), flags: Number(row[5]), keywords };
+    });
+  }
+
+  /** By folder, also of those that are gone. */
+  itemCounts(mailboxId: number): ReadonlyMap<number, { readonly folderName: string; readonly count: number }> {
+    const rows = this.#sql.itemCounts.all(mailboxId) as unknown as readonly (readonly [number, string, number])[];
+    return new Map(rows.map(([folderId, folderName, count]) => [folderId, { folderName, count }]));
+  }
+
+  /** Ids of folders of others that it, or anyone, may list. */
+  foldersSharedWith(mailboxId: number): number[] {
+    return (this.#sql.shared.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
+  }
+
+  annotationOwners(mailboxId: number, folderId: number): number[] {
+    const rows = this.#sql.annotationOwners.all(mailboxId, folderId) as unknown as readonly (readonly [number])[];
+    return rows.map(([owner]) => owner);
+  }
+
+  annotations({ mailboxId, folderId, owner }: AnnotationPlace): Annotation[] {
+    const rows = this.#rows.all('annotation', this.#sql.annotations, mailboxId, folderId, owner);
+    return rows.map((row) => ({ name: String(row[3]), value: Buffer.from(row[4] as Uint8Array) }));
+  }
+
+  /** The id of the next mailbox behind this one that has deleted items. */
+  nextWithDeletedItems(afterId: number): number | undefined {
+    return (this.#sql.nextWithItems.get(afterId) as unknown as readonly [number | null])[0] ?? undefined;
+  }
+
+  /** Those whose date is none of `recent`. */
+  expiredItems(mailboxId: number, recent: Dates | null, limit: number): DeletedItem[] {
+    const { fromMs, toMs } = recent ?? { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };
+    return this.#rows.all('retained', this.#sql.expired, mailboxId, fromMs, toMs, limit).map(deletedItemOf);
+  }
+
+  /** Of the time that was counted; none when it never was. */
+  periods(): readonly Period[] {
+    const row = this.#rows.get('meta', this.#sql.periods);
+    return row === undefined ? [] : parsePeriods(String(row[1]));
+  }
+}
+
+function deletedItemOf(row: Row): DeletedItem {
+  return {
+    folderId: Number(row[0]),
+    uid: Number(row[1]),
+    folderName: String(row[3]),
+    bodyId: Number(row[4]),
+    internalDateMs: Number(row[7]),
+    sizeBytes: Number(row[8]),
+    removedMs: Number(row[9]),
+  };
+}

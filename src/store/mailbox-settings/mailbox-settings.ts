@@ -1,0 +1,113 @@
+/** What is set for the mailboxes of a mounted storage group. */
+import type { ChangePort } from '../database/change-port.ts';
+import type { Folder } from '../mail-store.ts';
+import type {
+  Annotation,
+  AnnotationChange,
+  AnnotationPlace,
+  FolderRights,
+  MailboxLimits,
+  MailboxQuota,
+  MailboxSettings,
+} from '../mailbox-keeping.ts';
+import { quotaOf } from '../messages/room.ts';
+import {
+  activeRights,
+  inactiveRights,
+  planRights,
+  removalOf,
+  rightsHeldBy,
+  rightsOf,
+} from '../sharing/folder-rights.ts';
+import { planAnnotations, planLimits } from './plan-keeping.ts';
+import { planMailboxSettings } from './setting-rows.ts';
+
+export class StoredSettings implements MailboxSettings {
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  of(mailboxId: number): ReturnType<MailboxSettings['of']> {
+    return this.#port.present().queries.settings.of(mailboxId);
+  }
+
+  set(mailboxId: number, change: object): Promise<void> {
+    return this.#port.change((state) => {
+      quotaOf(state, mailboxId); // Problem('MailboxNotFound')
+      const facts = planMailboxSettings(state, mailboxId, { ...this.of(mailboxId), ...change });
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+
+  limits(mailboxId: number): MailboxLimits {
+    return this.#port.present().keeping.limits(mailboxId);
+  }
+
+  setLimits(mailboxId: number, change: Partial<MailboxLimits>): Promise<void> {
+    return this.#port.change((state) => void this.#port.record([planLimits(state, mailboxId, change)]));
+  }
+
+  quota(mailboxId: number): MailboxQuota {
+    return quotaOf(this.#port.present(), mailboxId);
+  }
+
+  usedBytes(mailboxId: number): number {
+    return this.#port.present().keeping.quota(mailboxId)?.usedBytes ?? 0;
+  }
+
+  rights(folderId: number): readonly FolderRights[] {
+    return activeRights(this.#port.present(), folderId);
+  }
+
+  inactiveRights(folderId: number): ReturnType<MailboxSettings['inactiveRights']> {
+    return inactiveRights(this.#port.present(), folderId);
+  }
+
+  removeRights(folderId: number, guid: string): Promise<void> {
+    return this.#port.change(({ keeping }) => {
+      if (keeping.granted.rightsOf(folderId, guid) !== '') this.#port.record([removalOf({ folderId, guid })]);
+    });
+  }
+
+  rightsHeldBy(guid: string): ReturnType<MailboxSettings['rightsHeldBy']> {
+    return rightsHeldBy(this.#port.present(), guid);
+  }
+
+  rightsOf(folderId: number, mailboxId: number, isAnyone = true): string {
+    return rightsOf(this.#port.present(), folderId, mailboxId, isAnyone);
+  }
+
+  setRights(folderId: number, rights: FolderRights): Promise<void> {
+    return this.#port.change((state) => {
+      const facts = planRights(state, folderId, rights);
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+
+  sharedFolders(mailboxId: number): readonly Folder[] {
+    const { keeping, queries } = this.#port.present();
+    const guid = queries.mailboxById(mailboxId)?.guid ?? '';
+    const granted = keeping.granted
+      .heldBy(guid)
+      .flatMap(({ folderId, rights }) => (rights.includes('l') ? folderId : []));
+    const ids = new Set([...keeping.foldersSharedWith(mailboxId), ...granted]);
+    const folders = [...ids].flatMap((id) => queries.folderById(id) ?? []);
+    const isThere = (id: number): boolean => queries.mailboxById(id) !== undefined;
+    const whole = queries.access.openTo(guid).filter(isThere);
+    const single = folders.filter(({ mailboxId: id }) => !whole.includes(id) && isThere(id));
+    return [...single, ...whole.flatMap((id) => queries.folders(id))];
+  }
+
+  annotations(place: AnnotationPlace): readonly Annotation[] {
+    return this.#port.present().keeping.annotations(place);
+  }
+
+  setAnnotations(changes: readonly AnnotationChange[]): Promise<void> {
+    return this.#port.change((state) => {
+      const facts = changes.map((change) => planAnnotations(state, change));
+      this.#port.record(facts.filter(({ values }) => values.length > 0));
+    });
+  }
+}

@@ -1,0 +1,345 @@
+/**
+ * The store that a mailbox comes to. It grows there as a mailbox that was removed: nobody sees it, and if its move is
+ * given up it is forgotten like any removed one. Folders keep their UIDVALIDITY, and messages their UIDs, so that mail
+ * programs go on with what they have. One step makes it a mailbox in use.
+ *
+ * Every step makes things be as they are told, whatever was there before: it may be done again at any time.
+ */
+import { present as mustBe } from '../../base/assert.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { UidSet } from '../../mail/uid-set.ts';
+import { planIdentity } from '../data/account-data.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { runsOf } from '../database/uid-ranges.ts';
+import type { Fact } from '../facts.ts';
+import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
+import type { Folder, Mailbox, MessageRow } from '../mail-store.ts';
+import { planEndOfMailbox, planPurge } from '../mailbox-settings/plan-keeping.ts';
+import { mailboxesServed } from '../messages/delivery-memory.ts';
+import type { MergedMessage } from '../messages/message-facts.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { keywordColumn } from '../queries.ts';
+import type { AddressClaims } from '../recipients/address-claims.ts';
+import { REMOVED_KEY } from '../recipients/mailbox-rows.ts';
+import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../recipients/people-notes.ts';
+import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
+import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
+
+/** Where something belongs that is told. */
+export type MovedPlace = Pick<MovedFolder, 'id' | 'name' | 'uidValidity'> & {
+  /** Of the mailbox. */
+  readonly guid: string;
+};
+
+export class ArrivingMailboxes {
+  readonly #port: ChangePort;
+  readonly #claims: Pick<AddressClaims, 'isClaimed'>;
+
+  constructor(port: ChangePort, claims: Pick<AddressClaims, 'isClaimed'>) {
+    this.#port = port;
+    this.#claims = claims;
+  }
+
+  /** Those that are not whole yet. `from`: the storage group that each leaves. */
+  all(): readonly (Pick<Mailbox, 'guid' | 'address' | 'displayName'> & { readonly from: string })[] {
+    const { queries } = this.#port.present();
+    if (!queries.people.expectsAny()) return [];
+    return queries.removedMailboxes().flatMap(({ id, guid, address, displayName }) => {
+      const { isArriving, storageGroup: from } = queries.people.moveOf(id);
+      return isArriving && from !== undefined ? { guid, address, displayName, from } : [];
+    });
+  }
+
+  /**
+   * Its folders are there, without those that were deleted meanwhile. Returns by the ids that it gave them from which
+   * UID on each lacks messages. Problem('AddressTaken' | 'MailboxExists' |
+   * 'FormatLevelTooLow' | 'EpochTooLow')
+   */
+  async prepare(
+    mailbox: MovedMailbox,
+    from: string,
+  ): Promise<readonly { readonly id: number; readonly uidNext: number }[]> {
+    checkFree(this.#port.present(), mailbox);
+    checkAhead(this.#port.present(), mailbox);
+    while (!(await this.#port.change((state) => this.#isReady(state, mailbox, from)))) await this.#port.giveWay();
+    const { queries } = this.#port.present();
+    const folders = new Map(queries.ownFolders(this.#idOf(mailbox.guid)).map((folder) => [folder.uidValidity, folder]));
+    return mailbox.folders.map(({ id, uidValidity }) => {
+      return { id, uidNext: folders.get(uidValidity ?? 0)?.uidNext ?? 1 };
+    });
+  }
+
+  /** Problem('MoveNotPrepared') */
+  takeMessages(place: MovedPlace, messages: readonly MovedMessage[]): Promise<void> {
+    return this.#port.bringIn(contentsOf(messages), (state) => {
+      const folder = this.#folderAt(state, place);
+      const known = messages.filter(({ uid }) => uid < folder.uidNext);
+      const fresh = messages.filter(({ uid }) => uid >= folder.uidNext);
+      const facts = [...flagsThatDiffer(state, folder, known), ...saveDatesOf(folder, fresh)];
+      // Like the save dates, these stand before their messages.
+      const imports = messages.flatMap(({ imported }) => imported ?? []);
+      if (imports.length > 0) facts.push({ type: 'MessagesImported', folderId: folder.id, messages: imports });
+      if (fresh.length > 0) facts.push({ type: 'MessagesMerged', folderId: folder.id, messages: added(state, fresh) });
+      return { facts, result: undefined };
+    });
+  }
+
+  /** What is gone there goes here. Returns the deleted items that are missing. Problem('MoveNotPrepared') */
+  async takeOutline(place: MovedPlace, outline: FolderOutline): Promise<readonly number[]> {
+    if (place.uidValidity !== null)
+      while (await this.#port.change((state) => this.#removeSome(state, place, outline))) await this.#port.giveWay();
+    return this.#port.change((state) => {
+      const folderId = this.#placeOfItems(state, place);
+      const there = new Map(outline.items.map((item) => [item.uid, item.removedMs]));
+      const here = folderId === undefined ? [] : state.keeping.itemsOf(folderId);
+      const gone = here.filter(({ uid }) => !there.has(uid));
+      if (gone.length > 0) this.#port.record([planPurge(gone)]);
+      if (place.uidValidity !== null) this.#goOn(this.#folderAt(state, place), outline);
+      for (const { uid } of here) there.delete(uid);
+      return [...there.keys()];
+    });
+  }
+
+  /** Problem('MoveNotPrepared') */
+  takeItems(place: MovedPlace, messages: readonly MovedMessage[]): Promise<void> {
+    return this.#port.bringIn(contentsOf(messages), (state) => {
+      const mailboxId = this.#idOf(place.guid);
+      const known = this.#placeOfItems(state, place);
+      const folderId = known ?? state.tally.nextFolderId;
+      const here = new Set(known === undefined ? [] : state.keeping.itemsOf(known).map(({ uid }) => uid));
+      const missing = messages.filter(({ uid }) => !here.has(uid));
+      if (missing.length === 0) return { facts: [], result: undefined };
+      const items = added(state, missing).map((message, index) => {
+        return { ...message, removedMs: missing[index]?.removedMs ?? 0 };
+      });
+      const facts: Fact[] = [{ type: 'ItemsArrived', mailboxId, folderId, folderName: place.name, items }];
+      if (known === undefined) facts.push(peopleNote(mailboxId, { [fromName(place.id)]: String(folderId) }));
+      return { facts, result: undefined };
+    });
+  }
+
+  /** Problem('MoveNotPrepared') */
+  takeDeliveries(guid: string, { deliveries: told }: MovedDeliveries): Promise<void> {
+    return this.#port.change(({ queries }) => {
+      const mailboxId = this.#idOf(guid);
+      const all = told.map(({ id, acceptedMs }) => ({ deliveryId: Buffer.from(id, 'hex'), acceptedMs }));
+      const deliveries = all.filter(
+        ({ deliveryId, acceptedMs }) => !mailboxesServed(queries.delivery(deliveryId), acceptedMs).has(mailboxId),
+      );
+      if (deliveries.length > 0) this.#port.record([{ type: 'DeliveriesKnown', mailboxId, deliveries }]);
+    });
+  }
+
+  /**
+   * From now on nobody hears that its addresses are unknown here, and nobody can take them.
+   * Problem('AddressTaken' | 'MoveNotPrepared' | 'Busy')
+   */
+  expect(mailbox: MovedMailbox): Promise<void> {
+    return this.#port.change((state) => {
+      const mailboxId = this.#idOf(mailbox.guid);
+      checkFree(state, mailbox);
+      const keys = keysOf(mailbox).filter((key) => state.queries.people.expectedAt(key) !== mailboxId);
+      // Whoever has claimed one has heard here that it is free. He must still find it at the source.
+      if (keys.some((key) => this.#claims.isClaimed(key)))
+        throw temporaryProblem(
+          'Busy',
+          `Cannot move ${mailbox.address} yet: a command is checking one of its addresses.`,
+        );
+      if (keys.length > 0) this.#port.record([movingNote('expected', keys, mailboxId)]);
+      // Nor that its person has no mailbox: he would get a new one.
+      for (const fact of planIdentity(state, mailboxId, mailbox.identity)) this.#port.record([fact]);
+    });
+  }
+
+  /** It is in use here. Once it is, nothing happens. Problem('AddressTaken' | 'MoveNotPrepared') */
+  arrive(mailbox: MovedMailbox): Promise<void> {
+    return this.#port.change((state) => {
+      const known = state.queries.mailboxByGuid(mailbox.guid);
+      if (known?.isRemoved === false) return;
+      checkFree(state, mailbox);
+      const mailboxId = this.#idOf(mailbox.guid);
+      const keys = keysOf(mailbox);
+      const over = [ARRIVING, MOVED_TO, ...mailbox.folders.map(({ id }) => fromName(id))];
+      this.#port.record([
+        ...planArrival(state, mustBe(known, 'It is arriving').mailbox, mailbox),
+        movingNote('expected', keys, null),
+        movingNote('moved', keys, null),
+        peopleNote(mailboxId, Object.fromEntries(over.map((name) => [name, null]))),
+      ]);
+    });
+  }
+
+  /** One step towards it; true when nothing is left to do. */
+  #isReady(state: Present, mailbox: MovedMailbox, from: string): boolean {
+    const { guid, folders } = mailbox;
+    const known = state.queries.mailboxByGuid(guid);
+    if (known === undefined) {
+      this.#port.record(this.#beginning(state, mailbox, from));
+      return true;
+    }
+    if (!known.isRemoved) throw new Problem('MailboxExists', `Cannot move ${mailbox.address}: it is here already.`);
+    const { id } = known.mailbox;
+    if (!state.queries.people.moveOf(id).isArriving) {
+      // It was here once and went away. Somebody may still bring its mail: in no moment is it unknown here.
+      const { facts } = planEndOfMailbox(state, id);
+      this.#port.record(facts);
+      if (!facts.some(({ type }) => type === 'MailboxPurged')) return false;
+      this.#port.record(this.#beginning(this.#port.present(), mailbox, from));
+      return true;
+    }
+    // An earlier move here was given up, and the mailbox has gone elsewhere since.
+    if (state.queries.people.moveOf(id).storageGroup !== from) {
+      this.#port.record([peopleNote(id, { [MOVED_TO]: from })]);
+      return false;
+    }
+    const wanted = new Set(folders.map(({ uidValidity }) => uidValidity));
+    const gone = state.queries.ownFolders(id).find(({ uidValidity }) => !wanted.has(uidValidity));
+    if (gone !== undefined) {
+      this.#port.record([removalOf(state, gone)]);
+      return false;
+    }
+    const facts = planArrivalOfFolders(state, id, folders);
+    if (facts.length > 0) this.#port.record(facts);
+    return true;
+  }
+
+  /** Until it arrives, mail for it goes on to where it is in use: `from`. */
+  #beginning({ tally, wallMs }: Present, mailbox: MovedMailbox, from: string): readonly Fact[] {
+    const { guid, address, displayName, credential, createdMs } = mailbox;
+    const id = tally.nextMailboxId;
+    const folders = mailbox.folders.flatMap(({ name, uidValidity, specialUse }) =>
+      uidValidity === null ? [] : [{ name, uidValidity, specialUse }],
+    );
+    const made = folders.map((folder, index) => ({ id: tally.nextFolderId + index, ...folder }));
+    const whose = { guid, address, addressKey: `${REMOVED_KEY}${guid}`, displayName, credential, createdMs };
+    return [
+      { type: 'MailboxCreated', id, ...whose, folders: made },
+      { type: 'MailboxRemoved', mailboxId: id, removedMs: wallMs },
+      peopleNote(id, { [ARRIVING]: '', [MOVED_TO]: from }),
+      movingNote('moved', keysOf(mailbox), id),
+    ];
+  }
+
+  /** Some of the messages that are not there any more; false when there are none. */
+  #removeSome(state: Present, place: MovedPlace, { runs, items }: FolderOutline): boolean {
+    const folder = this.#folderAt(state, place);
+    const there = new UidSet();
+    for (let index = 0; index < runs.length; index += 2) there.add(runs[index] ?? 1, runs[index + 1]);
+    const gone = state.queries
+      .uids(folder.id)
+      .filter((uid) => !there.has(uid))
+      .slice(0, CHANGE_SLICE_MESSAGES);
+    if (gone.length === 0) return false;
+    const removed = new Map(items.map((item) => [item.uid, item.removedMs]));
+    const facts = [...Map.groupBy(gone, (uid) => removed.get(uid))].map(([removedMs, uids]): Fact => {
+      const what = { folderId: folder.id, ranges: runsOf(uids) };
+      return removedMs === undefined
+        ? { type: 'MessagesExpunged', ...what }
+        : { type: 'MessagesRetained', ...what, removedMs };
+    });
+    this.#port.record(facts);
+    return true;
+  }
+
+  /** UIDs that were given out there are not given out again; those of messages that are still to come are left. */
+  #goOn(folder: Folder, { runs, uidNext }: FolderOutline): void {
+    const missing = runs.findIndex((last, index) => index % 2 === 1 && last >= folder.uidNext);
+    const next = missing === -1 ? uidNext : Math.max(folder.uidNext, runs[missing - 1] ?? 1);
+    if (next > folder.uidNext) this.#port.record([{ type: 'FolderContinued', folderId: folder.id, uidNext: next }]);
+  }
+
+  /** Problem('MoveNotPrepared') */
+  #idOf(guid: string): number {
+    const { queries } = this.#port.present();
+    const found = queries.mailboxByGuid(guid);
+    if (found?.isRemoved === true && queries.people.moveOf(found.mailbox.id).isArriving) return found.mailbox.id;
+    throw notPrepared(guid);
+  }
+
+  #folderAt({ queries }: Present, { guid, uidValidity }: MovedPlace): Folder {
+    const folder = queries.ownFolders(this.#idOf(guid)).find((each) => each.uidValidity === uidValidity);
+    if (folder === undefined) throw notPrepared(guid);
+    return folder;
+  }
+
+  /** Undefined: nothing of it is here yet. */
+  #placeOfItems(state: Present, place: MovedPlace): number | undefined {
+    if (place.uidValidity !== null) return this.#folderAt(state, place).id;
+    return state.queries.people.arrivingFolder(this.#idOf(place.guid), place.id);
+  }
+}
+
+function keysOf({ address, otherAddresses }: MovedMailbox): readonly string[] {
+  return [...new Set([address, ...otherAddresses].map((each) => canonicalAddress(each)))];
+}
+
+/** Problem('AddressTaken') */
+function checkFree({ queries }: Present, { address, otherAddresses }: MovedMailbox): void {
+  for (const each of [address, ...otherAddresses]) {
+    const owner = queries.mailboxByAddress(each);
+    if (owner !== undefined)
+      throw new Problem('AddressTaken', `Cannot move ${address}: ${owner.address} has the address ${each} there.`);
+  }
+}
+
+/**
+ * Mail programs ask what has changed since a MODSEQ that they had there: what is recorded here must come later
+ * (folder-changes.ts). Problem('EpochTooLow')
+ */
+function checkAhead({ tally }: Present, { address, folders }: MovedMailbox): void {
+  const newest = folders.reduce((most, { modseq }) => Math.max(most, modseq), 0);
+  if (tally.appliedLsn >= newest) return;
+  throw new Problem('EpochTooLow', `Cannot move ${address} yet: this storage group is behind the one that has it.`);
+}
+
+function removalOf({ queries, keeping }: Present, folder: Folder): Fact {
+  const items = keeping.itemsOf(folder.id).slice(0, CHANGE_SLICE_MESSAGES);
+  if (items.length > 0) return planPurge(items);
+  const uids = queries.firstUids(folder.id, CHANGE_SLICE_MESSAGES);
+  if (uids.length > 0) return { type: 'MessagesExpunged', folderId: folder.id, ranges: runsOf(uids) };
+  return { type: 'FoldersDeleted', folderIds: [folder.id] };
+}
+
+function contentsOf(messages: readonly MovedMessage[]): readonly { readonly bytes: Buffer }[] {
+  return messages.flatMap(({ contents }) => contents ?? []);
+}
+
+/** UIDs stay, and bodies get new ids. */
+function added({ tally }: Present, messages: readonly MovedMessage[]): MergedMessage[] {
+  return messages.map(({ uid, flags, keywords, internalDateMs, contents }, index) => {
+    const { structure, bytes, sender, trace } = mustBe(contents, 'What is not here comes with its contents');
+    const bodyId = tally.nextBodyId + index;
+    return { uid, bodyId, flags, keywords, internalDateMs, structure, bytes, sender, trace };
+  });
+}
+
+/** Before the messages, whose UIDs no others can get: a step that is broken off is done again for those that lack. */
+function saveDatesOf(folder: Folder, messages: readonly MovedMessage[]): Fact[] {
+  const runs: { first: number; last: number; savedSeconds: number }[] = [];
+  for (const [index, { uid, savedSeconds }] of messages.entries()) {
+    if (savedSeconds === undefined) continue;
+    const run = messages[index - 1]?.savedSeconds === savedSeconds ? runs.at(-1) : undefined;
+    if (run === undefined) runs.push({ first: uid, last: uid, savedSeconds });
+    else run.last = uid;
+  }
+  return runs.length === 0 ? [] : [{ type: 'MessagesSaved', folderId: folder.id, runs }];
+}
+
+function flagsThatDiffer({ queries }: Present, folder: Folder, messages: readonly MovedMessage[]): Fact[] {
+  const lookOf = ({ flags, keywords }: Pick<MessageRow, 'flags' | 'keywords'>) => `${flags} ${keywordColumn(keywords)}`;
+  const changed = messages.filter((message) => {
+    const row = queries.message(folder.id, message.uid);
+    return row !== undefined && lookOf(row) !== lookOf(message);
+  });
+  if (changed.length === 0) return [];
+  const groups = [...Map.groupBy(changed, lookOf).values()].map((same) => {
+    const { flags = 0, keywords = [] } = same[0] ?? {};
+    return { ranges: runsOf(same.map(({ uid }) => uid)), flags, keywords };
+  });
+  return [{ type: 'FlagsChanged', folderId: folder.id, groups }];
+}
+
+function notPrepared(guid: string): Problem {
+  return new Problem('MoveNotPrepared', `Cannot go on with mailbox ${guid}: it is not on its way here. Begin again.`);
+}

@@ -1,0 +1,239 @@
+/**
+ * The store that a mailbox leaves. It stays in use until the last moment: what it is and has is told again and again,
+ * and it leaves by one record, if it still is as it was told. So there is no lock that somebody could forget to take
+ * away. What is left of it is stored like a removed mailbox: what came at the very end is read from it, and the move
+ * can be undone.
+ */
+import { sha256 } from '../../base/checksum.ts';
+import { Problem } from '../../base/problem.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import type { Packs } from '../bodies/packs.ts';
+import { describeFolderData, describeMailboxData } from '../data/mailbox-data.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { runsOf } from '../database/uid-ranges.ts';
+import type { Fact } from '../facts.ts';
+import { DUPLICATE_WINDOW_MS } from '../limits.ts';
+import type { Folder, Mailbox } from '../mail-store.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import type { ToldMessages } from '../messages/told-messages.ts';
+import type { Queries } from '../queries.ts';
+import type { RemovedMailbox } from '../recipients/people.ts';
+import { MOVED_TO, movingNote, peopleNote } from '../recipients/people-notes.ts';
+import { planRecipientLeft } from '../recipients/plan-recipients.ts';
+import { sharingPairs } from '../sharing/folder-rights.ts';
+import type {
+  FolderOutline,
+  MovedContents,
+  MovedDeliveries,
+  MovedFolder,
+  MovedMailbox,
+  MovedMessage,
+  MovedMessages,
+} from './moving-mailbox.ts';
+
+/** A page ends before the message with which it would be longer. */
+const PAGE_BYTES = 1024 * 1024;
+const PAGE_MESSAGES = 500;
+const HOUR_MS = 3_600_000;
+
+export const FOLDERS_APART = '/';
+
+export interface DescribedMailbox {
+  readonly mailbox: MovedMailbox;
+  /** The same as long as nothing of it changes; up to FOLDERS_APART as long as nothing changes but its folders. */
+  readonly digest: string;
+  /** The storage group to which it has gone. */
+  readonly leftFor: string | null;
+}
+
+export interface MessagesWanted {
+  readonly folderId: number;
+  readonly afterUid: number;
+  /** Those that changed behind it. */
+  readonly sinceModseq: number;
+  /** From this UID on all, with their contents. */
+  readonly newFrom: number;
+}
+
+export class DepartingMailboxes {
+  readonly #port: ChangePort;
+  readonly #packs: Pick<Packs, 'read'>;
+  readonly #told: Pick<ToldMessages, 'untoldFrom'>;
+
+  constructor(port: ChangePort, packs: Pick<Packs, 'read'>, told: Pick<ToldMessages, 'untoldFrom'>) {
+    this.#port = port;
+    this.#packs = packs;
+    this.#told = told;
+  }
+
+  /** Problem('MailboxNotFound') */
+  describe(guid: string): DescribedMailbox {
+    const state = this.#port.present();
+    const found = state.queries.mailboxByGuid(guid);
+    const leftFor = found && state.queries.people.moveOf(found.mailbox.id).storageGroup;
+    if (found === undefined || (found.isRemoved && leftFor === undefined)) throw notFound(guid);
+    const data = describeMailboxData(state, found.mailbox, found.isRemoved) as Omit<MovedMailbox, 'folders'>;
+    const mailbox = { ...data, folders: this.#folders(state, found.mailbox.id, found.isRemoved) };
+    return { mailbox, digest: digestOf(mailbox), leftFor: found.isRemoved ? (leftFor ?? null) : null };
+  }
+
+  /** Null: it is in use here, or was removed by an administrator, or is only arriving. */
+  leftFor(guid: string): string | null {
+    const { queries } = this.#port.present();
+    const found = queries.mailboxByGuid(guid);
+    if (found?.isRemoved !== true) return null;
+    const { storageGroup = null, isArriving } = queries.people.moveOf(found.mailbox.id);
+    return isArriving ? null : storageGroup;
+  }
+
+  /** What moves have left here. */
+  all(): readonly (RemovedMailbox & { readonly leftFor: string })[] {
+    const { queries } = this.#port.present();
+    return queries.removedMailboxes().flatMap((mailbox) => {
+      const { storageGroup: leftFor, isArriving } = queries.people.moveOf(mailbox.id);
+      return leftFor === undefined || isArriving ? [] : { ...mailbox, leftFor };
+    });
+  }
+
+  /** GUIDs of those whose move would stop a sharing of folders. */
+  tied(): readonly string[] {
+    return [...new Set(this.ties().flatMap(({ owner, user }) => [owner, user]))];
+  }
+
+  ties(): ReturnType<typeof sharingPairs> {
+    return sharingPairs(this.#port.present());
+  }
+
+  messages({ folderId, afterUid, sinceModseq, newFrom }: MessagesWanted): MovedMessages {
+    const { queries } = this.#port.present();
+    const rows = queries.changedMessages(folderId, { afterUid, sinceModseq, newFrom }, PAGE_MESSAGES);
+    const fitting = withinPage(rows, (row) => (row.uid >= newFrom ? row.sizeBytes : 0));
+    const messages = fitting.map((row): MovedMessage => {
+      const { uid, flags, keywords, internalDateMs, bodyId } = row;
+      const contents = uid >= newFrom ? this.#contents(bodyId) : undefined;
+      const savedSeconds = contents && queries.saveDates.secondsOf(folderId, uid);
+      const imported = queries.imported.message(folderId, uid);
+      return { uid, flags, keywords, internalDateMs, savedSeconds, imported, removedMs: 0, contents };
+    });
+    const isEnd = fitting.length === rows.length && rows.length < PAGE_MESSAGES;
+    return { messages, throughUid: isEnd ? MAX_UID : (messages.at(-1)?.uid ?? MAX_UID) };
+  }
+
+  outline(folderId: number): FolderOutline {
+    const { queries, keeping } = this.#port.present();
+    const folder = queries.folderById(folderId);
+    return {
+      uidNext: folder?.uidNext ?? 1,
+      runs: runsOf(queries.uids(folderId)).flatMap(({ first, last }) => [first, last]),
+      items: keeping.itemsOf(folderId).map(({ uid, removedMs }) => ({ uid, removedMs })),
+    };
+  }
+
+  /** Deleted items; those that are gone by now are left out. `uids` ascend. */
+  items(folderId: number, uids: readonly number[]): MovedMessages {
+    const wanted = new Set(uids.slice(0, PAGE_MESSAGES));
+    const [first = 1, last = first] = [uids[0], [...wanted].at(-1)];
+    const { keeping } = this.#port.present();
+    const found = keeping.itemsOf(folderId, first, last).filter(({ uid }) => wanted.has(uid));
+    const fitting = withinPage(found, ({ sizeBytes }) => sizeBytes);
+    const messages = fitting.map(({ uid, flags, keywords, internalDateMs, removedMs, bodyId }): MovedMessage => {
+      return { uid, flags, keywords, internalDateMs, removedMs, contents: this.#contents(bodyId) };
+    });
+    const isWhole = fitting.length === found.length;
+    return { messages, throughUid: isWhole ? last : (messages.at(-1)?.uid ?? last) };
+  }
+
+  /** Those that the mailbox got lately, an hour's worth at once. */
+  deliveries(guid: string, afterMs: number): MovedDeliveries {
+    const { queries } = this.#port.present();
+    const mailboxId = queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
+    const newestMs = queries.newestAcceptedMs();
+    const fromMs = Math.max(afterMs, newestMs - DUPLICATE_WINDOW_MS);
+    const throughMs = fromMs + HOUR_MS;
+    const found = queries.deliveriesTo(mailboxId, fromMs, throughMs);
+    const deliveries = found.map(({ deliveryId, acceptedMs }) => ({ id: deliveryId.toString('hex'), acceptedMs }));
+    return { deliveries, throughMs: throughMs >= newestMs ? null : throughMs };
+  }
+
+  /**
+   * By one record, if it is still as `digest` or its first part says; false when it is not. From then on its mail is
+   * sent on to `storageGroup`, its sessions end, and nobody can log in to it here.
+   */
+  leave(guid: string, digest: string, storageGroup: string): Promise<boolean> {
+    return this.#port.change((state) => {
+      const { mailbox, leftFor, digest: present } = this.describe(guid);
+      if (leftFor !== null) return leftFor === storageGroup;
+      if (present !== digest && !present.startsWith(`${digest}${FOLDERS_APART}`)) return false;
+      const id = state.queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
+      this.#port.record(planDeparture(state, { id, address: mailbox.address }, storageGroup));
+      return true;
+    });
+  }
+
+  #folders(state: Present, mailboxId: number, hasLeft: boolean): MovedFolder[] {
+    const counts = state.keeping.itemCounts(mailboxId);
+    const folders = state.queries.ownFolders(mailboxId);
+    const present = new Set(folders.map(({ id }) => id));
+    const deleted = [...counts].filter(([id]) => !present.has(id));
+    return [
+      ...folders.map((folder) => this.#folder(folder, counts.get(folder.id)?.count ?? 0)),
+      ...deleted.map(([id, { folderName, count }]) => deletedFolder(id, folderName, count)),
+    ].map((folder) => ({ ...folder, ...describeFolderData(state, { id: folder.id, mailboxId }, hasLeft) }));
+  }
+
+  #folder(folder: Folder, itemCount: number): MovedFolder {
+    const { id, name, uidValidity, uidNext, highestModseq: modseq, specialUse } = folder;
+    const version = `${modseq}/${uidNext}/${itemCount}`;
+    return { id, name, uidValidity, version, modseq, specialUse, untoldFrom: this.#told.untoldFrom(folder) };
+  }
+
+  #contents(bodyId: number): MovedContents {
+    const contents = this.#port.present().queries.contents(bodyId);
+    if (contents === undefined)
+      throw new Problem('BodyDamaged', `Cannot read message body ${bodyId}: it is not there.`);
+    const { sender, trace } = contents.source;
+    return { structure: encodeStructure(contents.structure()), bytes: contents.read(this.#packs), sender, trace };
+  }
+}
+
+/** What is left is a removed mailbox, whose mail is sent on to `storageGroup`. */
+export function planDeparture(
+  state: Pick<Present, 'queries' | 'wallMs'>,
+  mailbox: Pick<Mailbox, 'id' | 'address'>,
+  storageGroup: string,
+): readonly Fact[] {
+  return [
+    ...planRecipientLeft(state, mailbox),
+    { type: 'MailboxRemoved', mailboxId: mailbox.id, removedMs: state.wallMs },
+    peopleNote(mailbox.id, { [MOVED_TO]: storageGroup }),
+    movingNote('moved', addressKeysOf(state.queries, mailbox), mailbox.id),
+  ];
+}
+
+export function addressKeysOf(queries: Queries, { id, address }: Pick<Mailbox, 'id' | 'address'>): string[] {
+  return [address, ...queries.people.addressesOf(id)].map((each) => canonicalAddress(each));
+}
+
+function deletedFolder(id: number, name: string, itemCount: number): MovedFolder {
+  return { id, name, uidValidity: null, version: `${itemCount}`, modseq: 0, specialUse: null, untoldFrom: 1 };
+}
+
+/** At least one, and not much more than a page together. */
+function withinPage<T>(rows: readonly T[], sizeOf: (row: T) => number): readonly T[] {
+  let sizeBytes = 0;
+  const end = rows.findIndex((row, index) => {
+    sizeBytes += sizeOf(row);
+    return index > 0 && sizeBytes > PAGE_BYTES;
+  });
+  return end === -1 ? rows : rows.slice(0, end);
+}
+
+function digestOf({ folders, ...person }: MovedMailbox): string {
+  return [person, folders].map((part) => sha256(Buffer.from(JSON.stringify(part))).toString('hex')).join(FOLDERS_APART);
+}
+
+function notFound(guid: string): Problem {
+  return new Problem('MailboxNotFound', `Cannot move mailbox ${guid}: it is not in this storage group.`);
+}

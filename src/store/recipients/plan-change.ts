@@ -1,0 +1,54 @@
+/**
+ * Plans several changes to one mailbox before any is recorded, so that a refused one leaves the mailbox as it was.
+ * Every planner sees the state before the change. The places where two of them interact are commented.
+ */
+import type { Fact } from '../facts.ts';
+import type { MailboxLimits } from '../mailbox-keeping.ts';
+import { planLimits } from '../mailbox-settings/plan-keeping.ts';
+import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
+import { type Present, planCredential } from '../messages/plan-folders.ts';
+import { planType } from './mailbox-access.ts';
+import type { ForwardingChange, NameChange } from './people.ts';
+import { lockOwnerAfter, planEndOfSessions, planLock } from './plan-account.ts';
+import { planNames } from './plan-people.ts';
+import { planForwarding } from './plan-recipients.ts';
+
+/** An omitted property is unchanged. */
+export interface MailboxChange {
+  readonly isLocked?: boolean | undefined;
+  /** A domain administrator gives `isLocked`. */
+  readonly isByCustomer?: boolean | undefined;
+  readonly isShared?: boolean | undefined;
+  /** Null removes the password. */
+  readonly credential?: string | null | undefined;
+  readonly limits?: Partial<MailboxLimits> | undefined;
+  readonly settings?: object | undefined;
+  readonly forwarding?: ForwardingChange | undefined;
+  /** Unlinks the mailbox from its directory entry. */
+  readonly unbinds?: boolean | undefined;
+  readonly names?: NameChange | undefined;
+}
+
+/** Throws the Problem of the first planner that refuses. */
+export function planChange(present: Present, mailboxId: number, change: MailboxChange): readonly Fact[] {
+  const { isLocked, isShared, credential, limits, forwarding, names } = change;
+  const owner = isLocked === undefined ? undefined : lockOwnerAfter(present, mailboxId, isLocked, change.isByCustomer);
+  const settings = owner === undefined ? change.settings : { ...change.settings, ...owner };
+  const { queries, wallMs } = present;
+  const facts: Fact[] = [];
+  const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;
+  // Another person may be bound next. This and a conversion record the old lock state, so they come first.
+  if (unbinds) facts.push(...planEndOfSessions(present, mailboxId));
+  if (isShared !== undefined) facts.push(...planType(present, mailboxId, isShared));
+  // A failover may keep only the first records. The old password must not open the account in any such state.
+  if (isLocked === true) facts.push(...planLock(present, mailboxId, Math.floor(wallMs)));
+  if (credential !== undefined) facts.push(planCredential(present, mailboxId, credential, isShared));
+  if (isLocked === false) facts.push(...planLock(present, mailboxId, null));
+  if (limits !== undefined) facts.push(planLimits(present, mailboxId, limits));
+  if (settings !== undefined)
+    facts.push(...planMailboxSettings(present, mailboxId, { ...queries.settings.of(mailboxId), ...settings }));
+  if (forwarding !== undefined) facts.push(...planForwarding(present, mailboxId, forwarding));
+  if (unbinds) facts.push({ type: 'IdentityBound', mailboxId, identity: null });
+  const named = names && planNames(present, mailboxId, names);
+  return named === undefined ? facts : [...facts, named];
+}

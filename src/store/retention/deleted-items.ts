@@ -1,0 +1,130 @@
+/**
+ * Deleted items of a mounted storage group: listed, got back, and forgotten when they were kept long enough. Long
+ * changes are cut into records, and other sessions get their turn between.
+ */
+
+import { present } from '../../base/assert.ts';
+import { privateFolderName } from '../../mail/mailbox-name.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
+import {
+  DELIVERY_MEMORY_MS,
+  MAILBOXES_A_TURN,
+  PURGED_AT_ONCE,
+  REMOVED_MAILBOX_RETENTION_MS,
+  RESTORE_SLICE_MESSAGES,
+} from '../limits.ts';
+import type { Folder } from '../mail-store.ts';
+import type { DeletedItem, DeletedItems } from '../mailbox-keeping.ts';
+import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import { planEndOfMailbox, planPurge, planRestore } from '../mailbox-settings/plan-keeping.ts';
+import { type Present, planFolder, validName } from '../messages/plan-folders.ts';
+import { quotaOf } from '../messages/room.ts';
+import { planSaved } from '../messages/save-dates.ts';
+
+export class StoredDeletedItems implements DeletedItems {
+  readonly #port: ChangePort;
+  readonly #queries: KeepingQueries;
+
+  constructor(port: ChangePort, queries: KeepingQueries) {
+    this.#port = port;
+    this.#queries = queries;
+  }
+
+  list(mailboxId: number, limit: number): readonly DeletedItem[] {
+    return this.#queries.deletedItems(mailboxId, limit);
+  }
+
+  async restore(
+    mailboxId: number,
+    items: readonly Pick<DeletedItem, 'folderId' | 'uid'>[],
+    folderName: string | null,
+  ): Promise<number> {
+    const wantedName = folderName === null ? null : validName(folderName);
+    // Each once: the second of two equal ones would find nothing to bring back.
+    const wanted = [...new Map(items.map((item) => [`${item.folderId}/${item.uid}`, item])).values()];
+    let restored = 0;
+    for (let from = 0; from < wanted.length; from += RESTORE_SLICE_MESSAGES) {
+      if (from > 0) await this.#port.giveWay();
+      const slice = wanted.slice(from, from + RESTORE_SLICE_MESSAGES);
+      restored += await this.#port.change((state) => {
+        const found = slice.flatMap(({ folderId, uid }) => this.#queries.deletedItem(mailboxId, folderId, uid) ?? []);
+        for (const [name, group] of byName(found, wantedName)) {
+          const target = this.#folder(state, mailboxId, name);
+          this.#port.record([planRestore(state, target, group), ...planSaved(state, target, group.length)]);
+        }
+        return found.length;
+      });
+    }
+    return restored;
+  }
+
+  async timePassed(passedMs: number): Promise<void> {
+    await this.#port.change((state) => {
+      const aged = Math.max(state.tally.agedLsn, agedLsn(state.keeping.periods(), DELIVERY_MEMORY_MS));
+      this.#port.record([{ type: 'TimePassed', passedMs: Math.floor(passedMs), agedLsn: aged }]);
+    });
+  }
+
+  servedMs(): number {
+    return this.#queries.periods().reduce((sum, { passedMs }) => sum + passedMs, 0);
+  }
+
+  async purgeExpired(): Promise<number> {
+    let purged = 0;
+    // A period that ended meanwhile would be missing: whoever counts the time calls this too, one after the other.
+    const periods = this.#queries.periods();
+    for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
+      const mailboxId = id;
+      if (looked % MAILBOXES_A_TURN === 0) await this.#port.giveWay();
+      id = await this.#port.change((state) => {
+        purged += this.#purge(state, periods, mailboxId, PURGED_AT_ONCE - purged);
+        return purged < PURGED_AT_ONCE ? this.#queries.nextWithDeletedItems(mailboxId) : undefined;
+      });
+    }
+    return purged > 0 ? purged : await this.#port.change((state) => this.#purgeMailbox(state, periods));
+  }
+
+  /** One step towards the end of a mailbox that was removed long ago. */
+  #purgeMailbox(state: Present, periods: readonly Period[]): number {
+    const recent = datesWithin(periods, state.tally, REMOVED_MAILBOX_RETENTION_MS);
+    if (recent === undefined) return 0;
+    const isRecent = (ms: number): boolean => recent !== null && ms >= recent.fromMs && ms <= recent.toMs;
+    const expired = state.queries.people.removals().find(({ removedMs }) => !isRecent(removedMs));
+    if (expired === undefined) return 0;
+    const { facts, size } = planEndOfMailbox(state, expired.mailboxId);
+    this.#port.record(facts);
+    return size;
+  }
+
+  #purge(state: Present, periods: readonly Period[], mailboxId: number, limit: number): number {
+    // Those of a removed mailbox go with it.
+    if (state.queries.mailboxById(mailboxId) === undefined) return 0;
+    const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
+    if (recent === undefined) return 0;
+    const expired = this.#queries.expiredItems(mailboxId, recent, limit);
+    if (expired.length > 0) this.#port.record([planPurge(expired)]);
+    return expired.length;
+  }
+
+  /** Recreated when it is gone. */
+  #folder(state: Present, mailboxId: number, former: string): Folder {
+    const name = privateFolderName(former);
+    const found = state.queries.folderByName(mailboxId, former) ?? state.queries.folderByName(mailboxId, name);
+    if (found !== undefined) return found;
+    this.#port.record([planFolder(state, mailboxId, name)]);
+    return present(state.queries.folderByName(mailboxId, name), 'The folder was just made');
+  }
+}
+
+/** The oldest removal first, so that what went first comes back first. */
+function byName(items: readonly DeletedItem[], folderName: string | null): Map<string, DeletedItem[]> {
+  const groups = new Map<string, DeletedItem[]>();
+  for (const item of items.toSorted((a, b) => a.removedMs - b.removedMs || a.folderId - b.folderId || a.uid - b.uid)) {
+    const name = folderName ?? item.folderName;
+    const group = groups.get(name) ?? [];
+    groups.set(name, group);
+    group.push(item);
+  }
+  return groups;
+}

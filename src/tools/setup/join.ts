@@ -1,0 +1,222 @@
+/**
+ * `holdfast join TOKEN`: this machine becomes a node of a cluster that runs, in one command. It makes its own keys,
+ * gets certificates for them, writes its folder, starts its service, and is added. Interrupted, the same command goes
+ * on.
+ */
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
+import type { z } from 'zod';
+import { sleep } from '../../base/clock.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
+import { type JoinToken, parseJoinToken } from '../../cluster/join/join-token.ts';
+import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
+import { type HostConfig, hostEntry, loadConfig } from '../../platform/config/config.ts';
+import { lockFolder } from '../../platform/disk/folder-lock.ts';
+import { removeFolder } from '../../platform/disk/folders.ts';
+import { cardAddresses } from '../../platform/network/network-cards.ts';
+import { machineClock } from '../../platform/process/machine.ts';
+import {
+  addedSchema,
+  type CertifiedHost,
+  certifiedSchema,
+  type JoinPlan,
+  type JoinRequest,
+  joinLimits,
+  planSchema,
+} from '../../service/join/join-protocol.ts';
+import { greetAt } from '../../service/join/reach-newcomer.ts';
+import { askCluster, ownAddress } from './ask-cluster.ts';
+import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, noteKeys } from './join-folder.ts';
+import { obstaclesTo, refuseObstacles } from './obstacles.ts';
+import { OwnCluster, type Print } from './own-cluster.ts';
+import { isOwnOnly } from './setup-answers.ts';
+import { dataFolderFrom, isSystemService, keepRunning, startService } from './start-service.ts';
+import { takeCopies } from './take-copies.ts';
+import { invalid, parseWords, type Values } from './words.ts';
+
+const usage = 'holdfast join TOKEN [--data DIR] [--name NAME] [--address ADDRESS] [--network NETWORK=ADDRESS …]';
+const GREETING_BYTES = 16;
+const MAX_CARDS = 64;
+
+const optionsOf = {
+  data: { type: 'string' },
+  name: { type: 'string' },
+  address: { type: 'string' },
+  network: { type: 'string', multiple: true },
+} as const;
+
+/** What the machine says of itself. */
+type Self = Pick<JoinRequest, 'name' | 'machineName' | 'address' | 'networks' | 'cards'>;
+
+/** Ends when the machine is a node and the system's service runs it, or else with the host that it has started. */
+export async function runJoin(words: readonly string[], print: Print): Promise<void> {
+  const { values, positionals } = parseWords(words, usage, optionsOf, []);
+  // A line that was wrapped when it was copied comes as several words.
+  const token = parseJoinToken(positionals.join(''));
+  const dataFolder = dataFolderFrom(values['data'], usage);
+  const keys = await keysFor(dataFolder);
+  const begun = joinedHost(dataFolder);
+  const self = begun === undefined ? await describeSelf(values, token) : selfIn(begun);
+  const joining = { token, dataFolder, keys, self, print };
+  const movesAddress = begun === undefined ? await makeFolderOfHost(joining) : await movesAddressOf(joining);
+  const service = await startService(dataFolder, movesAddress);
+  const cluster = new OwnCluster(dataFolder);
+  const becomeHost = async (): Promise<void> => {
+    const added = await beAdded(joining).catch(async (error: unknown) => {
+      // Its vote may count already. So the system's service runs on, where the same command can go on later.
+      if (!isProblem(error) || !error.temporary) await service.stop();
+      throw error;
+    });
+    await finish(joining, added, cluster);
+  };
+  await keepRunning(service, becomeHost, print).finally(() => cluster.close());
+}
+
+async function describeSelf(values: Values, token: JoinToken): Promise<Self> {
+  const { name, address, network = [] } = values as { name?: string; address?: string; network?: readonly string[] };
+  const networks = network.map((each) => {
+    const [called = '', there = ''] = each.split('=');
+    if (called === '' || there === '') throw invalid(`--network ${each} is not NETWORK=ADDRESS`, usage);
+    return [called, there] as const;
+  });
+  const cards = cardAddresses().filter((card) => !isOwnOnly(card.address));
+  return {
+    ...(name === undefined ? {} : { name }),
+    ...(address === undefined ? {} : { address }),
+    machineName: hostname(),
+    networks: Object.fromEntries(networks),
+    cards: [...new Set([await ownAddress(token), ...cards.map((card) => card.address)])].slice(0, MAX_CARDS),
+  };
+}
+
+/** Of a folder that was made before the command was interrupted. */
+function selfIn(config: HostConfig): Self {
+  const { name, address } = hostEntry(config, config.host);
+  const networks = (config.networks ?? []).flatMap((network) => {
+    const there = network.addresses[name];
+    return there === undefined ? [] : [[network.name, there] as const];
+  });
+  return { name, machineName: name, address, networks: Object.fromEntries(networks), cards: [] };
+}
+
+interface Joining {
+  readonly token: JoinToken;
+  readonly dataFolder: string;
+  readonly keys: JoinKeys;
+  readonly self: Self;
+  readonly print: Print;
+}
+
+function askForPlan(joining: Joining): Promise<JoinPlan> {
+  const question = { method: 'plan', answer: planSchema, timeoutMs: joinLimits.answerMs } as const;
+  return askCluster(joining.token, { ...question, request: requestOf(joining) });
+}
+
+/** The lines for the witness and the second node may be typed in any order. The token's hour bounds the wait. */
+async function planWithWitness(joining: Joining): Promise<JoinPlan> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await askForPlan(joining);
+    } catch (error) {
+      if (!isProblem(error, 'WitnessMissing')) throw error;
+      if (isFirst) joining.print('Waiting for the witness: run its join command on the third machine');
+      await sleep(machineClock, joinLimits.pauseMs);
+    }
+  }
+}
+
+/** Only systemd's service must be given the right before it starts. */
+async function movesAddressOf(joining: Joining): Promise<boolean> {
+  return isSystemService(joining.dataFolder) && (await askForPlan(joining)).movesAddress === true;
+}
+
+/** A plain node may join with a port in use: its front ends try again until it is free. Problem('MachineUnfit') */
+async function checkMachine({ dataFolder, print }: Joining, plan: JoinPlan): Promise<void> {
+  const { name, address, kind, ports = [], movesAddress = false } = plan;
+  const obstacles = await obstaclesTo({ dataFolder, address, ports, movesAddress });
+  if (kind !== undefined) refuseObstacles(`Cannot join as ${name}`, obstacles);
+  if (plan.etcd !== undefined) await mustReachEtcd(name, plan.etcd);
+  for (const obstacle of obstacles) print(`Warning: ${obstacle}`);
+}
+
+/** Its files with credentials are the administrator's to bring. Problem('MachineUnfit') */
+async function mustReachEtcd(name: string, etcd: EtcdSettings): Promise<void> {
+  try {
+    await checkEtcd(etcd, etcd.endpoints.length);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    throw new Problem(
+      'MachineUnfit',
+      `Cannot join as ${name}: the register is in etcd. ${error.message} Nothing was changed.`,
+    );
+  }
+}
+
+/**
+ * A refusal leaves nothing behind; after a silence the same keys are used again. Returns whether the host is to move a
+ * floating address.
+ */
+async function makeFolderOfHost(joining: Joining): Promise<boolean> {
+  const { dataFolder, print } = joining;
+  const plan = await planWithWitness(joining);
+  await checkMachine(joining, plan);
+  print(`This machine becomes ${plan.name}, at ${placesIn(plan).join(' and ')}`);
+  const isNew = !existsSync(dataFolder);
+  const lock = lockFolder(dataFolder);
+  try {
+    await fillJoinFolder(dataFolder, joining.keys, await certified(joining, plan));
+  } catch (error) {
+    if (isProblem(error) && !error.temporary) forgetKeys(dataFolder);
+    if (isNew && !isBegun(dataFolder)) removeFolder(dataFolder);
+    throw error;
+  } finally {
+    lock.release();
+  }
+  print(`Its data is in ${dataFolder}`);
+  return plan.movesAddress === true;
+}
+
+async function certified({ token, dataFolder, ...joining }: Joining, plan: JoinPlan): Promise<CertifiedHost> {
+  const request = requestOf({ token, dataFolder, ...joining });
+  const stopGreeting = await greetAt(placesIn(plan), plan.clusterPort, request.greeting);
+  try {
+    noteKeys(dataFolder, joining.keys);
+    const question = { method: 'certify', request, answer: certifiedSchema, timeoutMs: joinLimits.answerMs } as const;
+    return await askCluster(token, question);
+  } finally {
+    stopGreeting();
+  }
+}
+
+function requestOf({ token, keys, self }: Joining): JoinRequest {
+  return {
+    ...self,
+    secret: token.secret.toString('hex'),
+    proofs: { host: keys.host.proof, clients: keys.clients.proof },
+    wallMs: machineClock.wallMs(),
+    greeting: randomBytes(GREETING_BYTES).toString('hex'),
+  };
+}
+
+function placesIn({ address, addresses }: JoinPlan): readonly string[] {
+  return [...new Set([address, ...Object.values(addresses)])];
+}
+
+type Added = z.infer<typeof addedSchema>;
+
+function beAdded(joining: Joining): Promise<Added> {
+  const question = { method: 'add', answer: addedSchema, timeoutMs: joinLimits.guestMs } as const;
+  return askCluster(joining.token, { ...question, request: requestOf(joining) }, joining.print);
+}
+
+async function finish({ dataFolder, print }: Joining, { storageGroups, kind }: Added, cluster: OwnCluster) {
+  const { host } = loadConfig(dataFolder);
+  if (kind === 'with-copies') await takeCopies(cluster, host, storageGroups, print);
+  forgetKeys(dataFolder);
+  if (kind === 'witness') print(`${host} is the witness`);
+  if (kind !== undefined) return;
+  print('It has no copy of the mail yet. To add one, run this where you administer the cluster:');
+  for (const group of storageGroups) print(`  holdfast Enable-StorageGroupCopy '${group}' -StandbyMachine ${host}`);
+}

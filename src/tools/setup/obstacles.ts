@@ -1,0 +1,80 @@
+/** What would keep a new host from serving on this machine. All of it is said at once, before anything is changed. */
+import { execFile } from 'node:child_process';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { errorCode, messageOf, Problem } from '../../base/problem.ts';
+import { mayChangeAddresses } from '../../platform/network/address-program.ts';
+import { isSystemService } from './start-service.ts';
+
+const DAY_MS = 24 * 60 * 60_000;
+const ASK_TIMEOUT_MS = 2_000;
+
+export interface HostNeeds {
+  readonly dataFolder: string;
+  readonly address: string;
+  readonly ports: readonly number[];
+  /** It is to add a floating address to its network card. */
+  readonly movesAddress: boolean;
+}
+
+/** Each is a state and what to do. */
+export async function obstaclesTo({ dataFolder, address, ports, movesAddress }: HostNeeds): Promise<readonly string[]> {
+  const ofPorts = await Promise.all(ports.map((port) => portObstacle(address, port)));
+  const ofAddress =
+    movesAddress && !isSystemService(dataFolder) && !(await mayChangeAddresses())
+      ? 'the floating address needs the program ip and the right CAP_NET_ADMIN. Run this as root'
+      : undefined;
+  const all = [folderObstacle(dataFolder), ...ofPorts, ofAddress, clockObstacle(Date.now())];
+  return [...new Set(all)].filter((obstacle) => obstacle !== undefined);
+}
+
+/** Problem('MachineUnfit') unless there are none. */
+export function refuseObstacles(cannot: string, obstacles: readonly string[]): void {
+  if (obstacles.length === 0) return;
+  const list = obstacles.length === 1 ? obstacles : obstacles.map((each, index) => `(${index + 1}) ${each}`);
+  throw new Problem('MachineUnfit', `${cannot}: ${list.join('. ')}. Nothing was changed.`);
+}
+
+function folderObstacle(dataFolder: string): string | undefined {
+  if (isSystemService(dataFolder) && process.getuid?.() !== 0) return 'starting the service needs root. Use sudo';
+  let folder = dataFolder;
+  while (!existsSync(folder)) folder = dirname(folder);
+  try {
+    accessSync(folder, constants.W_OK | constants.X_OK);
+    return undefined;
+  } catch {
+    return `${folder} is not writable. Run this as its owner, or give another folder with --data`;
+  }
+}
+
+function portObstacle(address: string, port: number): Promise<string | undefined> {
+  const known: Readonly<Record<string, string>> = {
+    EADDRINUSE: `port ${port} is in use. Stop the program that "ss -ltnp" shows there`,
+    EACCES: 'ports below 1024 need root. Use sudo',
+    EADDRNOTAVAIL: `this machine does not have the address ${address}. Give one of its own with --address`,
+  };
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', (error) => resolve(known[errorCode(error) ?? ''] ?? `port ${port}: ${messageOf(error)}`));
+    server.listen({ host: address, port, exclusive: true }, () => server.close(() => resolve(undefined)));
+  });
+}
+
+/** The one time that is known without a network: this program was built before now. */
+export function clockObstacle(nowMs: number, builtMs = statSync(fileURLToPath(import.meta.url)).mtimeMs) {
+  if (nowMs > builtMs - DAY_MS) return undefined;
+  const [now, built] = [nowMs, builtMs].map((timeMs) => new Date(timeMs).toISOString().slice(0, 10));
+  return `the clock says ${now}, and this program is of ${built}. Set the clock, and enable NTP`;
+}
+
+/** False also where systemd cannot tell. */
+export async function isClockUnsynchronised(): Promise<boolean> {
+  const words = ['show', '--property=NTPSynchronized', '--value'];
+  return await promisify(execFile)('timedatectl', words, { timeout: ASK_TIMEOUT_MS }).then(
+    ({ stdout }) => stdout.trim() === 'no',
+    () => false,
+  );
+}

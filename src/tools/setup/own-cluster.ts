@@ -1,0 +1,47 @@
+/** Commands that `setup` and `join` give to the cluster, as its administrator, from the folder of their host. */
+import type { Row } from '../../admin/command.ts';
+import { lookUntil } from '../../base/look-until.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import { machineClock } from '../../platform/process/machine.ts';
+import { AdminClient, findCluster } from '../shell/admin-client.ts';
+
+const WAIT = { limitMs: 5 * 60_000, pauseMs: 250 };
+
+export type Print = (line: string) => void;
+
+export class OwnCluster {
+  readonly #dataFolder: string;
+  readonly #ending = new AbortController();
+
+  constructor(dataFolder: string) {
+    this.#dataFolder = dataFolder;
+  }
+
+  /** The list of hosts is read each time: machines join meanwhile. */
+  async run(command: string, parameters: Record<string, unknown> = {}, onProgress?: Print): Promise<readonly Row[]> {
+    return (await new AdminClient(findCluster(this.#dataFolder), onProgress).run({ command, parameters })).rows;
+  }
+
+  /** Until the rows of `command` are so. Problem('NotReady') with `state` and the last reason */
+  async until(command: string, isSo: (rows: readonly Row[]) => boolean, state: string): Promise<void> {
+    let reason = '';
+    const look = async (): Promise<boolean> => {
+      this.#ending.signal.throwIfAborted();
+      try {
+        return isSo(await this.run(command));
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        reason = ` (${error.code})`;
+        return false;
+      }
+    };
+    if (await lookUntil(machineClock, WAIT, look)) return;
+    const next = `${command} says more. Then run this command again: it continues where it stopped`;
+    throw temporaryProblem('NotReady', `Cannot go on: ${state}${reason}. ${next}.`);
+  }
+
+  /** Whoever waits gives up. */
+  close(): void {
+    this.#ending.abort();
+  }
+}

@@ -1,0 +1,149 @@
+/** What `holdfast setup` needs to know: from flags, from the machine, or by asking at a terminal. */
+import { hostname } from 'node:os';
+import { z } from 'zod';
+import { hostNameOf, mailAddress } from '../../admin/schemas.ts';
+import { administratorIdentity } from '../../admin/security/administrators.ts';
+import { Problem } from '../../base/problem.ts';
+import { isLoopback } from '../../cluster/addresses/moving-address.ts';
+import { isLinkLocal, parseIpAddress } from '../../cluster/networks/ip-address.ts';
+import { DISK_NAME, SHARE_NAME } from '../../cluster/votes/acceptor-places.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { hostNameSchema } from '../../platform/config/config.ts';
+import { cardAddresses } from '../../platform/network/network-cards.ts';
+import { sourceAddresses } from '../../platform/network/source-addresses.ts';
+import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specification.ts';
+import { invalid, type Values } from './words.ts';
+
+export const setupUsage =
+  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE]';
+
+export const answersSchema = z.strictObject({
+  domain: z.string(),
+  name: z.string(),
+  /** A mail address in the domain. */
+  admin: z.string(),
+  host: z.string(),
+  address: z.string(),
+  /** '': none. */
+  floatingAddress: z.string(),
+  privateAddress: z.string(),
+  basePort: z.number(),
+});
+export type SetupAnswers = z.infer<typeof answersSchema>;
+
+/** Returns what was typed. */
+export type Ask = (question: string) => Promise<string>;
+
+interface Question {
+  readonly flag: string;
+  /** Absent: it is not asked for. */
+  readonly text?: string | undefined;
+  readonly byDefault?: string | undefined;
+  /** Undefined: it is not `wanted`. */
+  readonly read: (text: string) => string | undefined;
+  readonly wanted: string;
+}
+
+const NONE = 'none';
+const MAX_TRIES = 5;
+
+/** `ask` undefined: nobody sits at a terminal. Problem('ArgumentInvalid') */
+export async function gatherAnswers(values: Values, ask: Ask | undefined): Promise<SetupAnswers> {
+  const answer = (question: Question): Promise<string> => answerTo(question, values, ask);
+  const domain = await answer({
+    flag: 'domain',
+    text: 'Mail domain',
+    read: (text) => hostNameOf(text) && canonicalDomain(text),
+    wanted: 'a domain such as example.org',
+  });
+  const name = await answer({
+    flag: 'name',
+    text: 'Public name of the mail server',
+    byDefault: `mail.${domain}`,
+    read: hostNameOf,
+    wanted: `a host name such as mail.${domain}`,
+  });
+  const admin = await answer({
+    flag: 'admin',
+    text: 'First administrator, who also gets a mailbox',
+    read: (text) => administratorIn(domain, text),
+    wanted: `a user name such as anna, or an address in ${domain}`,
+  });
+  const host = await answer(hostQuestion(name, domain));
+  const basePort = Number(await answer({ flag: 'port', byDefault: '0', read: basePortIn, wanted: 'a port base' }));
+  return { domain, name, admin, host, basePort, ...(await gatherAddresses(answer)) };
+}
+
+async function gatherAddresses(answer: (question: Question) => Promise<string>) {
+  const cards = cardAddresses()
+    .map((card) => card.address)
+    .filter((each) => !isOwnOnly(each));
+  const ip = { read: (text: string) => parseIpAddress(text) && text, wanted: 'an IP address' };
+  const optional = { ...ip, byDefault: NONE, read: (text: string) => (text === NONE ? '' : ip.read(text)) };
+  const v4 = cards.filter((each) => !each.includes(':'));
+  const found = v4.length === 1 ? v4[0] : (await sourceAddresses()).find((each) => cards.includes(each));
+  const text = found === undefined ? `Address of this machine (it has ${cards.join(', ') || NONE})` : undefined;
+  const address = await answer({ ...ip, flag: 'address', text, byDefault: found });
+  const floatingAddress = await answer({
+    ...optional,
+    flag: 'floating-address',
+    text: `Floating address: a free one in the subnet of ${address}, which moves to the active node`,
+  });
+  const others = v4.filter((each) => each !== address).join(', ');
+  const privateAddress = await answer({
+    ...optional,
+    flag: 'private-address',
+    text: others === '' ? undefined : `Address on a second network between the nodes (this machine has ${others})`,
+  });
+  return { address, floatingAddress, privateAddress };
+}
+
+/** Nobody else reaches it, or it is another one tomorrow. */
+export function isOwnOnly(address: string): boolean {
+  const ip = parseIpAddress(address);
+  return ip === undefined || isLoopback(ip) || isLinkLocal(ip);
+}
+
+/** A host greets other servers by its name in the domain, which must not be the public name: that one moves. */
+function hostQuestion(name: string, domain: string): Question {
+  const isPublic = (host: string): boolean => hostNameOf(`${host}.${domain}`) === name;
+  const isFit = (host: string): boolean =>
+    hostNameSchema.safeParse(host).success && !isPublic(host) && !['localhost', SHARE_NAME, DISK_NAME].includes(host);
+  const own = hostname().replace(/\..*$/, '');
+  return {
+    flag: 'host',
+    byDefault: [own, `${own}1`, 'node1'].find(isFit),
+    read: (text) => (isFit(text) ? text : undefined),
+    wanted: 'a name of letters, digits and hyphens other than that of the mail server',
+  };
+}
+
+function administratorIn(domain: string, text: string): string | undefined {
+  const [user = '', given = domain, ...rest] = text.split('@');
+  const address = `${user}@${domain}`;
+  const isValid = mailAddress.safeParse(address).success && administratorIdentity.safeParse(user).success;
+  return isValid && rest.length === 0 && canonicalDomain(given) === domain ? address : undefined;
+}
+
+function basePortIn(text: string): string | undefined {
+  return /^\d+$/.test(text) && Number(text) + HIGHEST_PORT_OFFSET < 65_000 ? text : undefined;
+}
+
+async function answerTo(question: Question, values: Values, ask: Ask | undefined): Promise<string> {
+  const { flag, text, byDefault, read, wanted } = question;
+  if (values[flag] === undefined && ask !== undefined && text !== undefined) return await asked(question, ask);
+  const given = values[flag] ?? byDefault;
+  const answer = given === undefined ? undefined : read(String(given).trim());
+  if (answer !== undefined) return answer;
+  throw invalid(given === undefined ? `--${flag} is missing` : `--${flag} must be ${wanted}`, setupUsage);
+}
+
+async function asked({ flag, text, byDefault, read, wanted }: Question, ask: Ask): Promise<string> {
+  const offer = byDefault === undefined ? '' : ` [${byDefault}]`;
+  for (let tries = 0; tries < MAX_TRIES; tries++) {
+    const typed = await ask(tries === 0 ? `${text}${offer}: ` : `Type ${wanted}${offer}: `);
+    const answer = read(typed.trim() || (byDefault ?? ''));
+    if (answer !== undefined) return answer;
+  }
+  throw new Problem('ArgumentInvalid', `Cannot set up: --${flag} must be ${wanted}. Nothing was changed.`);
+}

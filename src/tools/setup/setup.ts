@@ -1,0 +1,152 @@
+/**
+ * `holdfast setup`: an empty machine becomes the first node of a cluster, and serves at once. It prints the lines by
+ * which a witness and a second node join. Every step may be repeated, so after an interruption the same command goes
+ * on; once it is complete, it only prints new lines.
+ */
+import { existsSync } from 'node:fs';
+import { createInterface } from 'node:readline/promises';
+import { administratorPassword } from '../../admin/security/administrators.ts';
+import { Problem } from '../../base/problem.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { loadConfig } from '../../platform/config/config.ts';
+import { addressFault } from '../../platform/network/address-fitness.ts';
+import { portsOf } from '../../platform/network/endpoints.ts';
+import { configurationsOf } from '../../service/formation/cluster-specification.ts';
+import { networkFindings } from '../../service/formation/form-cluster.ts';
+import { explainSystemError } from '../shell/error-line.ts';
+import { readSecrets } from '../shell/secret-input.ts';
+import { isClockUnsynchronised, obstaclesTo, refuseObstacles } from './obstacles.ts';
+import { OwnCluster, type Print } from './own-cluster.ts';
+import { type Ask, gatherAnswers, type SetupAnswers, setupUsage } from './setup-answers.ts';
+import { begunAnswers, endSetup, formInPlace, specificationOf, strangersIn } from './setup-folder.ts';
+import { dataFolderFrom, keepRunning, startService } from './start-service.ts';
+import { invalid, parseWords, type Values } from './words.ts';
+
+const flags = ['domain', 'name', 'admin', 'floating-address', 'private-address', 'address', 'host', 'data', 'port'];
+
+interface Passwords {
+  readonly administrator: string;
+  readonly mailbox: string;
+}
+
+/** Ends when the system's service runs the host, or else with the host that it has started. */
+export async function runSetup(words: readonly string[], print: Print): Promise<void> {
+  const options = Object.fromEntries(flags.map((flag) => [flag, { type: 'string' } as const]));
+  const { values, positionals } = parseWords(words, setupUsage, options, []);
+  if (positionals.length > 0) throw invalid('setup takes only flags', setupUsage);
+  const dataFolder = dataFolderFrom(values['data'], setupUsage);
+  const isFormed = existsSync(hostFiles.config(dataFolder));
+  const answers = isFormed ? formedAnswers(dataFolder, values, print) : await newAnswers(dataFolder, values, print);
+  const passwords = answers && (await readPasswords());
+  if (!isFormed && answers !== undefined) {
+    await formInPlace(dataFolder, answers).catch((error) => Promise.reject(explainSystemError('set up', error)));
+    print(`This machine is ${answers.host}, at ${answers.address}. Its data is in ${dataFolder}`);
+  }
+  const service = await startService(dataFolder, Boolean(answers?.floatingAddress));
+  const cluster = new OwnCluster(dataFolder);
+  const complete = async (): Promise<void> => {
+    const isOnline = (rows: readonly Record<string, unknown>[]) => rows.every((row) => row['State'] === 'Online');
+    await cluster.until('Get-ClusteredMailboxServerStatus', isOnline, 'the mail server is not Online');
+    if (answers !== undefined && passwords !== undefined) await configure(cluster, answers, passwords, print);
+    endSetup(dataFolder);
+    for (const line of await nextSteps(cluster, dataFolder)) print(line);
+  };
+  await keepRunning(service, complete, print).finally(() => cluster.close());
+}
+
+/** Undefined: the setup is complete. Problem('AlreadySetUp') for another domain than that of the folder. */
+function formedAnswers(dataFolder: string, values: Values, print: Print): SetupAnswers | undefined {
+  const { host, acceptedDomains } = loadConfig(dataFolder);
+  const [first = ''] = acceptedDomains;
+  const wanted = canonicalDomain(String(values['domain'] ?? first));
+  if (!acceptedDomains.map(canonicalDomain).includes(wanted)) {
+    const next = 'Add-AcceptedDomain adds a domain; to begin again, stop the service and empty that folder';
+    throw new Problem('AlreadySetUp', `Cannot set up ${wanted}: ${dataFolder} has ${host} of ${first}. ${next}.`);
+  }
+  const answers = begunAnswers(dataFolder);
+  print(answers ? `Continuing the setup of ${first} with its first answers` : `${host} is already set up for ${first}`);
+  return answers;
+}
+
+/** Problem('MachineUnfit') */
+async function newAnswers(dataFolder: string, values: Values, print: Print): Promise<SetupAnswers> {
+  const answers = await gatherAnswers(values, process.stdin.isTTY ? askLine : undefined);
+  const { host, address, floatingAddress, privateAddress } = answers;
+  const specification = specificationOf(answers);
+  const configs = configurationsOf(dataFolder, specification, '');
+  const addresses = floatingAddress === '' ? [] : [floatingAddress];
+  const strangers = strangersIn(dataFolder).slice(0, 3).join(', ');
+  const cluster = configs.flatMap((config) => config.hosts.map(({ clusterPort }) => clusterPort));
+  const needs = { dataFolder, address, ports: [...cluster, ...configs.flatMap(portsOf)], movesAddress: false };
+  const obstacles = [
+    strangers && `${dataFolder} is not empty (${strangers}). Give another folder with --data`,
+    ...(await obstaclesTo(needs)),
+    ...(privateAddress === '' ? [] : await obstaclesTo({ ...needs, address: privateAddress, ports: cluster })),
+    await addressFault({ host, addresses, command: null, present: [] }),
+    ...networkFindings(specification).refused,
+  ];
+  refuseObstacles('Cannot set up this machine', [...new Set(obstacles.flatMap((each) => each || []))]);
+  if (await isClockUnsynchronised()) print('Warning: the clock is not synchronised. Run: timedatectl set-ntp true');
+  return answers;
+}
+
+const askLine: Ask = async (question) => {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return await terminal.question(question);
+  } catch (cause) {
+    throw new Problem('Cancelled', 'Nothing was changed: the setup was cancelled.', { cause });
+  } finally {
+    terminal.close();
+  }
+};
+
+/** Two, because that of a mailbox is stored in every mail client. Problem('PasswordUnfit' | 'SecretMissing' | …) */
+async function readPasswords(): Promise<Passwords> {
+  const names = ['Password for the console', 'Password of the mailbox'];
+  const [administrator = '', mailbox = ''] = await readSecrets(names, process.stdin, (text) =>
+    process.stderr.write(text),
+  );
+  const fault = administratorPassword.safeParse(administrator).error?.issues[0]?.message;
+  if (fault === undefined) return { administrator, mailbox };
+  throw new Problem('PasswordUnfit', `Cannot use the password for the console: ${fault}. Run setup again.`);
+}
+
+async function configure(cluster: OwnCluster, answers: SetupAnswers, passwords: Passwords, print: Print) {
+  const { domain, name, admin, address, floatingAddress, basePort } = answers;
+  const user = admin.slice(0, admin.indexOf('@'));
+  const isNone = async (command: string): Promise<boolean> => (await cluster.run(command)).length === 0;
+  const administrator = { Identity: user, Role: 'ServerAdmin', Password: passwords.administrator };
+  await cluster.run(
+    `${(await isNone('Get-ExchangeAdministrator')) ? 'Add' : 'Set'}-ExchangeAdministrator`,
+    administrator,
+  );
+  const hasMailbox = (await cluster.run('Get-Mailbox')).some((row) => row['Alias'] === user);
+  await cluster.run(`${hasMailbox ? 'Set' : 'New'}-Mailbox`, { Identity: admin, Password: passwords.mailbox });
+  if (await isNone('Get-SendConnector'))
+    await cluster.run('New-SendConnector', { Name: 'internet', AddressSpaces: ['*'] });
+  if (await isNone('Get-DkimKey')) await cluster.run('New-DkimKey', { Domain: domain });
+  await cluster.run('Set-InternetConfig', { Fqdn: name });
+  const place = floatingAddress || address;
+  const url = new URL(`https://${place.includes(':') ? `[${place}]` : place}:${basePort + 443}`);
+  print(`Mail for ${domain} is served at ${place}. The first mailbox is ${admin}`);
+  print(`The console is at ${url.origin}. Log in as ${user}`);
+}
+
+async function nextSteps(cluster: OwnCluster, dataFolder: string): Promise<readonly string[]> {
+  const { hosts, witness, acceptedDomains } = loadConfig(dataFolder);
+  const dns = `Publish the DNS records that this prints: holdfast Get-DnsRecord ${acceptedDomains[0]}`;
+  if (hosts.filter(({ roles }) => roles.includes('mailbox')).length > 1) return [dns];
+  const line = async (kind: string): Promise<string> =>
+    `  ${String((await cluster.run('New-ClusterToken', { [kind]: true }))[0]?.['Command'])}`;
+  return [
+    '',
+    'This machine has the only copy of the mail. Within an hour, type these lines as root.',
+    ...(witness === undefined ? ['On the witness:', await line('Witness')] : []),
+    'On the second node:',
+    await line('WithCopies'),
+    '',
+    dns,
+  ];
+}

@@ -1,0 +1,148 @@
+/**
+ * The service of a host that was just made. Where the package has one for this folder, systemd runs it from now on,
+ * also after a restart. Elsewhere it runs below this command, as `holdfast host` does, and ends with it.
+ */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { closeSync, existsSync, lchownSync, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { SERVICE_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
+import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { lockFolder } from '../../platform/disk/folder-lock.ts';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
+import { lastWords } from '../demo/processes.ts';
+import { invalid } from './words.ts';
+
+const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
+const SERVICE = 'holdfast';
+const ADDRESS_DROP_IN = `/etc/systemd/system/${SERVICE}.service.d/address.conf`;
+
+export interface StartedService {
+  readonly dataFolder: string;
+  /** It ends with this command. */
+  readonly isBelow: boolean;
+  /** Rejects when it ends before it should. */
+  readonly failed: Promise<never>;
+  /** Resolves at once where somebody else keeps it running. */
+  readonly ended: Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** `given`: the value of --data. Problem('ArgumentInvalid') */
+export function dataFolderFrom(given: unknown, usage: string): string {
+  const folder = given ?? (existsSync(SERVICE_DATA_FOLDER) ? SERVICE_DATA_FOLDER : undefined);
+  if (typeof folder === 'string' && folder !== '') return resolve(folder);
+  throw invalid('--data is missing; it names a new folder for the data of this machine', usage);
+}
+
+export function isSystemService(dataFolder: string): boolean {
+  return dataFolder === SERVICE_DATA_FOLDER && existsSync('/run/systemd/system');
+}
+
+/**
+ * Of a host's folder. One that runs already is left alone. `movesAddress`: it is to add a floating address.
+ * Problem('ServiceNotStarted')
+ */
+export async function startService(dataFolder: string, movesAddress: boolean): Promise<StartedService> {
+  if (isRunning(dataFolder)) return keptBySomebody(dataFolder, async () => undefined);
+  if (!isSystemService(dataFolder)) return below(dataFolder);
+  giveToOwner(dataFolder);
+  if (movesAddress) await allowAddresses();
+  await systemctl('start', SERVICE);
+  return keptBySomebody(dataFolder, () => systemctl('stop', SERVICE));
+}
+
+/** Does `work` while the service runs. One below this command then runs until it is stopped, or ends with a failure. */
+export async function keepRunning(service: StartedService, work: () => Promise<void>, print: (line: string) => void) {
+  try {
+    await Promise.race([work(), service.failed]);
+  } catch (error) {
+    if (service.isBelow) await service.stop();
+    throw error;
+  }
+  const later = `${PROGRAM_NAME} host --data ${service.dataFolder}`;
+  if (service.isBelow) print(`It runs until this command is stopped. Later start it with: ${later}`);
+  await service.ended;
+}
+
+async function allowAddresses(): Promise<void> {
+  if (!existsSync(ADDRESS_DROP_IN)) {
+    mkdirSync(dirname(ADDRESS_DROP_IN), { recursive: true });
+    replaceFile(ADDRESS_DROP_IN, '[Service]\nAmbientCapabilities=CAP_NET_ADMIN\n', 0o644);
+  }
+  await systemctl('daemon-reload');
+}
+
+function isRunning(dataFolder: string): boolean {
+  try {
+    lockFolder(dataFolder).release();
+    return false;
+  } catch (error) {
+    if (isProblem(error, 'DataFolderInUse')) return true;
+    throw error;
+  }
+}
+
+function keptBySomebody(dataFolder: string, stop: () => Promise<void>): StartedService {
+  return { dataFolder, isBelow: false, failed: new Promise(() => undefined), ended: Promise.resolve(), stop };
+}
+
+/** Made by root, used by the service's user, to whom the folder belongs. */
+function giveToOwner(folder: string): void {
+  const { uid, gid } = statSync(folder);
+  for (const entry of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
+    lchownSync(join(folder, entry), uid, gid);
+}
+
+async function systemctl(verb: string, ...words: readonly string[]): Promise<void> {
+  try {
+    await promisify(execFile)('systemctl', [verb, ...words]);
+  } catch (error) {
+    throw new Problem(
+      'ServiceNotStarted',
+      `Cannot ${verb} the service ${SERVICE}: ${messageOf(error).trim().split('\n').at(-1)}. Run the command as root; it resumes where it stopped.`,
+      { cause: error },
+    );
+  }
+}
+
+/** A signal to this command is one to the host. */
+function below(dataFolder: string): StartedService {
+  const log = openSync(hostFiles.log(dataFolder), 'a', 0o600);
+  const child = spawn(process.execPath, [PROGRAM, 'host', '--data', dataFolder], { stdio: ['ignore', log, log] });
+  closeSync(log);
+  let isInterrupted = false;
+  const interrupt = (): void => {
+    isInterrupted = true;
+    child.kill('SIGTERM');
+  };
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, interrupt);
+  const ended = endOf(child);
+  const failed = ended.then((): never => {
+    if (isInterrupted) throw new Problem('Interrupted', 'The command was interrupted: run it again to continue.');
+    throw new Problem(
+      'HostStopped',
+      `Cannot start this host: ${lastWords(dataFolder)}. Fix that, then run the command again. Its log is ${hostFiles.log(dataFolder)}.`,
+    );
+  });
+  return {
+    dataFolder,
+    isBelow: true,
+    failed,
+    ended,
+    stop: async () => {
+      child.kill('SIGTERM');
+      await ended;
+    },
+  };
+}
+
+function endOf(child: ChildProcess): Promise<void> {
+  return new Promise((ended) => {
+    child.once('exit', () => ended());
+    child.once('error', () => ended());
+  });
+}
