@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Each one leads to the page that says what to do (docs/operations/monitoring.md).
+# Alert rules for Prometheus. Each `runbook` annotation names the troubleshooting page. See docs/operations/monitoring.md.
 groups:
   - name: holdfast
     rules:
@@ -15,8 +15,8 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'No host of the cluster answers'
-          description: 'Neither commands nor metrics work.'
+          summary: 'No host of the cluster responds'
+          description: 'Prometheus cannot scrape any host.'
           runbook: docs/failures/all-down.md
       - alert: HoldfastNoDoor
         expr: 'min(max by (server) (holdfast_check_failed{check="ClientAccess"})) == 1'
@@ -39,7 +39,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.host }} does not answer'
+          summary: '{{ $labels.host }} does not respond'
           description: 'One more failure may stop the service.'
           runbook: docs/failures/passive-node-dead.md
       - alert: HoldfastOneCopy
@@ -64,7 +64,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The vote {{ $labels.vote }} is unavailable'
-          description: 'Losing one more may lose the quorum.'
+          description: 'If another vote fails, quorum may be lost.'
           runbook: docs/failures/witness-gone.md
       - alert: HoldfastNetworkDown
         expr: 'max by (network) (holdfast_network_up) == 0'
@@ -87,7 +87,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Mail waits in the queue of {{ $labels.host }}'
+          summary: 'Mail is waiting in the queue of {{ $labels.host }}'
           description: 'No copy accepts it, or this host cannot find the active one.'
           runbook: docs/failures/network-cut.md
       - alert: HoldfastCertificateEnds
@@ -96,14 +96,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A certificate of {{ $labels.host }} expires within 14 days'
-          description: 'It is the one that {{ $labels.shown_to }} see.'
+          description: 'The certificate is presented to {{ $labels.shown_to }}.'
           runbook: docs/failures/certificates.md
       - alert: HoldfastClocksApart
         expr: 'max by (instance) (holdfast_host_clock_ahead_seconds) - min by (instance) (holdfast_host_clock_ahead_seconds) > 5'
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The clocks of the hosts are apart'
+          summary: 'The host clocks differ by more than 5 seconds'
           description: 'Dates in mail are wrong.'
           runbook: docs/failures/clock-wrong.md
       - alert: HoldfastArchiveBehind
