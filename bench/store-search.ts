@@ -15,7 +15,7 @@ import { openMemoryFile } from '../src/base/testing/memory-file.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { Account } from '../src/mailbox/account/account.ts';
 import { accountLimits } from '../src/mailbox/account/limits.ts';
-import { SessionTurns } from '../src/mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../src/mailbox/account/session-turns.ts';
 import { machineClock, yieldTurn } from '../src/platform/process/machine.ts';
 import { ThreadContentIndex } from '../src/processes/copy/content-index.ts';
 import { ThreadSearchReader } from '../src/processes/copy/search-reader.ts';
@@ -39,7 +39,7 @@ export class BenchClient {
 
   constructor(store: StorageGroup, mailboxId: number) {
     const searchReader = new ThreadSearchReader(machineClock, silentLogger).search;
-    const turns = new SessionTurns({ clock: machineClock, sliceMs: accountLimits.sliceMs, yieldTurn });
+    const turns = new SessionScheduler({ clock: machineClock, sliceMs: accountLimits.sliceMs, yieldTurn });
     this.#session = new ImapSession({
       account: new Account({ store, mailboxId, clock: machineClock, turns, searchReader }),
       uploads: new UploadRoom(machineClock, openMemoryFile),

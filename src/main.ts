@@ -3,7 +3,7 @@
  * a mail server. Whatever goes wrong ends as one line on stderr and an exit code that is not 0.
  */
 import { isProblem, messageOf } from './base/problem.ts';
-import { sendLastWords, sendPulses } from './platform/process/pulse.ts';
+import { sendExitReason, sendPulses } from './platform/process/pulse.ts';
 import {
   checkRuntime,
   copyArguments,
@@ -110,7 +110,7 @@ try {
   const hint = isService
     ? 'The log is in the folder log of the data folder.'
     : 'Run it with NODE_DEBUG=holdfast to see where.';
-  if (isService) sendLastWords(messageOf(error));
+  if (isService) sendExitReason(messageOf(error));
   process.stderr.write(`${errorLine(error, hint)}\n`);
   if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) await printTrace(error);
   // What it had opened by then would keep it alive, and nobody would start another one.

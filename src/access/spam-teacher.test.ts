@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
-import type { PostAnswer } from '../base/wire/http-post.ts';
+import type { PostResponse } from '../base/wire/http-post.ts';
 import { Client, literal, makeWorld } from './imap/testing/imap-world.ts';
 import { teachingLimits } from './limits.ts';
-import { type SpamController, SpamTeacher } from './spam-teacher.ts';
+import { type SpamController, SpamTrainer } from './spam-teacher.ts';
 
 const LEARNED = { status: 200, text: '{"success":true}' };
 
 async function begin(
-  answer: () => Promise<PostAnswer>,
+  answer: () => Promise<PostResponse>,
   controller = (): SpamController | undefined => ({ url: 'http://filter.test', password: undefined }),
 ) {
   const paths: string[] = [];
@@ -17,7 +17,7 @@ async function begin(
     paths.push(path);
     return answer();
   };
-  const teacher = new SpamTeacher({ controller, post, logger: silentLogger });
+  const teacher = new SpamTrainer({ controller, post, logger: silentLogger });
   const client = new Client(await makeWorld(), { teacher });
   const file = async (command: string, from: string, to: string, count = 1): Promise<string[]> => {
     const messages = ` ${literal('Subject: x\r\n\r\ny\r\n')}`.repeat(count);
@@ -41,7 +41,7 @@ test('teaching: into Junk is spam, out of it is ham; throwing away and sorting t
 });
 
 test('teaching: the controller is silent: the command is answered, and what has no room is counted', async () => {
-  const { promise, resolve } = Promise.withResolvers<PostAnswer>();
+  const { promise, resolve } = Promise.withResolvers<PostResponse>();
   const { teacher, file } = await begin(() => promise);
   assert.equal((await file('MOVE', 'INBOX', 'Junk', teachingLimits.waitingOfMailbox + 3)).length, 1);
   resolve(LEARNED);

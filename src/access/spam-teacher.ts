@@ -5,12 +5,12 @@
  */
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
-import type { HttpPost, PostAnswer } from '../base/wire/http-post.ts';
+import type { HttpPost, PostResponse } from '../base/wire/http-post.ts';
 import type { CopyResult, Folder, MailStore } from '../store/mail-store.ts';
 import { teachingLimits } from './limits.ts';
 
 /** By what became of them. `declined`: it knew the message, or found too few words. `dropped`: too many waited. */
-export type LessonCounts = Readonly<Record<'taught' | 'declined' | 'failed' | 'dropped', number>>;
+export type TrainingCounts = Readonly<Record<'taught' | 'declined' | 'failed' | 'dropped', number>>;
 
 export interface SpamController {
   readonly url: string;
@@ -24,7 +24,7 @@ export interface SpamTeacherOptions {
   readonly logger: Logger;
 }
 
-interface Lesson {
+interface TrainingSample {
   readonly kind: 'spam' | 'ham';
   readonly store: MailStore;
   readonly mailboxId: number;
@@ -38,17 +38,17 @@ const JUNK_NAME = /^(junk|spam|junk e-?mail)$/i;
 const TRASH_NAME = /^(trash|deleted (items|messages))$/i;
 const DECLINED = /already (learned|in class)|less tokens|learn conditions/;
 
-export class SpamTeacher {
+export class SpamTrainer {
   readonly #options: SpamTeacherOptions;
   readonly #counts = { taught: 0, declined: 0, failed: 0, dropped: 0 };
   /** The first one is under way. */
-  readonly #lessons: Lesson[] = [];
+  readonly #lessons: TrainingSample[] = [];
 
   constructor(options: SpamTeacherOptions) {
     this.#options = options;
   }
 
-  counts(): LessonCounts {
+  counts(): TrainingCounts {
     return { ...this.#counts };
   }
 
@@ -63,7 +63,7 @@ export class SpamTeacher {
     }
   }
 
-  #note(store: MailStore, kind: Lesson['kind'], { id, mailboxId }: Folder, uids: readonly number[]): void {
+  #note(store: MailStore, kind: TrainingSample['kind'], { id, mailboxId }: Folder, uids: readonly number[]): void {
     const address = store.mailboxById(mailboxId)?.address ?? '';
     const own = this.#lessons.filter((lesson) => lesson.mailboxId === mailboxId).length;
     const room = Math.min(teachingLimits.waiting - this.#lessons.length, teachingLimits.waitingOfMailbox - own);
@@ -89,7 +89,7 @@ export class SpamTeacher {
     }
   }
 
-  async #teach({ kind, store, mailboxId, address, bodyId }: Lesson): Promise<PostAnswer> {
+  async #teach({ kind, store, mailboxId, address, bodyId }: TrainingSample): Promise<PostResponse> {
     await store.settled(mailboxId);
     const controller = this.#options.controller();
     if (controller === undefined) throw new Error('no controller is set any more');
@@ -114,10 +114,10 @@ export class SpamTeacher {
   }
 }
 
-type Place = 'junk' | 'trash' | 'other';
+type FolderKind = 'junk' | 'trash' | 'other';
 
 /** A folder is what the topmost one above it is. */
-function placeOf(store: MailStore, folder: Folder): Place {
+function placeOf(store: MailStore, folder: Folder): FolderKind {
   const [name = ''] = folder.name.split('/');
   const use = folder.specialUse ?? store.folderByName(folder.mailboxId, name)?.specialUse;
   if (use === '\\Junk' || JUNK_NAME.test(name)) return 'junk';
@@ -125,13 +125,13 @@ function placeOf(store: MailStore, folder: Folder): Place {
 }
 
 /** Whoever throws spam away has not changed his mind. */
-function lessonOf(from: Place, to: Place): Lesson['kind'] | undefined {
+function lessonOf(from: FolderKind, to: FolderKind): TrainingSample['kind'] | undefined {
   if (from === 'junk') return to === 'other' ? 'ham' : undefined;
   return to === 'junk' ? 'spam' : undefined;
 }
 
 /** Versions differ in the status by which they decline. */
-function outcomeOf({ status, text }: PostAnswer): 'taught' | 'declined' {
+function outcomeOf({ status, text }: PostResponse): 'taught' | 'declined' {
   if (status === 204 || status === 208 || DECLINED.test(text)) return 'declined';
   if (status === 200 && /"success":\s*true/.test(text)) return 'taught';
   if (status === 401 || status === 403) throw new Error('its controller does not take the password');

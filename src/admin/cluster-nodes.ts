@@ -1,6 +1,6 @@
 /** What adding and evicting a node have in common: who the nodes are, who votes then, and the word to every host. */
 import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
-import type { AnswerOf, Method } from '../base/wire/method.ts';
+import type { Method, ResponseOf } from '../base/wire/method.ts';
 import { compose } from '../cluster/register/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { type AcceptorPlace, placesOf, type Witness } from '../cluster/votes/acceptor-places.ts';
@@ -78,7 +78,7 @@ export async function changeAll(
 }
 
 /** Who does not answer learns it from the register, and is said. Returns who was told. */
-export async function tellThoseThatAnswer<Q>(
+export async function notifyReachableHosts<Q>(
   context: AdminContext,
   hosts: readonly string[],
   method: Method<Q, void>,
@@ -97,7 +97,7 @@ export async function tellThoseThatAnswer<Q>(
  * This host last: when it dies before, it does not know the change yet, and the command that is given again goes on.
  * Problem('HostsSilent') when one of them does not answer, before any is told.
  */
-export async function tellHosts<Q>(
+export async function notifyHosts<Q>(
   context: AdminContext,
   hosts: readonly string[],
   method: Method<Q, void>,
@@ -116,9 +116,9 @@ export async function tellHosts<Q>(
     await context.askHost(host, method, order);
 }
 
-export type Learned = AnswerOf<typeof descriptionMethods.learnDescription>;
+export type DescriptionSync = ResponseOf<typeof descriptionMethods.learnDescription>;
 
-export async function letLearn(context: AdminContext, host: string): Promise<Learned> {
+export async function syncDescription(context: AdminContext, host: string): Promise<DescriptionSync> {
   return await context.askHost(host, descriptionMethods.learnDescription, undefined);
 }
 
@@ -146,7 +146,7 @@ function silenceOf({ host, roles }: HostReport): string {
 async function warningsOf(context: AdminContext, host: string): Promise<readonly string[]> {
   const warning = (fault: string): string => `Warning: ${host} is behind, and retries automatically: ${fault}`;
   try {
-    return (await letLearn(context, host)).faults.map(warning);
+    return (await syncDescription(context, host)).faults.map(warning);
   } catch (error) {
     if (!isProblem(error)) throw error;
     return [warning(error.message)];

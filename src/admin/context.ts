@@ -3,7 +3,7 @@
  * come in, requests go out; what the facts mean is computed by the pure functions of cluster/ and by the commands.
  */
 
-import type { LessonCounts } from '../access/spam-teacher.ts';
+import type { TrainingCounts } from '../access/spam-teacher.ts';
 import type { TurnTimes } from '../base/turns.ts';
 import type { Method } from '../base/wire/method.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
@@ -18,7 +18,7 @@ import type { ListedHash } from '../mail/passwords/password-field.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../replication/archive/archive-facts.ts';
 import type { LogMarks } from '../replication/maintenance/log-marks.ts';
-import type { RoomFacts } from '../replication/maintenance/room-watch.ts';
+import type { DiskSpaceFacts } from '../replication/maintenance/room-watch.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { FileAlertSettings } from '../settings/alert-settings.ts';
@@ -59,7 +59,7 @@ export interface CopyReport {
   /** Of its process. Absent: an earlier version does not say it. */
   readonly turns?: TurnTimes | null;
   /** What its process was to teach the spam filter. */
-  readonly lessons?: LessonCounts | null;
+  readonly lessons?: TrainingCounts | null;
   /** Why it does not lead although nobody does, as its host sees it. */
   readonly waitReason?: string;
 }
@@ -89,7 +89,7 @@ export interface CopyUpkeepReport {
   readonly commitTimes?: CommitTimeFacts | null;
   readonly quarantine?: QuarantineFacts;
   /** Of its disk; absent from a host of an earlier version. */
-  readonly room?: RoomFacts;
+  readonly room?: DiskSpaceFacts;
   /** Null without an archive; absent from a host of an earlier version. */
   readonly archive?: ArchiveFacts | null;
   /** For how long the storage group was in service. Null on a passive copy; absent from an earlier version. */
@@ -347,12 +347,12 @@ export interface AdminContext {
   /** Domains whose recipients are ours. */
   readonly acceptedDomains: readonly string[];
   /** Problem('NotActive') when nobody serves it. */
-  askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: NoInfer<Q>): Promise<A>;
+  askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>): Promise<A>;
   /** Asks a host's cluster service. Progress that it reports meanwhile goes to `onProgress`. Problem('Unreachable') */
   askHost<Q, A>(
     host: string,
     method: Method<Q, A>,
-    question: NoInfer<Q>,
+    request: NoInfer<Q>,
     onProgress?: (line: string) => void,
   ): Promise<A>;
   /** False when it does not answer within a bound that lets a host start. */

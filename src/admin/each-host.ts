@@ -8,11 +8,11 @@ export async function askEachHost<Q, A>(
   context: AdminContext,
   { hosts, what }: { readonly hosts: readonly string[]; readonly what: string },
   method: Method<Q, A>,
-  question: NoInfer<Q>,
+  request: NoInfer<Q>,
 ): Promise<ReadonlyMap<string, A>> {
   const ask = async (host: string): Promise<[string, A][]> => {
     try {
-      return [[host, await context.askHost(host, method, question)]];
+      return [[host, await context.askHost(host, method, request)]];
     } catch (error) {
       if (!isProblem(error)) throw error;
       context.reportProgress(`Not shown: ${what} of ${host}. ${error.message}`);

@@ -4,7 +4,7 @@
  */
 
 import { isProblem, type Problem } from '../base/problem.ts';
-import { Turnstile } from '../base/turnstile.ts';
+import { Semaphore } from '../base/turnstile.ts';
 import type { AdminContext } from './context.ts';
 import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
@@ -21,7 +21,7 @@ export async function askEach<T>(
 ): Promise<Answers<T>> {
   const answers: T[] = [];
   const silent: { group: StorageGroup; problem: Problem }[] = [];
-  const turns = new Turnstile({ maxInside: adminLimits.groupsAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
+  const turns = new Semaphore({ maxInside: adminLimits.groupsAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
   const asked = await Promise.allSettled(groups.map((group) => turns.pass(0, () => ask(group))));
   for (const [index, result] of asked.entries()) {
     const group = groups[index];
@@ -64,9 +64,9 @@ export async function listAll<T>(
 }
 
 /** Undefined for a Problem. */
-export async function unlessSilent<T>(answer: Promise<T>): Promise<T | undefined> {
+export async function orUndefinedOnProblem<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (!isProblem(error)) throw error;
     return undefined;

@@ -14,7 +14,7 @@ import { isEtcdSettings } from '../cluster/register/etcd-settings.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleSettingsSchema } from '../copy-api/settings-methods.ts';
 import type { CopyComparison, CopyReport, HostCondition, HostProbe } from './context.ts';
-import type { ClusterPicture } from './monitoring/cluster-picture.ts';
+import type { ClusterOverview } from './monitoring/cluster-picture.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
@@ -56,7 +56,7 @@ export const hostMethods = {
     callers: ['administrator', 'access'],
     timeoutMs: 15_000,
     level: 6,
-    answer: unchecked<ClusterPicture>(),
+    answer: unchecked<ClusterOverview>(),
   }),
   /** One that an administrator has just shown to the HTTP interface. */
   keepSecurityKey: defineMethod('keep-security-key', {

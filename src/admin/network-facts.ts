@@ -6,18 +6,18 @@ import {
   networksBetween,
   replicationName,
 } from '../cluster/networks/cluster-network.ts';
-import { type HeardBy, isWayLost, networkStatus } from '../cluster/networks/network-status.ts';
+import { type HeartbeatReport, isLinkLost, networkStatus } from '../cluster/networks/network-status.ts';
 import type { ClusterNetworks, HostReport } from './context.ts';
 import { quoted, sameName } from './objects.ts';
 
-export function heardBy(hosts: readonly HostReport[]): readonly HeardBy[] {
+export function heartbeatReports(hosts: readonly HostReport[]): readonly HeartbeatReport[] {
   return hosts.map(({ host, links = [] }) => ({ host, links }));
 }
 
 /** Of hosts that answer, about each other: a host that is down is no fault of its networks. */
-export function heardByLiving(hosts: readonly HostReport[]): readonly HeardBy[] {
+export function heardByLiving(hosts: readonly HostReport[]): readonly HeartbeatReport[] {
   const reachable = new Set(hosts.filter((report) => report.reachable).map((report) => report.host));
-  return heardBy(hosts)
+  return heartbeatReports(hosts)
     .filter(({ host }) => reachable.has(host))
     .map(({ host, links }) => ({ host, links: links.filter(({ peer }) => reachable.has(peer)) }));
 }
@@ -54,15 +54,15 @@ export function replicationNames(
   reports: readonly HostReport[],
   machines: readonly string[],
 ): ReplicationNames | undefined {
-  const heard = heardBy(reports);
+  const heard = heartbeatReports(reports);
   const names = { operational: new Set<string>(), failed: new Set<string>(), inUse: new Set<string>() };
   for (const [index, one] of machines.entries()) {
     for (const other of machines.slice(index + 1)) {
       const [from, to] = [one, other].map((name) => hosts.find((host) => host.name === name));
       if (from === undefined || to === undefined) continue;
-      const isDown = (network: ClusterNetwork): boolean => isWayLost(network.name, one, other, heard) ?? true;
+      const isDown = (network: ClusterNetwork): boolean => isLinkLost(network.name, one, other, heard) ?? true;
       const ways = networks.filter((network) => mayCarry(network, from, to));
-      if (ways.every((way) => isWayLost(way.name, one, other, heard) === undefined)) continue;
+      if (ways.every((way) => isLinkLost(way.name, one, other, heard) === undefined)) continue;
       for (const way of ways) {
         for (const name of [one, other])
           (isDown(way) ? names.failed : names.operational).add(replicationName(way, name));

@@ -12,7 +12,7 @@ import type { RegisterDocument } from '../cluster/register/register-document.ts'
 import { settingsMethods } from '../copy-api/settings-methods.ts';
 import { type ClusterFacts, isServing } from './cluster-facts.ts';
 import type { AdminContext } from './context.ts';
-import { listEach, unlessSilent } from './each-storage-group.ts';
+import { listEach, orUndefinedOnProblem } from './each-storage-group.ts';
 import { hostMethods } from './host-methods.ts';
 import type { CheckResult } from './monitoring/replication-checks.ts';
 import { storageGroupsOf } from './objects.ts';
@@ -25,29 +25,29 @@ export function hasHome(document: RegisterDocument): boolean {
 export async function askOrganisation<Q, A>(
   context: AdminContext,
   method: Method<Q, A>,
-  ...[question]: undefined extends Q ? [] : [NoInfer<Q>]
+  ...[request]: undefined extends Q ? [] : [NoInfer<Q>]
 ): Promise<readonly A[]> {
   const document = await context.register();
   const ask = async ({ name }: { name: string }): Promise<A[]> => [
-    await context.askActiveCopy(name, method, question as Q),
+    await context.askActiveCopy(name, method, request as Q),
   ];
   if (organisationOf(document).version === 0) return await listEach(context, storageGroupsOf(document), ask);
   const name = await currentGroup(context, document);
   if (name !== undefined) return await ask({ name });
-  const answers = await listEach(context, storageGroupsOf(document), ask);
+  const responses = await listEach(context, storageGroupsOf(document), ask);
   context.reportProgress('Warning: no storage group that answers has the last change, so this may be out of date.');
-  return answers.slice(0, 1);
+  return responses.slice(0, 1);
 }
 
 /** When it returns, every storage group that answers has the change. Problem('NotActive' | 'OrganisationAway' | …) */
 export async function changeOrganisation<Q>(
   context: AdminContext,
   method: Method<Q, void>,
-  question: NoInfer<Q>,
+  request: NoInfer<Q>,
 ): Promise<void> {
   const document = await context.register();
-  if (!hasHome(document)) return await tellEach(document, (name) => context.askActiveCopy(name, method, question));
-  await context.askActiveCopy(await homeOutside(context), method, question);
+  if (!hasHome(document)) return await tellEach(document, (name) => context.askActiveCopy(name, method, request));
+  await context.askActiveCopy(await homeOutside(context), method, request);
   await spreadOrganisation(context);
 }
 
@@ -83,7 +83,7 @@ async function settle(context: AdminContext): Promise<readonly string[]> {
   const document = await context.register();
   const nodes = servedFromHome(document).map((name) => hostOf(document.storageGroups[name]?.active ?? ''));
   for (const node of new Set(nodes)) {
-    const settled = await unlessSilent(context.askHost(node, hostMethods.settleOrganisation, undefined));
+    const settled = await orUndefinedOnProblem(context.askHost(node, hostMethods.settleOrganisation, undefined));
     if (settled === undefined) continue;
     for (const note of settled.notes) context.reportProgress(`Warning: ${note}`);
     return settled.behind;
@@ -107,7 +107,7 @@ async function hasCurrent(
   document: RegisterDocument,
   name: string,
 ): Promise<boolean | undefined> {
-  const own = await unlessSilent(context.askActiveCopy(name, settingsMethods.version, undefined));
+  const own = await orUndefinedOnProblem(context.askActiveCopy(name, settingsMethods.version, undefined));
   return own && isCurrent(own, organisationOf(document));
 }
 

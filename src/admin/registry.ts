@@ -38,7 +38,7 @@ export const adminRequestSchema = z.strictObject({
 });
 export type AdminRequest = z.infer<typeof adminRequestSchema>;
 
-export interface AdminAnswer {
+export interface AdminResponse {
   readonly rows: readonly Row[];
   /** With -WhatIf: what would have been done. */
   readonly whatIf?: string;
@@ -101,7 +101,7 @@ export function isAllowed(needed: Permission, held: Permission): boolean {
  * Runs one command. Problem('RequestInvalid' | 'CommandUnknown' | 'PermissionDenied' | 'ParameterInvalid'), or what the
  * command's handler says.
  */
-export async function execute(whole: AdminContext, request: unknown, held: Permission): Promise<AdminAnswer> {
+export async function execute(whole: AdminContext, request: unknown, held: Permission): Promise<AdminResponse> {
   const { name, values } = readRequest(request);
   const command = registry.find(name);
   const context = contextFor(whole, command, Object.keys(values));
@@ -138,7 +138,7 @@ async function whatWouldBeDone(
 }
 
 /** For the commands that need no cluster: they look at nothing but the caller. */
-export async function executeLocally(request: AdminRequest): Promise<AdminAnswer> {
+export async function executeLocally(request: AdminRequest): Promise<AdminResponse> {
   assert(!registry.find(request.command).needsCluster, `${request.command} needs a cluster`);
   return await execute({ caller: { name: null } } as AdminContext, request, 'View-Only Administrator');
 }

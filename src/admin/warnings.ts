@@ -3,7 +3,7 @@
  * take a part of a list for the whole. So these lines stand in the answer as well.
  */
 import { adminLimits } from './limits.ts';
-import type { AdminAnswer } from './registry.ts';
+import type { AdminResponse } from './registry.ts';
 
 const WARNING = /^(Warning|Not shown|Not used)\b/;
 
@@ -12,12 +12,12 @@ type Report = (line: string) => void;
 /** `onProgress` hears every line all the same. */
 export async function withWarnings(
   onProgress: Report,
-  run: (report: Report) => Promise<AdminAnswer>,
-): Promise<AdminAnswer> {
+  run: (report: Report) => Promise<AdminResponse>,
+): Promise<AdminResponse> {
   const warnings: string[] = [];
-  const answer = await run((line) => {
+  const response = await run((line) => {
     if (WARNING.test(line) && warnings.length < adminLimits.warningsInAnswer) warnings.push(line);
     onProgress(line);
   });
-  return warnings.length === 0 ? answer : { ...answer, warnings };
+  return warnings.length === 0 ? response : { ...response, warnings };
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Agenda } from './agenda.ts';
+import { TimerQueue } from './agenda.ts';
 import { SeededRandom } from './random.ts';
 
 test('agenda: thousands of times, set again and taken away: each comes once, at its last time, in order', () => {
   const random = new SeededRandom(1);
-  const agenda = new Agenda();
+  const agenda = new TimerQueue();
   const times = new Map<number, number>();
   for (let step = 0; step < 5_000; step++) {
     const [id, atMs] = [random.below(1_000), random.below(100_000)];

@@ -7,7 +7,7 @@ interface Entry {
   readonly atMs: number;
 }
 
-export class Agenda {
+export class TimerQueue {
   readonly #heap: Entry[] = [];
   /** By id: the entry that counts. */
   readonly #entries = new Map<number, Entry>();

@@ -68,11 +68,11 @@ test('bytes: a view inside a larger memory: is read at its own place', () => {
 });
 
 test('bytes: hostile bytes: end in a value inside them or in Malformed, whatever is asked of them', () => {
-  const question = fc.constantFrom('u8', 'u32', 'u64', 'varint', 'count', 'bytes', 'string', 'end');
+  const request = fc.constantFrom('u8', 'u32', 'u64', 'varint', 'count', 'bytes', 'string', 'end');
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 64 }), fc.array(question), (bytes, questions) => {
+    fc.property(fc.uint8Array({ maxLength: 64 }), fc.array(request), (bytes, requests) => {
       const reader = new ByteReader(bytes);
-      for (const ask of questions) {
+      for (const ask of requests) {
         const before = reader.remaining;
         try {
           reader[ask as 'u8']();

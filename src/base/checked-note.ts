@@ -6,13 +6,13 @@ import { crc32 } from './checksum.ts';
 
 const TAIL = /^(.*)\n([0-9a-f]{8})\n$/s;
 
-export function encodeNote(value: Readonly<Record<string, unknown>>): Buffer {
+export function encodeCheckedJson(value: Readonly<Record<string, unknown>>): Buffer {
   const text = JSON.stringify(value);
   return Buffer.from(`${text}\n${checksumOf(text)}\n`);
 }
 
 /** What was encoded; undefined when the bytes are not those that were written. */
-export function decodeNote(bytes: Buffer): Readonly<Record<string, unknown>> | undefined {
+export function decodeCheckedJson(bytes: Buffer): Readonly<Record<string, unknown>> | undefined {
   const [, text, checksum] = TAIL.exec(bytes.toString('utf8')) ?? [];
   if (text === undefined || checksum !== checksumOf(text) || !Buffer.from(text).equals(bytes.subarray(0, -10))) {
     return undefined;

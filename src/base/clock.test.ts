@@ -79,9 +79,9 @@ test('manual clock: the wall clock: passes with time and may jump, the monotonic
 });
 
 test('deferred: a promise: is settled from outside, once', async () => {
-  const answer = deferred<number>();
-  answer.resolve(1);
-  answer.resolve(2);
-  answer.reject(new Error('too late'));
-  assert.equal(await answer.promise, 1);
+  const response = deferred<number>();
+  response.resolve(1);
+  response.resolve(2);
+  response.reject(new Error('too late'));
+  assert.equal(await response.promise, 1);
 });

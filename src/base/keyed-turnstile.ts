@@ -2,15 +2,15 @@
  * A few tasks at a time, and never two of one key. Only one task of a key stands in the common line, so whoever has
  * many keeps another one waiting for one of them.
  */
-import { Turnstile } from './turnstile.ts';
+import { Semaphore } from './turnstile.ts';
 
-export class KeyedTurnstile<Key> {
-  readonly #turnstile: Turnstile;
+export class KeyedSemaphore<Key> {
+  readonly #turnstile: Semaphore;
   /** The end of each key's last task. */
   readonly #last = new Map<Key, Promise<unknown>>();
 
   constructor(maxInside: number) {
-    this.#turnstile = new Turnstile({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
+    this.#turnstile = new Semaphore({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
   }
 
   /** A task of that key runs or waits. */

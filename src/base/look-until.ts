@@ -2,7 +2,7 @@
 import { type Clock, sleep } from './clock.ts';
 
 /** False when it is not so within `limitMs`. */
-export async function lookUntil(
+export async function pollUntil(
   clock: Clock,
   { limitMs, pauseMs }: { readonly limitMs: number; readonly pauseMs: number },
   isSo: () => boolean | Promise<boolean>,

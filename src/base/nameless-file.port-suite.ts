@@ -1,9 +1,9 @@
-/** What every `NamelessFile` must do; run on the one in memory and on the host's. */
+/** What every `TempFile` must do; run on the one in memory and on the host's. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OpenNamelessFile } from './nameless-file.ts';
+import type { OpenTempFile } from './nameless-file.ts';
 
-export function testNamelessFile(name: string, openFile: OpenNamelessFile): void {
+export function testNamelessFile(name: string, openFile: OpenTempFile): void {
   test(`${name}: what was appended comes back, any range of it, and two files do not know each other`, async () => {
     const [one, other] = await Promise.all([openFile(), openFile()]);
     const chunks = Array.from({ length: 40 }, (_, index) => Buffer.alloc(1 + index * 3_000, index));

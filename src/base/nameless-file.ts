@@ -4,7 +4,7 @@
  */
 import type { Pieces } from './pieces.ts';
 
-export interface NamelessFile {
+export interface TempFile {
   /** Behind what is there. The chunks are free again when it resolves. Problem('DiskFull' | 'DiskFailed' | …) */
   readonly append: (chunks: readonly Buffer[]) => Promise<void>;
   /** Of what was appended. */
@@ -13,4 +13,4 @@ export interface NamelessFile {
   close(): Promise<void>;
 }
 
-export type OpenNamelessFile = () => Promise<NamelessFile>;
+export type OpenTempFile = () => Promise<TempFile>;

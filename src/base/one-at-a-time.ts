@@ -4,7 +4,7 @@
  */
 import { type Problem, temporaryProblem } from './problem.ts';
 
-export class OneAtATime {
+export class Mutex {
   readonly #name: string;
   readonly #maxWaiting: number;
   #waiting = 0;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Pace } from './pace.ts';
+import { Throttle } from './pace.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 
 test('pace: at once after a quiet time, once for all wishes of a pause, and not after its stop', async () => {
   const clock = new ManualClock();
   const startMs = clock.monotonicMs();
   const doneMs: number[] = [];
-  const pace = new Pace(clock, 50, () => doneMs.push(clock.monotonicMs() - startMs));
+  const pace = new Throttle(clock, 50, () => doneMs.push(clock.monotonicMs() - startMs));
   for (let wish = 0; wish < 4; wish++) {
     pace.want();
     await clock.advance(10);

@@ -4,7 +4,7 @@
  */
 import type { Cancel, Clock } from './clock.ts';
 
-export class Pace {
+export class Throttle {
   readonly #clock: Clock;
   readonly #pauseMs: number;
   readonly #work: () => void;

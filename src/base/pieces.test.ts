@@ -5,7 +5,7 @@ import { crc32 } from './checksum.ts';
 import { crc32OfPieces, partOf, piecesInOrder, piecesOf, streamOfPieces, wholeOf } from './pieces.ts';
 import { SeededRandom } from './random.ts';
 import { openMemoryFile } from './testing/memory-file.ts';
-import { BYTES_A_TURN } from './turns.ts';
+import { BYTES_PER_TURN } from './turns.ts';
 
 async function inFile(bytes: Buffer) {
   const file = await openMemoryFile();
@@ -31,13 +31,13 @@ test('pieces: a beginning in memory and the rest in a file: any range reads as o
 });
 
 test('pieces: some mebibytes are joined, or summed: others have a turn after each one', async () => {
-  const whole = Buffer.alloc(3 * BYTES_A_TURN + 5, new SeededRandom(1).bytes(1_001));
+  const whole = Buffer.alloc(3 * BYTES_PER_TURN + 5, new SeededRandom(1).bytes(1_001));
   const pieces = piecesOf(whole.subarray(0, 100), await inFile(whole.subarray(100)));
   let turns = 0;
-  const giveWay = async () => void turns++;
-  assert.ok((await wholeOf(pieces, giveWay)).equals(whole));
+  const yieldTurn = async () => void turns++;
+  assert.ok((await wholeOf(pieces, yieldTurn)).equals(whole));
   assert.equal(turns, 3);
-  assert.equal(await crc32OfPieces(pieces, giveWay), crc32(whole));
+  assert.equal(await crc32OfPieces(pieces, yieldTurn), crc32(whole));
   assert.equal(turns, 7);
 });
 

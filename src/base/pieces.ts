@@ -4,7 +4,7 @@
  */
 import { assert } from './assert.ts';
 import { crc32 } from './checksum.ts';
-import { BYTES_A_TURN, type GiveWay } from './turns.ts';
+import { BYTES_PER_TURN, type YieldTurn } from './turns.ts';
 
 const NOTHING: Buffer = Buffer.alloc(0);
 
@@ -74,11 +74,11 @@ export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buff
 }
 
 /** From the beginning to the end, with a turn for others after each. A piece is good until the next one. */
-export async function* eachPiece({ sizeBytes, read }: Pieces, giveWay: GiveWay): AsyncGenerator<Buffer> {
-  const memory = Buffer.allocUnsafeSlow(Math.min(sizeBytes, BYTES_A_TURN));
-  for (let offset = 0; offset < sizeBytes; offset += BYTES_A_TURN) {
-    yield await read(offset, Math.min(BYTES_A_TURN, sizeBytes - offset), memory);
-    await giveWay();
+export async function* eachPiece({ sizeBytes, read }: Pieces, yieldTurn: YieldTurn): AsyncGenerator<Buffer> {
+  const memory = Buffer.allocUnsafeSlow(Math.min(sizeBytes, BYTES_PER_TURN));
+  for (let offset = 0; offset < sizeBytes; offset += BYTES_PER_TURN) {
+    yield await read(offset, Math.min(BYTES_PER_TURN, sizeBytes - offset), memory);
+    await yieldTurn();
   }
 }
 
@@ -91,19 +91,19 @@ export async function* streamOfPieces({ sizeBytes, read }: Pieces, pieceBytes: n
 }
 
 /** For what cannot work on pieces. The memory is its own. */
-export async function wholeOf({ sizeBytes, read }: Pieces, giveWay: GiveWay): Promise<Buffer> {
+export async function wholeOf({ sizeBytes, read }: Pieces, yieldTurn: YieldTurn): Promise<Buffer> {
   const whole = Buffer.allocUnsafeSlow(sizeBytes);
-  for (let offset = 0; offset < sizeBytes; offset += BYTES_A_TURN) {
-    if (offset > 0) await giveWay();
-    const memory = whole.subarray(offset, offset + BYTES_A_TURN);
+  for (let offset = 0; offset < sizeBytes; offset += BYTES_PER_TURN) {
+    if (offset > 0) await yieldTurn();
+    const memory = whole.subarray(offset, offset + BYTES_PER_TURN);
     filled(memory, await read(offset, memory.length, memory));
   }
   return whole;
 }
 
-export async function crc32OfPieces(pieces: Pieces, giveWay: GiveWay): Promise<number> {
+export async function crc32OfPieces(pieces: Pieces, yieldTurn: YieldTurn): Promise<number> {
   let checksum = 0;
-  for await (const piece of eachPiece(pieces, giveWay)) checksum = crc32(piece, checksum);
+  for await (const piece of eachPiece(pieces, yieldTurn)) checksum = crc32(piece, checksum);
   return checksum;
 }
 

@@ -8,8 +8,8 @@ import { isProblem, messageOf, Problem } from './problem.ts';
 test('problem: the world is wrong: the code tells which way, and whether waiting helps', () => {
   const cause = new Error('ENOSPC');
   const full = new Problem('DiskFull', 'Cannot append a record: the disk is full', { temporary: true, cause });
-  const questions = [isProblem(full), isProblem(full, 'DiskFull'), isProblem(full, 'DiskGone'), isProblem(cause)];
-  assert.deepEqual(questions, [true, true, false, false]);
+  const requests = [isProblem(full), isProblem(full, 'DiskFull'), isProblem(full, 'DiskGone'), isProblem(cause)];
+  assert.deepEqual(requests, [true, true, false, false]);
   assert.equal(full.temporary, true);
   assert.equal(full.cause, cause);
   assert.equal(new Problem('DiskGone', 'Cannot read').temporary, false);

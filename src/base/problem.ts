@@ -41,7 +41,7 @@ export function isMissing(error: unknown): boolean {
 }
 
 /** For a message that must stay readable however long the list is: `a, b, c and 9 more`. */
-export function someOf(names: readonly string[], most: number): string {
+export function abbreviatedList(names: readonly string[], most: number): string {
   const more = names.length > most ? ` and ${names.length - most} more` : '';
   return `${names.slice(0, most).join(', ')}${more}`;
 }

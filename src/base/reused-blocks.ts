@@ -2,7 +2,7 @@
  * Memory for bytes that pass through, used again and again. A new buffer each time would be cheap by itself, but V8
  * counts them, and goes through the whole heap after every 30 MB or so: half of a front end's work for large answers.
  */
-export class ReusedBlocks {
+export class BufferPool {
   readonly blockBytes: number;
   readonly #maxFree: number;
   readonly #free: Buffer[] = [];

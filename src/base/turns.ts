@@ -4,26 +4,30 @@
  */
 
 /** A step over so many bytes takes about a millisecond. */
-export const BYTES_A_TURN = 1024 * 1024;
+export const BYTES_PER_TURN = 1024 * 1024;
 
 /** Lets everybody else have a turn. */
-export type GiveWay = () => Promise<void>;
+export type YieldTurn = () => Promise<void>;
 
 /** Work that stops where others may have a turn, and gives its result at the end. */
 export type Steps<T> = Generator<undefined, T>;
 
-export async function inTurns<T>(steps: Steps<T>, giveWay: GiveWay): Promise<T> {
+export async function runInTurns<T>(steps: Steps<T>, yieldTurn: YieldTurn): Promise<T> {
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) return step.value;
-    await giveWay();
+    await yieldTurn();
   }
 }
 
 /** A step over so many numbers of an array takes well under a millisecond. */
-const ITEMS_A_STEP = 4_096;
+const ITEMS_PER_STEP = 4_096;
 
 /** A loop from 0 to `count` in steps: `work` is given one range after the other, without its end. */
-export function* inPieces(count: number, work: (from: number, to: number) => void, items = ITEMS_A_STEP): Steps<void> {
+export function* stepThrough(
+  count: number,
+  work: (from: number, to: number) => void,
+  items = ITEMS_PER_STEP,
+): Steps<void> {
   for (let from = 0; from < count; from += items) {
     work(from, Math.min(from + items, count));
     yield;
@@ -31,7 +35,7 @@ export function* inPieces(count: number, work: (from: number, to: number) => voi
 }
 
 /** For what is short, or for a thread that serves nobody else. */
-export function atOnce<T>(steps: Steps<T>): T {
+export function runToEnd<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 

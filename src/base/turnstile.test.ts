@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { type Deferred, deferred } from './deferred.ts';
 import { settle } from './testing/manual-clock.ts';
-import { Turnstile } from './turnstile.ts';
+import { Semaphore } from './turnstile.ts';
 
 /** Tasks that end when they are told to. */
 class Tasks {
   readonly entered: number[] = [];
   readonly #ends: Deferred<void>[] = [];
-  readonly #turnstile: Turnstile;
+  readonly #turnstile: Semaphore;
 
-  constructor(turnstile: Turnstile) {
+  constructor(turnstile: Semaphore) {
     this.#turnstile = turnstile;
   }
 
@@ -32,7 +32,7 @@ class Tasks {
 }
 
 test('turnstile: more tasks than places: they enter in the order of their coming', async () => {
-  const tasks = new Tasks(new Turnstile({ maxInside: 2, maxInsideBytes: 100 }));
+  const tasks = new Tasks(new Semaphore({ maxInside: 2, maxInsideBytes: 100 }));
   const all = [1, 1, 1, 1].map((size) => tasks.come(size));
   await settle();
   assert.deepEqual(tasks.entered, [0, 1]);
@@ -44,7 +44,7 @@ test('turnstile: more tasks than places: they enter in the order of their coming
 });
 
 test('turnstile: more bytes than fit: a large task waits, and nobody small overtakes it', async () => {
-  const tasks = new Tasks(new Turnstile({ maxInside: 10, maxInsideBytes: 10 }));
+  const tasks = new Tasks(new Semaphore({ maxInside: 10, maxInsideBytes: 10 }));
   const all = [6, 500, 1].map((size) => tasks.come(size));
   await settle();
   assert.deepEqual(tasks.entered, [0]);
@@ -57,7 +57,7 @@ test('turnstile: more bytes than fit: a large task waits, and nobody small overt
 });
 
 test('turnstile: a task that fails: its place is free again', async () => {
-  const turnstile = new Turnstile({ maxInside: 1, maxInsideBytes: 10 });
+  const turnstile = new Semaphore({ maxInside: 1, maxInsideBytes: 10 });
   await assert.rejects(turnstile.pass(1, () => Promise.reject(new Error('no'))));
   assert.equal(await turnstile.pass(1, () => Promise.resolve('next')), 'next');
 });
@@ -65,7 +65,7 @@ test('turnstile: a task that fails: its place is free again', async () => {
 test('turnstile: any sizes: all pass, and the bounds hold unless one is alone', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.nat(30), { maxLength: 40 }), async (sizes) => {
-      const turnstile = new Turnstile({ maxInside: 4, maxInsideBytes: 20 });
+      const turnstile = new Semaphore({ maxInside: 4, maxInsideBytes: 20 });
       let inside = 0;
       let insideBytes = 0;
       let passed = 0;

@@ -2,7 +2,7 @@
  * Lets a bounded number of tasks with a bounded number of bytes run at a time; the others wait in the order of their
  * coming. A task larger than the bound runs alone.
  */
-export interface TurnstileLimits {
+export interface SemaphoreLimits {
   readonly maxInside: number;
   readonly maxInsideBytes: number;
 }
@@ -12,13 +12,13 @@ interface Waiting {
   readonly enter: () => void;
 }
 
-export class Turnstile {
-  readonly #limits: TurnstileLimits;
+export class Semaphore {
+  readonly #limits: SemaphoreLimits;
   readonly #waiting: Waiting[] = [];
   #inside = 0;
   #insideBytes = 0;
 
-  constructor(limits: TurnstileLimits) {
+  constructor(limits: SemaphoreLimits) {
     this.#limits = limits;
   }
 

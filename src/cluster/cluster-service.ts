@@ -15,7 +15,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import { AddressKeeper } from './addresses/address-keeper.ts';
-import type { ActivationGrant, CopyControl, CopyRequests, RequestAnswer } from './copy-control.ts';
+import type { ActivationGrant, CopyControl, CopyRequests, RequestResult } from './copy-control.ts';
 import { isOn } from './copy-name.ts';
 import { decideForced, decideTakeOver } from './decisions/take-over.ts';
 import { leaseMarkOf } from './lease.ts';
@@ -27,7 +27,7 @@ import { LeaseRenewal } from './ownership/lease-renewal.ts';
 import { NodeSession } from './ownership/node-session.ts';
 import { ObeyedTiming } from './ownership/obeyed-timing.ts';
 import { OverloadWatch } from './ownership/overload-watch.ts';
-import { type MoveAnswer, PlannedMove } from './ownership/planned-move.ts';
+import { type MoveResponse, PlannedMove } from './ownership/planned-move.ts';
 import { reportFindings } from './ownership/report-findings.ts';
 import { answerOf } from './ownership/request-answer.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
@@ -45,7 +45,7 @@ import {
   serverOf,
 } from './register/register-document.ts';
 import { growCompared } from './register/rollback-findings.ts';
-import { type Periodical, runPeriodically } from './run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from './run-periodically.ts';
 import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
 
@@ -74,7 +74,7 @@ export class ClusterService implements CopyRequests {
   readonly #resources = new Map<string, CopyResource>();
   readonly #failed: FailedCopies;
   #peeked: { document: RegisterDocument; seenAtMs: number } | undefined;
-  #loops: Periodical[] = [];
+  #loops: PeriodicTask[] = [];
   #isStopped = false;
   #hasMajority = false;
   #isEvicted = false;
@@ -201,7 +201,7 @@ export class ClusterService implements CopyRequests {
   }
 
   /** An owner that has failed makes way for the copy that an administrator names. */
-  async release(storageGroup: string, copy = this.#host): Promise<RequestAnswer> {
+  async release(storageGroup: string, copy = this.#host): Promise<RequestResult> {
     const key = keyOf(storageGroup, copy);
     const resource = this.#resources.get(key) ?? this.#failed.lastResource(key);
     return resource === undefined ? 'refused' : await this.#failed.release(resource);
@@ -234,24 +234,24 @@ export class ClusterService implements CopyRequests {
     };
   }
 
-  async requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestAnswer> {
+  async requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult> {
     const claim = { storageGroup, host: this.#host, epoch, inSync };
     const outcome = await this.#session.change((document) => shrinkInSync(document, claim));
     return answerOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
   }
 
-  async requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestAnswer> {
+  async requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult> {
     const claim = { storageGroup, host: this.#host, epoch, joiner };
     const outcome = await this.#session.change((document) => growCompared(document, claim));
     return answerOf(outcome, claim, (group) => group.inSync.includes(joiner));
   }
 
-  async publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
+  async publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
     if (this.#isStopped || this.#resourceOf(storageGroup)?.active?.epoch !== epoch) return 'refused';
     return this.#renewal.postHint(storageGroup, epoch, hint);
   }
 
-  async giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestAnswer> {
+  async giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestResult> {
     const resource = this.#resourceOf(storageGroup);
     if (resource === undefined) return 'unknown';
     if (resource.active?.epoch === epoch) resource.active = undefined;
@@ -259,7 +259,7 @@ export class ClusterService implements CopyRequests {
   }
 
   /** A planned move of one storage group that is active here. */
-  handOff(storageGroup: string, target: string): Promise<MoveAnswer> {
+  handOff(storageGroup: string, target: string): Promise<MoveResponse> {
     return this.#plannedMove.move(this.#resourceOf(storageGroup), target);
   }
 
@@ -267,7 +267,7 @@ export class ClusterService implements CopyRequests {
    * An administrator's force: leads with what is here, and records the loss. Not while another may be active.
    * `isSetBack`: the copy's log was cut before, on purpose.
    */
-  async force(storageGroup: string, copy = this.#host, isSetBack = false): Promise<MoveAnswer> {
+  async force(storageGroup: string, copy = this.#host, isSetBack = false): Promise<MoveResponse> {
     const resource = this.#resources.get(keyOf(storageGroup, copy));
     const document = this.#peeked?.document;
     if (resource === undefined || document === undefined)

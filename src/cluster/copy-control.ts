@@ -152,18 +152,18 @@ export interface CopyControl {
 }
 
 /** 'unknown': it may or may not be durable; keep to what is safe both ways, and ask again. 'refused': it is not. */
-export type RequestAnswer = 'changed' | 'refused' | 'unknown';
+export type RequestResult = 'changed' | 'refused' | 'unknown';
 
 /** What a copy may ask of the cluster service. Each names the epoch it is active in; a lower one is refused. */
 export interface CopyRequests {
   /** C3: commit without the others only after 'changed'. `inSync` is the smaller set, this host included. */
-  requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestAnswer>;
+  requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult>;
   /** C3: only after every commit already waits for the joiner, and the joiner holds everything. */
-  requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestAnswer>;
+  requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult>;
   /** A committed position. Rides on the next renewal. */
-  publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer>;
+  publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult>;
   /** Case 17: the copy answers nothing more; somebody else may take over at once. */
-  giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestAnswer>;
+  giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestResult>;
   /** The copy answers nothing before the lease is renewed again: now, and not when it is time. */
   nudge(): void;
 }

@@ -3,7 +3,7 @@ import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 
-export interface Periodical {
+export interface PeriodicTask {
   /** Runs at once; when a run is under way, another one follows it. */
   nudge(): void;
   stop(): void;
@@ -13,7 +13,7 @@ export interface Periodical {
 export function runPeriodically(
   options: { clock: Clock; logger: Logger; name: string; intervalMs: number },
   work: () => Promise<void>,
-): Periodical {
+): PeriodicTask {
   const { clock, logger, name, intervalMs } = options;
   let isStopped = false;
   let isRunning = false;

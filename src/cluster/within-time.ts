@@ -5,7 +5,7 @@ import { temporaryProblem } from '../base/problem.ts';
 /**
  * Rejects with Problem('TimedOut') once the monotonic clock reaches `deadlineMs`; a late failure of `work` is dropped.
  */
-export async function withinTime<T>(clock: Clock, deadlineMs: number, what: string, work: Promise<T>): Promise<T> {
+export async function withDeadline<T>(clock: Clock, deadlineMs: number, what: string, work: Promise<T>): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const cancel = clock.after(Math.max(0, deadlineMs - clock.monotonicMs()), () => {
     reject(temporaryProblem('TimedOut', `Cannot ${what}: no answer in time. Check the other side.`));

@@ -40,11 +40,11 @@ export class CopyLanes {
     carrier.onClose(() => resolve('unknown'));
     const cancel = this.#clock.after(timeoutMs, () => resolve('silent'));
     carrier.send(encodeHello({ service: LANES_SERVICE }));
-    const answer = await promise;
+    const response = await promise;
     cancel();
-    if (answer === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
+    if (response === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
     carrier.close('no answer');
-    if (answer === 'unknown') return undefined;
+    if (response === 'unknown') return undefined;
     throw temporaryProblem('Unreachable', `Cannot reach ${endpoint}: it is silent`);
   }
 }

@@ -10,7 +10,7 @@ import type { Network } from '../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import { type CopyState, copyNotices, copyStateSchema, encodeHello, MAIL_SERVICE } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
-import { lineTimeMs } from './line-time.ts';
+import { transferTimeMs } from './line-time.ts';
 import { mailMethods } from './mail-methods.ts';
 
 export interface CopyPeerOptions {
@@ -107,7 +107,7 @@ export class CopyPeer {
   #pingLater(rpc: Rpc): void {
     const { clock, pace } = this.#options;
     this.#cancelTimer = clock.after(pace.pingIntervalMs, () => {
-      rpc.ask(mailMethods.ping.name, NOTHING, pace.pingTimeoutMs + lineTimeMs(rpc)).then(
+      rpc.ask(mailMethods.ping.name, NOTHING, pace.pingTimeoutMs + transferTimeMs(rpc)).then(
         () => rpc === this.#rpc && this.#pingLater(rpc),
         (error) => this.#lost(rpc, messageOf(error)),
       );

@@ -33,7 +33,7 @@ export const roomSchema = v.strictObject({
   /** In the other storage groups. */
   elsewhere: useSchema,
 });
-export type DomainRoom = Checked<typeof roomSchema>;
+export type DomainCapacity = Checked<typeof roomSchema>;
 
 /** For each domain, in their order. */
 export const domainUseMethod = defineMethod('domain-use', {

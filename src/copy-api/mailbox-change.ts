@@ -6,11 +6,11 @@
  * rule, and a copy of the previous release can be sent the parts one by one.
  */
 import * as v from 'valibot';
-import { BYTES, defineMethod, encodeBody, type Method, type QuestionOf } from '../base/wire/method.ts';
+import { BYTES, defineMethod, encodeBody, type Method, type RequestOf } from '../base/wire/method.ts';
 import { mailAddress, text } from '../base/wire/schemas.ts';
 import { accessMethods } from './access-methods.ts';
 import { messageMethods } from './message-methods.ts';
-import { peopleMethods, since8 } from './people-methods.ts';
+import { recipientMethods, since8 } from './people-methods.ts';
 import { ruleMethods } from './rule-methods.ts';
 
 /**
@@ -18,19 +18,19 @@ import { ruleMethods } from './rule-methods.ts';
  * names come last because the other parts use the old address.
  */
 const partMethods = {
-  lock: peopleMethods.lockAccount,
+  lock: recipientMethods.lockAccount,
   type: accessMethods.setShared,
-  credential: peopleMethods.setCredential,
-  unlock: peopleMethods.lockAccount,
-  limits: peopleMethods.setLimits,
-  settings: peopleMethods.setSettings,
-  forwarding: peopleMethods.forwardMailbox,
-  unbind: peopleMethods.unbindMailbox,
-  names: peopleMethods.renameMailbox,
+  credential: recipientMethods.setCredential,
+  unlock: recipientMethods.lockAccount,
+  limits: recipientMethods.setLimits,
+  settings: recipientMethods.setSettings,
+  forwarding: recipientMethods.forwardMailbox,
+  unbind: recipientMethods.unbindMailbox,
+  names: recipientMethods.renameMailbox,
 };
 
 type PartName = keyof typeof partMethods;
-export type ChangeParts = { readonly [K in PartName]?: QuestionOf<(typeof partMethods)[K]> | undefined };
+export type ChangeParts = { readonly [K in PartName]?: RequestOf<(typeof partMethods)[K]> | undefined };
 
 const partSchemas = Object.entries(partMethods).map(([name, { question }]) => {
   const decoded = v.transform((part: unknown) => question.decode(encodeBody(part)));
@@ -62,11 +62,11 @@ export function requestsOf(parts: ChangeParts): readonly PartRequest[] {
 
 /** The requests that name a mailbox or group by `address` or `owner`, and change it or show what it holds. */
 export const PINNED_METHODS: readonly Method[] = [
-  peopleMethods.removeMailbox,
-  peopleMethods.forwardMailbox,
-  peopleMethods.setSenders,
-  peopleMethods.changeMembers,
-  peopleMethods.removeGroup,
+  recipientMethods.removeMailbox,
+  recipientMethods.forwardMailbox,
+  recipientMethods.setSenders,
+  recipientMethods.changeMembers,
+  recipientMethods.removeGroup,
   accessMethods.setDelegate,
   accessMethods.addAppPassword,
   accessMethods.removeAppPassword,
@@ -87,6 +87,6 @@ export const pinnedRequest = defineMethod('pinned-request', {
   answer: BYTES,
 });
 
-export function addressFieldOf(question: object): 'owner' | 'address' {
-  return 'owner' in question ? 'owner' : 'address';
+export function addressFieldOf(request: object): 'owner' | 'address' {
+  return 'owner' in request ? 'owner' : 'address';
 }

@@ -143,9 +143,9 @@ export class MailboxList {
   #confirm(): Promise<boolean> {
     this.#nextConfirmation ??= this.#confirmed.then(async () => {
       this.#nextConfirmation = undefined;
-      const answer = tryActive(this.#finder, mailMethods.confirmAddresses, undefined);
-      this.#confirmed = Promise.allSettled([answer]);
-      return (await answer)?.isWhole === true;
+      const response = tryActive(this.#finder, mailMethods.confirmAddresses, undefined);
+      this.#confirmed = Promise.allSettled([response]);
+      return (await response)?.isWhole === true;
     });
     return this.#nextConfirmation;
   }

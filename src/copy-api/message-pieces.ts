@@ -1,7 +1,7 @@
 /** Both ends of a channel on which a copy asks for a large message, piece by piece (mail/transit/large-delivery.ts). */
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
-import type { ComingBytes } from '../mail/transit/delivery.ts';
+import type { RemoteBytes } from '../mail/transit/delivery.ts';
 import { directoryLimits } from './limits.ts';
 
 /** The one question that a copy asks, of whoever has announced a message on this channel. */
@@ -11,19 +11,19 @@ export function pieceQuestion(offset: number, length: number): Buffer {
   return new ByteWriter(16).varint(offset).varint(length).finish();
 }
 
-export function answerPieceQuestion(question: Buffer, read: ComingBytes['read']): Promise<Buffer> {
-  const reader = new ByteReader(question);
+export function answerPieceQuestion(request: Buffer, read: RemoteBytes['read']): Promise<Buffer> {
+  const reader = new ByteReader(request);
   const offset = reader.varint();
   return read(offset, reader.varint());
 }
 
 /** Of who has the message. */
-export function pieceHandlers({ read }: Pick<ComingBytes, 'read'>): Readonly<Record<string, RpcHandler>> {
-  return { [MESSAGE_PIECE]: (question) => answerPieceQuestion(question, read) };
+export function pieceHandlers({ read }: Pick<RemoteBytes, 'read'>): Readonly<Record<string, RpcHandler>> {
+  return { [MESSAGE_PIECE]: (request) => answerPieceQuestion(request, read) };
 }
 
 /** Of the copy. It reads from the beginning to the end; the next pieces are asked for ahead. Rejects as Rpc does. */
-export function piecesFrom(rpc: Pick<Rpc, 'ask'>, sizeBytes: number): ComingBytes['read'] {
+export function piecesFrom(rpc: Pick<Rpc, 'ask'>, sizeBytes: number): RemoteBytes['read'] {
   const { piecesAhead, pieceTimeoutMs } = directoryLimits;
   const asked = new Map<string, Promise<Buffer>>();
   const ask = (offset: number, length: number): Promise<Buffer> => {

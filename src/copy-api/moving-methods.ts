@@ -56,7 +56,7 @@ const looking = { ...byCommands, level: 7 };
 /** A page of mailbox/handlers/move-handlers.ts. */
 const takingPage = { ...moving, question: BYTES, answer: v.strictObject({ throughUid: count }) };
 
-export const movingMethods = {
+export const moveMethods = {
   /** Mailboxes on their way here, also those whose move was given up. `from`: the storage group that they leave. */
   arrivingMailboxes: defineMethod('arriving-mailboxes', {
     ...looking,

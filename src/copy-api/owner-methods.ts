@@ -10,7 +10,7 @@ import { accessMethods } from './access-methods.ts';
 import { byCommands, mailboxGuid } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
 import { messageMethods } from './message-methods.ts';
-import { peopleMethods } from './people-methods.ts';
+import { recipientMethods } from './people-methods.ts';
 import { ruleMethods } from './rule-methods.ts';
 
 /** What a login has rested on. */
@@ -34,14 +34,14 @@ export const asOwner = defineMethod('as-owner', {
 
 /** All that an owner may ask. Each names its mailbox by `address` and by nothing else. */
 export const ownerMethods = {
-  mailbox: peopleMethods.mailbox,
+  mailbox: recipientMethods.mailbox,
   folderNames: defineMethod('folder-names', {
     ...byCommands,
     level: 7,
     question: v.strictObject({ address }),
     answer: v.array(v.string()),
   }),
-  setCredential: peopleMethods.setCredential,
+  setCredential: recipientMethods.setCredential,
   appPasswords: accessMethods.appPasswords,
   addAppPassword: accessMethods.addAppPassword,
   removeAppPassword: accessMethods.removeAppPassword,

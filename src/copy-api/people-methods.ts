@@ -61,7 +61,7 @@ const since6 = { ...byCommands, level: 6 };
 const since7 = { ...byCommands, level: 7 };
 export const since8 = { ...byCommands, level: 8 };
 
-export const peopleMethods = {
+export const recipientMethods = {
   /** All at once, between hosts of which one does not know the next two. */
   mailboxes: defineMethod('list-mailboxes', { ...byCommands, answer: v.array(mailbox) }),
   /**

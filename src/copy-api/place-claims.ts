@@ -6,7 +6,7 @@
  * A claim only has to last until the mailbox is there, so it is kept in memory and not logged.
  */
 import type { Clock } from '../base/clock.ts';
-import type { QuestionOf } from '../base/wire/method.ts';
+import type { RequestOf } from '../base/wire/method.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import { directoryLimits as limits } from './limits.ts';
 import type { placementMethods } from './placement-methods.ts';
@@ -21,7 +21,7 @@ export class PlaceClaims {
   }
 
   /** The storage group that holds for each. */
-  claim(wishes: QuestionOf<typeof placementMethods.claimPlaces>): string[] {
+  claim(wishes: RequestOf<typeof placementMethods.claimPlaces>): string[] {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, { untilMs }] of this.#claims) {
       if (untilMs > nowMs && this.#claims.size <= limits.maxPlaceClaims) break;

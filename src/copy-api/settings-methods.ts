@@ -58,7 +58,7 @@ export const peopleSettingsSchema = v.strictObject({
   /** PEM; null: those that the machine trusts. */
   authority: v.nullable(text(limits.maxAuthorityCharacters)),
 });
-export type PeopleSettings = Checked<typeof peopleSettingsSchema>;
+export type DirectorySettings = Checked<typeof peopleSettingsSchema>;
 const directory = v.strictObject({ settings: v.nullable(peopleSettingsSchema) });
 
 const stored = v.strictObject({ settings: v.array(v.strictObject({ name: v.string(), value: v.string() })) });

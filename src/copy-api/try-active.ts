@@ -14,12 +14,12 @@ interface Patience<A> {
 export async function tryActive<Q, A>(
   finder: Pick<CopyFinder, 'active' | 'whenActive'> | undefined,
   method: Method<Q, A>,
-  question: NoInfer<Q>,
+  request: NoInfer<Q>,
   { waitMs = 0, ofEarlier }: Patience<NoInfer<A>> = {},
 ): Promise<A | undefined> {
   const copy = waitMs === 0 ? finder?.active() : await finder?.whenActive(waitMs);
   try {
-    return copy && (await call(copy.rpc, method, question));
+    return copy && (await call(copy.rpc, method, request));
   } catch (error) {
     if (!isProblem(error)) throw error;
     return error.code === 'UnknownMethod' ? ofEarlier : undefined;

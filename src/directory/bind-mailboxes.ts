@@ -7,11 +7,11 @@ import { isProblem } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import type { UnboundMailbox } from '../store/recipients/identities.ts';
 import { askForUnbound, changeIdentity } from './identity-questions.ts';
-import { type MailboxOfPersonParts, mailboxOfPerson } from './mailbox-of-person.ts';
-import type { PeopleDirectory } from './people-directory.ts';
+import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-person.ts';
+import type { UserDirectory } from './people-directory.ts';
 
-interface BindingParts extends Pick<MailboxOfPersonParts, 'finders' | 'acceptedDomains'> {
-  readonly people: PeopleDirectory & Required<Pick<PeopleDirectory, 'ownerOf'>>;
+interface BindingParts extends Pick<MailboxOfUserParts, 'finders' | 'acceptedDomains'> {
+  readonly people: UserDirectory & Required<Pick<UserDirectory, 'ownerOf'>>;
 }
 
 /** False: not every storage group could be gone through. Problem('DirectoryAway'), and those of the channels. */
@@ -36,7 +36,7 @@ async function bindOne(parts: BindingParts, finder: CopyFinder, mailbox: Unbound
       if (owner?.isHidden && owner.identity !== undefined && address === primary && mailbox.wasRead)
         await changeIdentity('bind', { finder, address }, owner.identity);
       if (owner?.person !== undefined)
-        await mailboxOfPerson({ ...parts, purpose: 'mail', isElsewhere: true }, owner.person, address);
+        await mailboxOfUser({ ...parts, purpose: 'mail', isElsewhere: true }, owner.person, address);
     }
     if (!isKnown && mailbox.wasRead)
       await changeIdentity('bind', { finder, address: primary }, `nobody ${mailbox.guid}`);

@@ -4,15 +4,15 @@ import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
 import { digestApplied } from '../store/digest.ts';
 import { rebuild, type World } from '../store/testing/store-world.ts';
-import type { Person } from './people-directory.ts';
+import type { DirectoryUser } from './people-directory.ts';
 import { peopleWorld } from './testing/people-world.ts';
 
 const at = (name: string): string => `${name}@example.test`;
 
 async function story(formatLevel = 7) {
-  const entries = new Map<string, Person>();
+  const entries = new Map<string, DirectoryUser>();
   const state = { isAway: false };
-  const find = (address: string): Person | undefined => {
+  const find = (address: string): DirectoryUser | undefined => {
     if (state.isAway) throw new Problem('DirectoryAway', 'Cannot ask the directory', { temporary: true });
     return entries.values().find(({ addresses }) => addresses.includes(address));
   };
@@ -24,7 +24,7 @@ async function story(formatLevel = 7) {
     const person = find(address);
     return person && { identity: person.identity, person };
   };
-  const call = (identity: string, ...names: readonly string[]): Person => {
+  const call = (identity: string, ...names: readonly string[]): DirectoryUser => {
     const person = { id: `cn=${identity}`, identity, addresses: names.map(at), displayName: identity };
     entries.set(identity, person);
     return person;

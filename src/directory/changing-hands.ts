@@ -7,7 +7,7 @@ import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { askForHolders, changeIdentity, type FoundHolder } from './identity-questions.ts';
 import type { FoundMailbox } from './locator.ts';
-import type { PeopleDirectory } from './people-directory.ts';
+import type { UserDirectory } from './people-directory.ts';
 
 /** Is it the mailbox of another person of the directory? */
 export function isAnothers({ identity, isLocal }: FoundHolder, own: string | undefined): boolean {
@@ -15,7 +15,7 @@ export function isAnothers({ identity, isLocal }: FoundHolder, own: string | und
 }
 
 /** Undefined: nobody has it, two have, or the directory cannot say. */
-export async function ownerNow(people: PeopleDirectory, address: string): Promise<string | undefined> {
+export async function ownerNow(people: UserDirectory, address: string): Promise<string | undefined> {
   try {
     const owner = await people.ownerOf?.(address);
     return owner?.isHidden ? undefined : owner?.identity;
@@ -27,13 +27,13 @@ export async function ownerNow(people: PeopleDirectory, address: string): Promis
 
 /** For mail to an address that a mailbox has: without it, a newcomer's first mail would go to the former owner. */
 export class AddressWatch {
-  readonly #people: PeopleDirectory;
+  readonly #people: UserDirectory;
   readonly #clock: Clock;
   /** Of the addresses that were looked at since `#sinceMs`. */
   #looks = new Map<string, Promise<boolean>>();
   #sinceMs = 0;
 
-  constructor(people: PeopleDirectory, clock: Clock) {
+  constructor(people: UserDirectory, clock: Clock) {
     this.#people = people;
     this.#clock = clock;
   }

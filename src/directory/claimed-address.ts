@@ -14,16 +14,16 @@ export async function whileClaimed<T>(
 ): Promise<T | 'undecided'> {
   if (finders.length === 1) return await write();
   const claim = { addresses: [address], storageGroup: finder.storageGroup };
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     finders.map((each) => tryActive(each, claimMethods.claim, claim, { ofEarlier: [] })),
   );
   try {
-    const isFree = answers.every((uses, index) =>
+    const isFree = responses.every((uses, index) =>
       uses?.every(({ state }) => state === 'left' || (state === 'taken' && finders[index] === finder)),
     );
     return isFree ? await write() : 'undecided';
   } finally {
-    const holders = finders.filter((_finder, index) => answers[index] !== undefined);
+    const holders = finders.filter((_finder, index) => responses[index] !== undefined);
     await Promise.all(holders.map((each) => tryActive(each, claimMethods.release, claim)));
   }
 }

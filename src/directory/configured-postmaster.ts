@@ -5,7 +5,7 @@
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 
 /** Without `guid`, below format level 8 or before the mailbox exists, the address counts. */
@@ -52,7 +52,7 @@ export class ConfiguredPostmaster {
 
   async #lookUp(guid: string): Promise<void> {
     const ask = async (finder: CopyFinder, waitMs: number) => {
-      const mailboxes = await tryActive(finder, peopleMethods.namedMailboxes, { names: [guid] }, { waitMs });
+      const mailboxes = await tryActive(finder, recipientMethods.namedMailboxes, { names: [guid] }, { waitMs });
       const found = mailboxes?.find((each) => each.guid === guid);
       return { isSilent: mailboxes === undefined, place: found && { finder, address: found.address } };
     };
@@ -64,9 +64,9 @@ export class ConfiguredPostmaster {
       [this.#finders, directoryLimits.postmasterWaitMs],
     ] as const;
     for (const [finders, waitMs] of rounds) {
-      const answers = await Promise.all(finders.map((finder) => ask(finder, waitMs)));
-      const place = answers.find((answer) => answer.place !== undefined)?.place ?? this.#offlinePlace(guid);
-      if (place === undefined && (finders === last || answers.some(({ isSilent }) => isSilent))) continue;
+      const responses = await Promise.all(finders.map((finder) => ask(finder, waitMs)));
+      const place = responses.find((response) => response.place !== undefined)?.place ?? this.#offlinePlace(guid);
+      if (place === undefined && (finders === last || responses.some(({ isSilent }) => isSilent))) continue;
       this.#last = { guid, place };
       return;
     }

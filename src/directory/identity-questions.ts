@@ -1,6 +1,6 @@
 /** What hubs and front ends ask the active copies about whose a mailbox is (store/recipients/identities.ts). */
 import { isProblem } from '../base/problem.ts';
-import { call, type QuestionOf } from '../base/wire/method.ts';
+import { call, type RequestOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
@@ -21,30 +21,30 @@ export interface Holders {
 /** `not-kept`: the cluster is below the format level. `waitMs`: for a copy to become active. */
 export async function askForHolders(
   finders: readonly CopyFinder[],
-  question: { readonly identity: string | null; readonly addresses: readonly string[] },
+  request: { readonly identity: string | null; readonly addresses: readonly string[] },
   waitMs: number,
 ): Promise<Holders | 'not-kept'> {
-  const answers = await Promise.all(finders.map((finder) => askOne(finder, question, waitMs)));
-  const heard = answers.filter((answer) => answer !== undefined);
+  const responses = await Promise.all(finders.map((finder) => askOne(finder, request, waitMs)));
+  const heard = responses.filter((response) => response !== undefined);
   if (heard.length > 0 && !heard.some(({ isKept }) => isKept)) return 'not-kept';
   const [own] = heard.flatMap(({ finder, own: address }) => (address === null ? [] : { finder, address }));
   const all = heard.flatMap(({ finder, holders }) => holders.map((holder) => ({ ...holder, finder })));
-  const holders = question.addresses.flatMap((address) => all.filter((each) => each.address === address));
-  return { own, holders, isWhole: heard.length === answers.length };
+  const holders = request.addresses.flatMap((address) => all.filter((each) => each.address === address));
+  return { own, holders, isWhole: heard.length === responses.length };
 }
 
-async function askOne(finder: CopyFinder, question: QuestionOf<typeof mailMethods.holders>, waitMs: number) {
+async function askOne(finder: CopyFinder, request: RequestOf<typeof mailMethods.holders>, waitMs: number) {
   const ofEarlier = { isKept: false, own: null, holders: [] };
-  const answer = await tryActive(finder, mailMethods.holders, question, { waitMs, ofEarlier });
-  return answer && { ...answer, finder };
+  const response = await tryActive(finder, mailMethods.holders, request, { waitMs, ofEarlier });
+  return response && { ...response, finder };
 }
 
 /** False: it was not done, or nobody knows. */
 export async function changeIdentity(
-  change: QuestionOf<typeof mailMethods.changeIdentity>['change'],
+  change: RequestOf<typeof mailMethods.changeIdentity>['change'],
   { finder, address }: FoundMailbox,
   identity: string,
-  within: Pick<QuestionOf<typeof mailMethods.changeIdentity>, 'room'> = {},
+  within: Pick<RequestOf<typeof mailMethods.changeIdentity>, 'room'> = {},
 ): Promise<boolean> {
   const copy = finder.active();
   try {

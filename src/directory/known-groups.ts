@@ -25,13 +25,13 @@ export interface KnownGroups {
 export async function askAllGroups<T>(
   { finders, catchUp }: KnownGroups,
   ask: () => Promise<T>,
-  isNobody: (answer: T) => boolean,
+  isNobody: (response: T) => boolean,
 ): Promise<T | 'undecided'> {
   const asked = [...finders];
-  const answer = await ask();
-  if (catchUp === undefined || !isNobody(answer)) return answer;
+  const response = await ask();
+  if (catchUp === undefined || !isNobody(response)) return response;
   if (!(await catchUp())) return 'undecided';
-  return finders.every((finder) => asked.includes(finder)) ? answer : await ask();
+  return finders.every((finder) => asked.includes(finder)) ? response : await ask();
 }
 
 export interface GroupFindersOptions extends Pick<KnownGroups, 'place'> {

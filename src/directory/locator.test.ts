@@ -33,11 +33,11 @@ async function threeGroups(t: TestContext, unknownMethods: readonly string[] = [
   const finders = groups.map(({ finder }) => finder);
   const asked: string[] = [];
   const ask = Reflect.get(Rpc.prototype, 'ask');
-  t.mock.method(Rpc.prototype, 'ask', function noting(this: Rpc, ...question: Parameters<Rpc['ask']>) {
-    const [method] = question;
+  t.mock.method(Rpc.prototype, 'ask', function noting(this: Rpc, ...request: Parameters<Rpc['ask']>) {
+    const [method] = request;
     if (unknownMethods.includes(method)) return Promise.reject(new Problem('UnknownMethod', 'Cannot'));
     asked.push(`${finders.find((finder) => finder.active()?.rpc === this)?.storageGroup} ${method}`);
-    return ask.apply(this, question);
+    return ask.apply(this, request);
   });
   const anna = (await makeMailbox(first.store, ANNA)).mailbox;
   const saved: Buffer[] = [];
@@ -87,8 +87,10 @@ test('locator: addresses come, change and go: the lists and their file follow, w
 
 test('locator: fifty unknown names at once: no storage group is asked for a name, and each confirms its list once', async (t) => {
   const { directory, asked } = await threeGroups(t);
-  const answers = await Promise.all(Array.from({ length: 50 }, (_, n) => directory.resolve(`nobody${n}@example.test`)));
-  assert.deepEqual([...new Set(answers.map(({ outcome }) => outcome))], ['unknown']);
+  const responses = await Promise.all(
+    Array.from({ length: 50 }, (_, n) => directory.resolve(`nobody${n}@example.test`)),
+  );
+  assert.deepEqual([...new Set(responses.map(({ outcome }) => outcome))], ['unknown']);
   assert.deepEqual(
     asked,
     ['First', 'Second', 'Third'].map((name) => `${name} ${mailMethods.confirmAddresses.name}`),
@@ -100,14 +102,14 @@ test('locator: unknown names come one after the other, faster than the pause: th
   const directory = new RecipientDirectory({ ...parts, acceptedDomains: ['example.test'], catchUp: async () => true });
   await directory.resolve('first@example.test');
   asked.length = 0;
-  const answers = [];
+  const responses = [];
   for (let number = 0; number < 10; number++) {
-    answers.push(directory.resolve(`nobody${number}@example.test`));
+    responses.push(directory.resolve(`nobody${number}@example.test`));
     await settle();
   }
   assert.equal((await directory.resolve('anna+shop@example.test')).outcome, 'known', 'who is listed does not wait');
   await parts.clock.advance(directoryLimits.catchUpPauseMs);
-  assert.deepEqual([...new Set((await Promise.all(answers)).map(({ outcome }) => outcome))], ['unknown']);
+  assert.deepEqual([...new Set((await Promise.all(responses)).map(({ outcome }) => outcome))], ['unknown']);
   assert.equal(asked.filter((line) => line.endsWith(mailMethods.confirmAddresses.name)).length, 3);
 });
 

@@ -44,18 +44,18 @@ export async function askWhereItMayBe<T>(
   finders: readonly CopyFinder[],
   names: readonly string[],
   ask: (finder: CopyFinder) => Promise<T>,
-  isFound: (answer: T) => boolean,
+  isFound: (response: T) => boolean,
 ): Promise<readonly T[]> {
   const listed = listing(finders, names);
   const rankOf = (finder: CopyFinder): number => (listed.includes(finder) ? 0 : 2) + (finder.active() ? 0 : 1);
   const askUnlessLacking = async (finder: CopyFinder): Promise<T[]> =>
     !listed.includes(finder) && (await finder.addresses.lacks(names)) ? [] : [await ask(finder)];
-  const answers: T[] = [];
+  const responses: T[] = [];
   for (const [, some] of [...Map.groupBy(finders, rankOf)].sort(([one], [other]) => one - other)) {
-    answers.push(...(await Promise.all(some.map(askUnlessLacking))).flat());
-    if (answers.some(isFound)) break;
+    responses.push(...(await Promise.all(some.map(askUnlessLacking))).flat());
+    if (responses.some(isFound)) break;
   }
-  return answers;
+  return responses;
 }
 
 /**
@@ -72,10 +72,10 @@ export async function askForMailbox(
   const ask = async (finder: CopyFinder) => {
     return { finder, known: (await tryActive(finder, mailMethods.resolve, { addresses }, { waitMs }))?.known };
   };
-  const answers = await askWhereItMayBe(finders, names, ask, ({ known }) => known?.[0] === true);
+  const responses = await askWhereItMayBe(finders, names, ask, ({ known }) => known?.[0] === true);
   for (const [index, address] of addresses.entries()) {
-    const finder = answers.find(({ known }) => known?.[index] === true)?.finder;
+    const finder = responses.find(({ known }) => known?.[index] === true)?.finder;
     if (finder !== undefined) return { finder, address };
   }
-  return answers.some(({ known }) => known === undefined) ? 'undecided' : 'unknown';
+  return responses.some(({ known }) => known === undefined) ? 'undecided' : 'unknown';
 }

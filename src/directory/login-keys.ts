@@ -27,6 +27,6 @@ export function joinCredential({ phc, keys }: Credential): string {
 
 /** Whether everybody who has a password has them. False also while one copy cannot say it. */
 export async function askWhetherKeysAreComplete(finders: readonly CopyFinder[]): Promise<boolean> {
-  const answers = await Promise.all(finders.map((finder) => tryActive(finder, mailMethods.loginKeys, undefined)));
-  return answers.every((answer) => answer?.isComplete);
+  const responses = await Promise.all(finders.map((finder) => tryActive(finder, mailMethods.loginKeys, undefined)));
+  return responses.every((response) => response?.isComplete);
 }

@@ -7,8 +7,8 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { canonicalDomain } from '../mail/address.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import type { FoundMailbox } from './locator.ts';
-import { type MailboxOfPersonParts, mailboxOfPerson } from './mailbox-of-person.ts';
-import type { Person } from './people-directory.ts';
+import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-person.ts';
+import type { DirectoryUser } from './people-directory.ts';
 
 export interface MailPlace extends FoundMailbox {
   /** The address is in another domain, and the storage group is the one whose outbox takes the mail. */
@@ -20,8 +20,8 @@ export interface MailPlace extends FoundMailbox {
  * whoever is left out would never hear of it. An error of one member is told, and the others go on.
  */
 export async function placesOfPeople(
-  parts: MailboxOfPersonParts,
-  people: readonly Person[],
+  parts: MailboxOfUserParts,
+  people: readonly DirectoryUser[],
   wanted: string,
 ): Promise<readonly MailPlace[] | 'undecided'> {
   const places = new Map<string, MailPlace>();
@@ -38,8 +38,8 @@ export async function placesOfPeople(
 }
 
 async function placeOrFault(
-  parts: MailboxOfPersonParts,
-  person: Person,
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
   wanted: string,
 ): Promise<MailPlace | 'undecided' | 'fault' | undefined> {
   try {
@@ -55,15 +55,15 @@ async function placeOrFault(
 }
 
 async function placeOf(
-  parts: MailboxOfPersonParts,
-  person: Person,
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
   wanted: string,
 ): Promise<MailPlace | 'undecided' | undefined> {
   const { login, target, addresses } = person;
   const isOutside = (address: string | undefined): boolean =>
     address !== undefined && !parts.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(address));
   const isElsewhere = login === 'never' || isOutside(target) || (login === 'unnamed' && isOutside(addresses[0]));
-  const mailbox = await mailboxOfPerson({ ...parts, isElsewhere }, person, wanted);
+  const mailbox = await mailboxOfUser({ ...parts, isElsewhere }, person, wanted);
   if (mailbox !== 'unknown') return mailbox;
   const address = target ?? addresses.find(isOutside);
   if (address === undefined) return undefined;
@@ -73,10 +73,7 @@ async function placeOf(
 }
 
 /** A contact that stands for somebody here. One step only: contacts may name one another. */
-async function placeOfTarget(
-  parts: MailboxOfPersonParts,
-  address: string,
-): Promise<MailPlace | 'undecided' | undefined> {
+async function placeOfTarget(parts: MailboxOfUserParts, address: string): Promise<MailPlace | 'undecided' | undefined> {
   const known = parts.recall?.(address);
   if (known !== undefined) return known;
   const found = await parts.people.resolve(address);

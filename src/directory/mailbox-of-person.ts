@@ -7,22 +7,22 @@
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
 import { isAnothers, ownerNow } from './changing-hands.ts';
 import { whileClaimed } from './claimed-address.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-questions.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
-import type { PeopleDirectory, Person } from './people-directory.ts';
+import type { DirectoryUser, UserDirectory } from './people-directory.ts';
 import { placeOfNew } from './place-of-new.ts';
 import { type LimitedDomains, roomInDomain } from './room-in-domain.ts';
 
-export interface MailboxOfPersonParts extends KnownGroups, LimitedDomains {
+export interface MailboxOfUserParts extends KnownGroups, LimitedDomains {
   readonly purpose: 'mail' | 'login';
   /** He reads his mail somewhere else: he gets no new mailbox. */
   readonly isElsewhere?: boolean;
-  readonly people: PeopleDirectory;
+  readonly people: UserDirectory;
   readonly acceptedDomains: readonly string[];
   /** What is known without asking a copy, if anything is. */
   readonly recall?: (address: string) => FoundMailbox | undefined;
@@ -32,23 +32,24 @@ export interface MailboxOfPersonParts extends KnownGroups, LimitedDomains {
  * `wanted`: the address that led to the person. `unknown`: none of his addresses is in a domain of ours, or he is
  * elsewhere; `undecided`: no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway' | 'DomainFull')
  */
-export async function mailboxOfPerson(
-  parts: MailboxOfPersonParts,
-  person: Person,
+export async function mailboxOfUser(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
   wanted: string,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
   const addresses = addressesHere(parts, person);
   if (addresses.length === 0) return 'unknown';
-  const question = { identity: person.identity ?? null, addresses };
+  const request = { identity: person.identity ?? null, addresses };
   const waitMs = recalled(parts, addresses) === undefined ? directoryLimits.lookupWaitMs : 0;
   const isBoundToHim = ({ identity }: FoundHolder): boolean => identity === person.identity;
-  const isNew = (answer: Holders | 'not-kept') => answer !== 'not-kept' && answer.isWhole && answer.own === undefined;
+  const isNew = (response: Holders | 'not-kept') =>
+    response !== 'not-kept' && response.isWhole && response.own === undefined;
   const ask = async () => {
     // Nearly everybody has his mailbox under his name.
     const listed = listing(parts.finders, addresses);
-    const near = listed.length < parts.finders.length ? await askForHolders(listed, question, waitMs) : 'not-kept';
+    const near = listed.length < parts.finders.length ? await askForHolders(listed, request, waitMs) : 'not-kept';
     const isHis = near !== 'not-kept' && near.own !== undefined && near.holders.some(isBoundToHim);
-    return isHis ? near : await askForHolders(parts.finders, question, waitMs);
+    return isHis ? near : await askForHolders(parts.finders, request, waitMs);
   };
   const isByAddress = person.login === 'never' || (person.identity === undefined && parts.purpose === 'mail');
   const found = isByAddress ? 'not-kept' : await askAllGroups(parts, ask, isNew);
@@ -77,8 +78,8 @@ interface Names {
 
 /** Those who still have one of his addresses, after it was taken from each who has lost it to him. */
 async function withoutFormerOwners(
-  { people }: MailboxOfPersonParts,
-  { identity }: Person,
+  { people }: MailboxOfUserParts,
+  { identity }: DirectoryUser,
   holders: readonly FoundHolder[],
 ): Promise<readonly FoundHolder[]> {
   const left: FoundHolder[] = [];
@@ -92,8 +93,8 @@ async function withoutFormerOwners(
 
 /** A mailbox that has none of his addresses any more gets the first one that is free. */
 async function underHisName(
-  parts: MailboxOfPersonParts,
-  person: Person,
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
   { own, holders, isWhole }: Holders & { readonly own: FoundMailbox },
 ): Promise<FoundMailbox> {
   const { identity = '' } = person;
@@ -109,8 +110,8 @@ async function underHisName(
 
 /** Of somebody who has no mailbox bound to him. `holder`: the first that has one of his addresses. */
 async function bindFirst(
-  parts: MailboxOfPersonParts,
-  person: Person,
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
   { addresses: [primary = ''], wanted }: Names,
   holder: FoundHolder | undefined,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
@@ -131,7 +132,7 @@ async function bindFirst(
   return (await changeIdentity('bind', mailbox, identity)) ? mailbox : 'undecided';
 }
 
-function anothers({ id, identity }: Person, address: string): Problem {
+function anothers({ id, identity }: DirectoryUser, address: string): Problem {
   const next =
     identity === undefined
       ? 'Let -User read objectGUID or entryUUID.'
@@ -143,13 +144,13 @@ function anothers({ id, identity }: Person, address: string): Problem {
 }
 
 async function mailboxByAddress(
-  parts: MailboxOfPersonParts,
-  person: Person,
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
   { addresses, wanted }: Names,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
   const [primary = ''] = addresses;
   const ask = () => askForMailbox(parts.finders, addresses, directoryLimits.lookupWaitMs);
-  const found = recalled(parts, addresses) ?? (await askAllGroups(parts, ask, (answer) => answer === 'unknown'));
+  const found = recalled(parts, addresses) ?? (await askAllGroups(parts, ask, (response) => response === 'unknown'));
   if (typeof found === 'object') {
     await mustBeHis(parts, person, found.address, wanted);
     return found;
@@ -159,12 +160,12 @@ async function mailboxByAddress(
   return makeMailbox(parts, primary, person.displayName);
 }
 
-function addressesHere({ acceptedDomains }: MailboxOfPersonParts, { addresses }: Person): readonly string[] {
+function addressesHere({ acceptedDomains }: MailboxOfUserParts, { addresses }: DirectoryUser): readonly string[] {
   const ours = new Set(acceptedDomains.map(canonicalDomain));
   return addresses.filter((address) => ours.has(canonicalDomain(parseAddress(address)?.domain ?? '')));
 }
 
-function recalled({ recall }: MailboxOfPersonParts, addresses: readonly string[]): FoundMailbox | undefined {
+function recalled({ recall }: MailboxOfUserParts, addresses: readonly string[]): FoundMailbox | undefined {
   for (const address of addresses) {
     const found = recall?.(address);
     if (found !== undefined) return found;
@@ -177,8 +178,8 @@ function recalled({ recall }: MailboxOfPersonParts, addresses: readonly string[]
  * address is for him without a question, or a group of a thousand would cost as many.
  */
 async function mustBeHis(
-  { people, purpose }: MailboxOfPersonParts,
-  person: Person,
+  { people, purpose }: MailboxOfUserParts,
+  person: DirectoryUser,
   address: string,
   wanted: string,
 ): Promise<void> {
@@ -197,7 +198,7 @@ async function mustBeHis(
  * the answer of all storage groups before.
  */
 async function makeMailbox(
-  parts: MailboxOfPersonParts,
+  parts: MailboxOfUserParts,
   address: string,
   displayName: string,
 ): Promise<FoundMailbox | 'undecided'> {
@@ -212,7 +213,7 @@ async function makeMailbox(
   if (within === 'undecided') return within;
   return whileClaimed(parts.finders, place.mailbox, async () => {
     try {
-      await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: name, credential: null, ...within });
+      await call(copy.rpc, recipientMethods.createMailbox, { address, displayName: name, credential: null, ...within });
     } catch (error) {
       if (!isProblem(error) || error.code === 'DomainFull') throw error;
       if (error.code !== 'MailboxExists') return 'undecided';

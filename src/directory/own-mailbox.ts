@@ -24,18 +24,18 @@ export class OwnMailbox {
   }
 
   /** Asks again when the copy goes away under the question. */
-  async read<Q extends { readonly address: string }, A>(method: Method<Q, A>, question: Without<Q>): Promise<A> {
+  async read<Q extends { readonly address: string }, A>(method: Method<Q, A>, request: Without<Q>): Promise<A> {
     try {
-      return await this.#ask(method, question, method.timeoutMs);
+      return await this.#ask(method, request, method.timeoutMs);
     } catch (error) {
       if (!isProblem(error) || !error.temporary || error.code === 'NoActiveCopy') throw error;
-      return await this.#ask(method, question, method.timeoutMs);
+      return await this.#ask(method, request, method.timeoutMs);
     }
   }
 
   /** Asks once: after a temporary Problem the change may have been made, and its owner must look. */
-  change<Q extends { readonly address: string }, A>(method: Method<Q, A>, question: Without<Q>): Promise<A> {
-    return this.#ask(method, question, ownMailboxLimits.changeMs);
+  change<Q extends { readonly address: string }, A>(method: Method<Q, A>, request: Without<Q>): Promise<A> {
+    return this.#ask(method, request, ownMailboxLimits.changeMs);
   }
 
   async #ask<Q, A>(method: Method<Q, A>, question: Record<string, unknown>, timeoutMs: number): Promise<A> {

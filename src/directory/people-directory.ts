@@ -5,7 +5,7 @@
  */
 
 /** Whoever gets mail: into a mailbox here, or somewhere else. */
-export interface Person {
+export interface DirectoryUser {
   /** The name of his entry. */
   readonly id: string;
   /** The same through every change of name and address, and never somebody else's. Absent: none is shown. */
@@ -30,16 +30,16 @@ export interface LeftOut {
 export interface FoundGroup {
   readonly kind: 'group';
   /** Everybody in it, those of groups in it included, each once. */
-  readonly members: readonly Person[];
+  readonly members: readonly DirectoryUser[];
   readonly leftOut?: readonly LeftOut[];
 }
 
-export type FoundPeople = { readonly kind: 'person'; readonly person: Person } | FoundGroup;
+export type DirectoryMatch = { readonly kind: 'person'; readonly person: DirectoryUser } | FoundGroup;
 
 export interface AddressOwner {
   readonly identity: string | undefined;
   /** Absent: it is a group, or hidden. */
-  readonly person?: Person | undefined;
+  readonly person?: DirectoryUser | undefined;
   /** It does not match the administrator's filter. */
   readonly isHidden?: true;
 }
@@ -55,13 +55,13 @@ export interface LoginNames {
  * Every method may throw a Problem: 'DirectoryAway' when nobody answers, 'DirectoryAmbiguous' when two entries claim
  * one name, 'EntryUnreadable', 'GroupTooLarge'. Nobody is refused for good because of one.
  */
-export interface PeopleDirectory {
+export interface UserDirectory {
   /** Whom mail to this address is for; undefined: the directory knows nobody of that name. */
-  resolve(address: string): Promise<FoundPeople | undefined>;
+  resolve(address: string): Promise<DirectoryMatch | undefined>;
   /** Who logs in; undefined: the directory knows nobody of that name. */
-  verify(names: LoginNames, password: string): Promise<Person | 'wrong' | undefined>;
+  verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined>;
   /** The same without a password, for app passwords. Undefined also for whom it has disabled. Absent: nobody. */
-  findEnabled?(names: LoginNames): Promise<Person | undefined>;
+  findEnabled?(names: LoginNames): Promise<DirectoryUser | undefined>;
   /** The entry that has the address at this moment, and never a remembered one. Undefined: there is none. */
   ownerOf?(address: string): Promise<AddressOwner | undefined>;
   /** For the administrator: mail to `address` does not reach everybody whom the directory means. */

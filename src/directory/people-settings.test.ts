@@ -5,7 +5,7 @@ import { Copies } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeWorld } from '../store/testing/store-world.ts';
-import { askForPeopleSettings } from './people-settings.ts';
+import { fetchDirectorySettings } from './people-settings.ts';
 
 test('people settings: a new storage group has none, and the old one is away: nobody can say that there are none', async () => {
   const clock = new ManualClock();
@@ -13,10 +13,10 @@ test('people settings: a new storage group has none, and the old one is away: no
   const finders = [first.finder(), second.finder()];
   second.activate('node1', new MemoryStore([]));
   await settle();
-  assert.equal(await askForPeopleSettings(finders), undefined);
+  assert.equal(await fetchDirectorySettings(finders), undefined);
   first.activate('node1', new MemoryStore([]));
   await settle();
-  assert.deepEqual(await askForPeopleSettings(finders), { settings: null });
+  assert.deepEqual(await fetchDirectorySettings(finders), { settings: null });
 });
 
 test('people settings: one storage group hangs and one is behind: the others say it, and nothing older is believed', async () => {
@@ -31,6 +31,6 @@ test('people settings: one storage group hangs and one is behind: the others say
   for (const [index, { settings }] of [behind, hung, current].entries())
     await settings.replace([], { version: Math.min(index + 1, 2), stamp: 'a' }, '');
   await settle();
-  assert.equal((await askForPeopleSettings([hung.finder, behind.finder, current.finder], 2))?.version, 2);
-  assert.equal(await askForPeopleSettings([behind.finder], 2), undefined);
+  assert.equal((await fetchDirectorySettings([hung.finder, behind.finder, current.finder], 2))?.version, 2);
+  assert.equal(await fetchDirectorySettings([behind.finder], 2), undefined);
 });

@@ -2,16 +2,16 @@
  * How the directory of people is reached. Every storage group has it among the organisation's settings, so a front end
  * needs nothing but one active copy to learn it.
  */
-import type { AnswerOf } from '../base/wire/method.ts';
+import type { ResponseOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { settingsMethods } from '../copy-api/settings-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 
 /** `settings` null: there is no such directory. */
-export type HeardSettings = AnswerOf<typeof settingsMethods.peopleSettings>;
+export type HeardSettings = ResponseOf<typeof settingsMethods.peopleSettings>;
 
 /** Undefined: no copy can say it now. What is older than `knownVersion` comes from a storage group that is behind. */
-export async function askForPeopleSettings(
+export async function fetchDirectorySettings(
   finders: readonly CopyFinder[],
   knownVersion = 0,
 ): Promise<HeardSettings | undefined> {
@@ -22,13 +22,17 @@ export async function askForPeopleSettings(
     if (heard?.version !== undefined && heard.version >= knownVersion) first.resolve(heard);
     return heard;
   };
-  const all = Promise.all(finders.map(noting)).then((answers) => (knownVersion > 0 ? undefined : unversioned(answers)));
+  const all = Promise.all(finders.map(noting)).then((responses) =>
+    knownVersion > 0 ? undefined : unversioned(responses),
+  );
   return await Promise.race([first.promise, all]);
 }
 
 /** A storage group that was just made has not got them yet, and speaks for no other. */
-function unversioned(answers: readonly (HeardSettings | undefined)[]): HeardSettings | undefined {
-  return answers.find((answer) => answer?.settings) ?? (answers.includes(undefined) ? undefined : { settings: null });
+function unversioned(responses: readonly (HeardSettings | undefined)[]): HeardSettings | undefined {
+  return (
+    responses.find((response) => response?.settings) ?? (responses.includes(undefined) ? undefined : { settings: null })
+  );
 }
 
 function askOne(finder: CopyFinder): Promise<HeardSettings | undefined> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryProblem } from '../base/problem.ts';
 import type { KnownGroups } from './known-groups.ts';
-import { mailboxOfPerson } from './mailbox-of-person.ts';
+import { mailboxOfUser } from './mailbox-of-person.ts';
 import { peopleWorld } from './testing/people-world.ts';
 
 const people = { resolve: async () => undefined, verify: async () => undefined };
@@ -12,7 +12,7 @@ async function story() {
   const parts = { people, acceptedDomains: ['example.test'], finders: [first.finder, second.finder] };
   const arrive = async (address: string, place: KnownGroups['place']) => {
     const person = { id: address, addresses: [address], displayName: '' };
-    const found = await mailboxOfPerson({ ...parts, place, purpose: 'mail' }, person, address);
+    const found = await mailboxOfUser({ ...parts, place, purpose: 'mail' }, person, address);
     return typeof found === 'string' ? found : found.finder.storageGroup;
   };
   return { first, second, arrive };

@@ -6,7 +6,7 @@ import { isProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { totalUse } from '../copy-api/domain-methods.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { type LimitsByDomain, limitsOfDomain } from '../settings/domain-limits.ts';
 
@@ -20,7 +20,7 @@ export async function makePostmaster(finder: CopyFinder, address: string, limits
   const within =
     defaultQuotaBytes === undefined ? {} : { room: { domain, limits: { defaultQuotaBytes }, elsewhere: totalUse([]) } };
   try {
-    await call(copy.rpc, peopleMethods.createMailbox, {
+    await call(copy.rpc, recipientMethods.createMailbox, {
       address,
       displayName: 'Postmaster',
       credential: null,

@@ -14,9 +14,9 @@ import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
-import type { FoundPeople, Person } from './people-directory.ts';
+import type { DirectoryMatch, DirectoryUser } from './people-directory.ts';
 import { type DirectoryCache, RecipientDirectory, type RecipientDirectoryOptions } from './recipients.ts';
-import { RoomQuestion } from './room-question.ts';
+import { QuotaCheck } from './room-question.ts';
 
 class MemoryCache implements DirectoryCache {
   bytes: Buffer | undefined;
@@ -46,9 +46,9 @@ async function world(cache = new MemoryCache(), options: Partial<RecipientDirect
 }
 
 async function outcome(directory: RecipientDirectory, clock: ManualClock, address: string): Promise<string> {
-  const answer = directory.resolve(address);
+  const response = directory.resolve(address);
   await clock.advance(directoryLimits.lookupWaitMs + mailMethods.resolve.timeoutMs);
-  return (await answer).outcome;
+  return (await response).outcome;
 }
 
 test('recipients: an active copy: known, unknown and foreign addresses are told apart', async () => {
@@ -84,7 +84,7 @@ test('recipients: a mailbox made a moment ago: known by asking, before any refre
   await clock.advance(1);
 });
 
-const PEOPLE: Readonly<Record<string, FoundPeople>> = {
+const PEOPLE: Readonly<Record<string, DirectoryMatch>> = {
   'info@example.com': { kind: 'person', person: personOf('anna@example.com', 'info@example.com') },
   'new.name@example.com': { kind: 'person', person: personOf('new.name@example.com', 'bernd@example.com') },
   'cy@example.com': { kind: 'person', person: personOf('cy@example.com') },
@@ -110,12 +110,12 @@ const PEOPLE: Readonly<Record<string, FoundPeople>> = {
   },
 };
 
-function personOf(...addresses: readonly string[]): Person {
+function personOf(...addresses: readonly string[]): DirectoryUser {
   return { id: `cn=${addresses[0]}`, addresses, displayName: 'Somebody' };
 }
 
 function peopleWorld(isAway = false) {
-  const resolve = async (address: string): Promise<FoundPeople | undefined> => {
+  const resolve = async (address: string): Promise<DirectoryMatch | undefined> => {
     if (isAway) throw new Problem('DirectoryAway', 'Cannot ask the directory', { temporary: true });
     return PEOPLE[address.toLowerCase()];
   };
@@ -127,9 +127,9 @@ test('recipients: a directory of people: its aliases, groups and newcomers lead 
   copies.activate('node1', store);
   await settle();
   const mailboxesOf = async (address: string) => {
-    const answer = directory.resolve(address);
+    const response = directory.resolve(address);
     await clock.advance(directoryLimits.lookupWaitMs + mailMethods.resolve.timeoutMs);
-    const found = await answer;
+    const found = await response;
     return found.outcome === 'known' ? [found, ...(found.others ?? [])].map((each) => each.address) : found.outcome;
   };
   assert.deepEqual(await mailboxesOf('Info+tag@example.com'), ['anna@example.com']);
@@ -201,11 +201,11 @@ test('recipients: many unknown addresses at once: a bounded number is asked abou
   copies.activate('node1', store);
   await settle();
   store.hold();
-  const answers = Array.from({ length: 100 }, (_, index) => directory.resolve(`guess${index}@example.com`));
+  const responses = Array.from({ length: 100 }, (_, index) => directory.resolve(`guess${index}@example.com`));
   await settle();
   store.release();
   await clock.advance(10);
-  const outcomes = (await Promise.all(answers)).map((answer) => answer.outcome);
+  const outcomes = (await Promise.all(responses)).map((response) => response.outcome);
   assert.equal(outcomes.filter((each) => each === 'undecided').length, 100 - directoryLimits.maxOpenLookups);
 });
 
@@ -240,14 +240,14 @@ test('recipients: a mailbox without limits: the copy is asked once, and again af
   const { copies, directory } = await world();
   const { store } = makeWorld();
   const { mailbox } = await makeMailbox(store, 'anna@example.com');
-  const questions = mock.method(store.people, 'takesEverything');
+  const requests = mock.method(store.people, 'takesEverything');
   copies.activate('node1', store);
   await settle();
   const twice = async (): Promise<unknown[]> => {
     await settle();
-    questions.mock.resetCalls();
+    requests.mock.resetCalls();
     const [first, second] = [await directory.resolve(mailbox.address), await directory.resolve(mailbox.address)];
-    return [first.outcome, second.outcome, questions.mock.callCount()];
+    return [first.outcome, second.outcome, requests.mock.callCount()];
   };
   assert.deepEqual(await twice(), ['known', 'known', 1]);
   assert.deepEqual(await twice(), ['known', 'known', 0]);
@@ -285,14 +285,14 @@ test('recipients: a copy of the first release, which does not know the question:
     further: async () => rpc,
   } as const;
   const finder = { active: () => copy };
-  assert.equal(await new RoomQuestion(clock).ask(finder, 'anna@example.com', 1), undefined);
+  assert.equal(await new QuotaCheck(clock).ask(finder, 'anna@example.com', 1), undefined);
 });
 
 /** Of the mailbox that takes the mail, or the outcome where there is none. */
 async function recipient(directory: RecipientDirectory, clock: ManualClock, recipient: string): Promise<string> {
-  const answer = directory.resolve(recipient);
+  const response = directory.resolve(recipient);
   await clock.advance(directoryLimits.lookupWaitMs + mailMethods.resolve.timeoutMs);
-  const resolved = await answer;
+  const resolved = await response;
   return resolved.outcome === 'known' ? resolved.address : resolved.outcome;
 }
 
@@ -366,12 +366,12 @@ test('recipients: postmaster on the first day: a mailbox is made by the first ma
 
 test('recipients: postmaster on the first day while a copy takes over: waits for it and is taken', async () => {
   const { clock, copies, store, directory } = await world();
-  const answer = directory.resolve('postmaster@example.com');
+  const response = directory.resolve('postmaster@example.com');
   await clock.advance(3_000);
   copies.activate('node2', store);
   await settle();
   await clock.advance(10);
-  assert.equal((await answer).outcome, 'known');
+  assert.equal((await response).outcome, 'known');
 });
 
 test('recipients: postmaster: the mailbox of that name, else whom the administrator has named', async () => {
@@ -471,9 +471,9 @@ test('recipients: the storage group of a GUID is offline: its list says where ma
   copies.crash('node1');
   await settle();
   const references = [mailbox, { ...mailbox, guid: 'f'.repeat(32) }].map(referenceTo);
-  const answers = directory.locateAll(references);
+  const responses = directory.locateAll(references);
   await clock.advance(directoryLimits.lookupWaitMs + 1);
-  assert.deepEqual(await answers, [
+  assert.deepEqual(await responses, [
     { outcome: 'known', address: references[0], storageGroup: STORAGE_GROUP },
     { outcome: 'undecided' },
   ]);

@@ -35,10 +35,10 @@ import { locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-of-people.ts';
-import type { PeopleDirectory, Person } from './people-directory.ts';
+import type { DirectoryUser, UserDirectory } from './people-directory.ts';
 import { makePostmaster } from './postmaster-mailbox.ts';
 import type { LimitedDomains } from './room-in-domain.ts';
-import { RoomQuestion } from './room-question.ts';
+import { QuotaCheck } from './room-question.ts';
 
 /** Where the list outlives a restart. `save` replaces the whole atomically; what it is, is no business of the port. */
 export interface DirectoryCache {
@@ -54,7 +54,7 @@ export interface RecipientMailbox {
   readonly isOutgoing?: true;
 }
 
-export type RecipientAnswer =
+export type RecipientLookup =
   /** `others`: of a group in a directory of people, all but the first. */
   | ({ readonly outcome: 'known'; readonly others?: readonly RecipientMailbox[] } & RecipientMailbox)
   /** `unknown`: refused for good · `not-local`: another domain · `undecided`: nobody can say at the moment. */
@@ -73,7 +73,7 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' |
   readonly postmaster?: (() => PostmasterSetting | undefined) | undefined;
   readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
   /** Asked for whom no mailbox takes mail. */
-  readonly people?: PeopleDirectory | undefined;
+  readonly people?: UserDirectory | undefined;
   /** Of the cluster, asked again and again. Absent: the first one. */
   readonly formatLevel?: (() => number) | undefined;
   /** One for each storage group that there is to begin with. */
@@ -87,7 +87,7 @@ export class RecipientDirectory {
   readonly #options: RecipientDirectoryOptions;
   /** Changes in place, for those who are in the middle of asking. */
   readonly #finders: CopyFinder[];
-  readonly #room: RoomQuestion;
+  readonly #room: QuotaCheck;
   readonly #watch: AddressWatch | undefined;
   readonly #postmaster: ConfiguredPostmaster;
   /** By address. */
@@ -103,7 +103,7 @@ export class RecipientDirectory {
     this.#finders = [...options.finders];
     this.#watch = options.people?.ownerOf && new AddressWatch(options.people, options.clock);
     this.#postmaster = new ConfiguredPostmaster(options.postmaster ?? (() => undefined), this.#finders);
-    this.#room = new RoomQuestion(options.clock);
+    this.#room = new QuotaCheck(options.clock);
   }
 
   /** Reads the remembered list; from then on the list follows the active copies. */
@@ -140,54 +140,56 @@ export class RecipientDirectory {
    * For an envelope recipient as given; `postmaster` without a domain is ours too (RFC 5321 4.5.1). `sizeBytes`: of the
    * message, 0 while nobody has said it.
    */
-  async resolve(recipient: string, sizeBytes = 0): Promise<RecipientAnswer> {
-    const answer = await this.locate(recipient);
+  async resolve(recipient: string, sizeBytes = 0): Promise<RecipientLookup> {
+    const response = await this.locate(recipient);
     // Whoever of a group has no room is owed the message.
-    if (answer.outcome !== 'known' || answer.others !== undefined || answer.isOutgoing) return answer;
-    const finder = this.#finderOf(answer.storageGroup);
-    const problem = finder && (await this.#room.ask(finder, answer.address, sizeBytes));
-    return problem ? { outcome: OUTCOMES[problem] } : answer;
+    if (response.outcome !== 'known' || response.others !== undefined || response.isOutgoing) return response;
+    const finder = this.#finderOf(response.storageGroup);
+    const problem = finder && (await this.#room.ask(finder, response.address, sizeBytes));
+    return problem ? { outcome: OUTCOMES[problem] } : response;
   }
 
   /** As `resolve`, for a sender who gives up on `not-local`: the domain may have been added a moment ago. */
-  async resolveIncoming(recipient: string, sizeBytes = 0): Promise<RecipientAnswer> {
-    const answer = await this.resolve(recipient, sizeBytes);
+  async resolveIncoming(recipient: string, sizeBytes = 0): Promise<RecipientLookup> {
+    const response = await this.resolve(recipient, sizeBytes);
     const { catchUp } = this.#options;
-    if (answer.outcome !== 'not-local' || catchUp === undefined) return answer;
+    if (response.outcome !== 'not-local' || catchUp === undefined) return response;
     return (await catchUp()) ? this.resolve(recipient, sizeBytes) : { outcome: 'undecided' };
   }
 
   /** The same, whether there is room or not. */
-  async locate(recipient: string): Promise<RecipientAnswer> {
+  async locate(recipient: string): Promise<RecipientLookup> {
     if (!(await this.refreshPostmasterFor(recipient))) return { outcome: 'undecided' };
-    const ask = async (): Promise<RecipientAnswer> => {
+    const ask = async (): Promise<RecipientLookup> => {
       const found = await this.#find(recipient);
       const here = this.#watch !== undefined && (await this.#isGone(found)) ? await this.#find(recipient) : found;
       return isSettled(here) ? here : ((await this.#findPeople(recipient)) ?? here);
     };
-    const answer = await askAllGroups(this.#groups, ask, ({ outcome }) => outcome === 'unknown');
-    if (answer === 'undecided') return { outcome: answer };
-    if (answer.outcome === 'unknown') this.#rest();
-    return answer;
+    const response = await askAllGroups(this.#groups, ask, ({ outcome }) => outcome === 'unknown');
+    if (response === 'undecided') return { outcome: response };
+    if (response.outcome === 'unknown') this.#rest();
+    return response;
   }
 
   /** The same for references (mail/transit/recipient-reference.ts). One with a GUID stays as it is in its answer. */
-  async locateAll(references: readonly string[]): Promise<readonly RecipientAnswer[]> {
+  async locateAll(references: readonly string[]): Promise<readonly RecipientLookup[]> {
     const bound = references.flatMap((each) => {
       const guid = guidIn(each);
       return guid === undefined ? [] : { guid, address: addressIn(each) };
     });
     const ask = () => locateGuids(this.#finders, bound);
     const found = await askAllGroups(this.#groups, ask, (all) => all.values().some((each) => each === 'unknown'));
-    const answers: RecipientAnswer[] = [];
+    const responses: RecipientLookup[] = [];
     for (const reference of references) {
       const guid = guidIn(reference);
-      const answer = found === 'undecided' ? found : found.get(guid ?? '');
-      if (guid === undefined || answer === undefined) answers.push(await this.locate(reference));
+      const response = found === 'undecided' ? found : found.get(guid ?? '');
+      if (guid === undefined || response === undefined) responses.push(await this.locate(reference));
       else
-        answers.push(typeof answer === 'object' ? known({ finder: answer, address: reference }) : { outcome: answer });
+        responses.push(
+          typeof response === 'object' ? known({ finder: response, address: reference }) : { outcome: response },
+        );
     }
-    return answers;
+    return responses;
   }
 
   /** Binds the address of a mailbox to its GUID, where the list has that. */
@@ -235,7 +237,7 @@ export class RecipientDirectory {
     return { finders: this.#finders, catchUp: this.#options.catchUp, place: this.#options.place };
   }
 
-  async #find(recipient: string): Promise<RecipientAnswer> {
+  async #find(recipient: string): Promise<RecipientLookup> {
     const parsed = parseAddress(this.#withDomain(recipient));
     if (parsed === undefined) return { outcome: 'unknown' };
     if (!this.#isOurs(canonicalDomain(parsed.domain))) return { outcome: 'not-local' };
@@ -249,9 +251,9 @@ export class RecipientDirectory {
   }
 
   /** Has the directory of people given the address of this mailbox to somebody else? */
-  async #isGone(answer: RecipientAnswer): Promise<boolean> {
-    if (answer.outcome !== 'known' || isCatchAll(answer.address)) return false;
-    const { address, storageGroup } = answer;
+  async #isGone(response: RecipientLookup): Promise<boolean> {
+    if (response.outcome !== 'known' || isCatchAll(response.address)) return false;
+    const { address, storageGroup } = response;
     const finder = this.#finderOf(storageGroup);
     if (finder === undefined || !(await this.#watch?.isGone({ finder, address }))) return false;
     this.#correct(finder, { added: [], removed: [address] });
@@ -259,7 +261,7 @@ export class RecipientDirectory {
   }
 
   /** Undefined: a directory of people knows nobody of that name either. */
-  async #findPeople(recipient: string): Promise<RecipientAnswer | undefined> {
+  async #findPeople(recipient: string): Promise<RecipientLookup | undefined> {
     const { people } = this.#options;
     if (people === undefined) return undefined;
     if (this.#openLookups >= directoryLimits.maxOpenLookups) return { outcome: 'undecided' };
@@ -269,9 +271,9 @@ export class RecipientDirectory {
         const found = await people.resolve(name);
         if (found === undefined) continue;
         const members = found.kind === 'group' ? found.members : [found.person];
-        const answer = await this.#mailboxesOf(people, members, name);
+        const response = await this.#mailboxesOf(people, members, name);
         const hasFault = found.kind === 'group' && found.leftOut?.some(({ isError }) => isError);
-        return hasFault && answer.outcome === 'unknown' ? { outcome: 'undecided' } : answer;
+        return hasFault && response.outcome === 'unknown' ? { outcome: 'undecided' } : response;
       }
       return undefined;
     } catch (error) {
@@ -282,7 +284,11 @@ export class RecipientDirectory {
     }
   }
 
-  async #mailboxesOf(people: PeopleDirectory, members: readonly Person[], wanted: string): Promise<RecipientAnswer> {
+  async #mailboxesOf(
+    people: UserDirectory,
+    members: readonly DirectoryUser[],
+    wanted: string,
+  ): Promise<RecipientLookup> {
     const { acceptedDomains, domainLimits } = this.#options;
     const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
     const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, domainLimits, recall } as const;
@@ -303,7 +309,7 @@ export class RecipientDirectory {
   }
 
   /** Of names that are not on the list. */
-  async #lookUpNew(names: readonly string[], postmaster: string | undefined): Promise<RecipientAnswer> {
+  async #lookUpNew(names: readonly string[], postmaster: string | undefined): Promise<RecipientLookup> {
     const isForPostmaster = postmaster !== undefined;
     const { lookupWaitMs, postmasterWaitMs } = directoryLimits;
     if (this.#resting !== undefined) await this.#resting;
@@ -313,7 +319,7 @@ export class RecipientDirectory {
   }
 
   /** Only when every storage group has said that it has none. */
-  async #newPostmaster(address: string): Promise<RecipientAnswer> {
+  async #newPostmaster(address: string): Promise<RecipientLookup> {
     const [finder] = this.#finders;
     if (finder === undefined) return { outcome: 'unknown' };
     const making =
@@ -426,11 +432,11 @@ export class RecipientDirectory {
 }
 
 /** Nobody can say more about it than the mailboxes here. A catch-all takes only what nobody else does. */
-function isSettled(answer: RecipientAnswer): boolean {
-  if (answer.outcome === 'known') return !isCatchAll(answer.address);
-  return answer.outcome === 'not-local';
+function isSettled(response: RecipientLookup): boolean {
+  if (response.outcome === 'known') return !isCatchAll(response.address);
+  return response.outcome === 'not-local';
 }
 
-function known({ finder, address }: FoundMailbox): RecipientAnswer {
+function known({ finder, address }: FoundMailbox): RecipientLookup {
   return { outcome: 'known', address, storageGroup: finder.storageGroup };
 }

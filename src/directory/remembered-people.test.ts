@@ -3,26 +3,26 @@ import { test } from 'node:test';
 import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import type { FoundPeople, LoginNames, PeopleDirectory, Person } from './people-directory.ts';
-import { RememberedPeople } from './remembered-people.ts';
+import type { DirectoryMatch, DirectoryUser, LoginNames, UserDirectory } from './people-directory.ts';
+import { CachedUserDirectory } from './remembered-people.ts';
 
-const ANNA: Person = { id: 'anna', addresses: ['anna@example.com'], displayName: 'Anna' };
+const ANNA: DirectoryUser = { id: 'anna', addresses: ['anna@example.com'], displayName: 'Anna' };
 
 /** Somebody else's directory, which counts what it is asked. */
-class Elsewhere implements PeopleDirectory {
+class Elsewhere implements UserDirectory {
   password = 'secret';
   isAway = false;
   asked = 0;
   readonly groupOf = new Map<string, number>();
 
-  async resolve(address: string): Promise<FoundPeople | undefined> {
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
     this.#ask();
     const size = this.groupOf.get(address);
     if (size !== undefined) return { kind: 'group', members: Array.from({ length: size }, () => ANNA) };
     return address === 'anna@example.com' ? { kind: 'person', person: ANNA } : undefined;
   }
 
-  async verify({ user }: LoginNames, password: string): Promise<Person | 'wrong' | undefined> {
+  async verify({ user }: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
     this.#ask();
     if (user !== 'anna') return undefined;
     return password === this.password ? ANNA : 'wrong';
@@ -37,7 +37,7 @@ class Elsewhere implements PeopleDirectory {
 function world() {
   const clock = new ManualClock();
   const elsewhere = new Elsewhere();
-  const people = new RememberedPeople(elsewhere, clock);
+  const people = new CachedUserDirectory(elsewhere, clock);
   const verify = (password: string) => people.verify({ user: 'anna', address: 'anna@example.com' }, password);
   return { clock, elsewhere, people, verify };
 }

@@ -12,7 +12,7 @@ import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { canonicalAddress } from '../mail/address.ts';
-import type { AddressOwner, FoundPeople, LoginNames, PeopleDirectory, Person } from './people-directory.ts';
+import type { AddressOwner, DirectoryMatch, DirectoryUser, LoginNames, UserDirectory } from './people-directory.ts';
 
 interface Remembered<T> {
   readonly answer: T;
@@ -23,22 +23,22 @@ interface Remembered<T> {
 
 interface CheckedPassword {
   readonly proof: Buffer;
-  readonly result: Person | 'wrong';
+  readonly result: DirectoryUser | 'wrong';
 }
 
-export class RememberedPeople implements PeopleDirectory {
-  readonly #directory: PeopleDirectory;
+export class CachedUserDirectory implements UserDirectory {
+  readonly #directory: UserDirectory;
   readonly #clock: Clock;
   readonly #key = randomBytes(32);
-  readonly #found: Memory<FoundPeople | undefined>;
+  readonly #found: Memory<DirectoryMatch | undefined>;
   /** A large group takes seconds to read: whoever asks meanwhile waits for the same answer. */
-  readonly #asking = new Map<string, Promise<FoundPeople | undefined>>();
+  readonly #asking = new Map<string, Promise<DirectoryMatch | undefined>>();
   /** By user: the right password, and the wrong one that was tried last. */
   readonly #right: Memory<CheckedPassword>;
   readonly #wrong: Memory<CheckedPassword>;
-  readonly #enabled: Memory<Person>;
+  readonly #enabled: Memory<DirectoryUser>;
 
-  constructor(directory: PeopleDirectory, clock: Clock) {
+  constructor(directory: UserDirectory, clock: Clock) {
     this.#directory = directory;
     this.#clock = clock;
     this.#found = new Memory(clock);
@@ -47,16 +47,16 @@ export class RememberedPeople implements PeopleDirectory {
     this.#enabled = new Memory(clock);
   }
 
-  async resolve(address: string): Promise<FoundPeople | undefined> {
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
     const key = canonicalAddress(address);
     const known = this.#found.get(key);
     if (known !== undefined && this.#isFresh(known)) return known.answer;
     try {
       const asking = this.#asking.get(key) ?? this.#directory.resolve(address).finally(() => this.#asking.delete(key));
       this.#asking.set(key, asking);
-      const answer = await asking;
-      this.#found.set(key, answer, answer?.kind === 'group' ? 1 + answer.members.length : 1);
-      return answer;
+      const response = await asking;
+      this.#found.set(key, response, response?.kind === 'group' ? 1 + response.members.length : 1);
+      return response;
     } catch (error) {
       // That it knew nobody is no reason to refuse mail now.
       if (!isProblem(error, 'DirectoryAway') || known?.answer === undefined) throw error;
@@ -73,7 +73,7 @@ export class RememberedPeople implements PeopleDirectory {
     return owner;
   }
 
-  async verify(names: LoginNames, password: string): Promise<Person | 'wrong' | undefined> {
+  async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
     const key = canonicalAddress(names.user);
     const proof = createHmac('sha256', this.#key).update(password).digest();
     const tried = [this.#right.get(key), this.#wrong.get(key)];
@@ -90,7 +90,7 @@ export class RememberedPeople implements PeopleDirectory {
     }
   }
 
-  async findEnabled(names: LoginNames): Promise<Person | undefined> {
+  async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
     const key = canonicalAddress(names.user);
     const known = this.#enabled.get(key);
     if (known !== undefined && this.#isFresh(known)) return known.answer;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
-import type { Person } from './people-directory.ts';
+import type { DirectoryUser } from './people-directory.ts';
 import { peopleWorld } from './testing/people-world.ts';
 
 async function story() {
-  const entries = new Map<string, Person>();
+  const entries = new Map<string, DirectoryUser>();
   const find = (address: string) => entries.values().find(({ addresses }) => addresses.includes(address));
   const resolve = async (address: string) => {
     const person = find(address);
@@ -13,7 +13,7 @@ async function story() {
   };
   const ownerOf = async (address: string) => ({ identity: find(address)?.identity });
   const limits = { 'small.test': { mailboxes: 3, spaceBytes: 10_000, defaultQuotaBytes: 1_000 } };
-  const call = (identity: string, address: string): Person => {
+  const call = (identity: string, address: string): DirectoryUser => {
     entries.set(identity, { id: `cn=${identity}`, identity, addresses: [address], displayName: identity });
     return present(entries.get(identity), 'It was just set');
   };

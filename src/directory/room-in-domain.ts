@@ -2,7 +2,7 @@
  * Mailboxes that the directory makes or renames keep to the limits of their domain too (copy-api/domain-methods.ts).
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
-import { type DomainRoom, domainUseMethod, totalUse } from '../copy-api/domain-methods.ts';
+import { type DomainCapacity, domainUseMethod, totalUse } from '../copy-api/domain-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { type LimitsByDomain, limitsOfDomain } from '../settings/domain-limits.ts';
@@ -17,11 +17,13 @@ export interface LimitedDomains {
 export async function roomInDomain(
   { finders, domainLimits }: LimitedDomains & { readonly finders: readonly CopyFinder[] },
   { finder, address }: FoundMailbox,
-): Promise<{ readonly room?: DomainRoom } | 'undecided'> {
+): Promise<{ readonly room?: DomainCapacity } | 'undecided'> {
   const domain = domainOf(address);
   const limits = limitsOfDomain(domainLimits?.(), domain);
   if (limits === undefined) return {};
   const others = finders.filter((each) => each !== finder);
-  const answers = await Promise.all(others.map((other) => tryActive(other, domainUseMethod, [domain])));
-  return answers.includes(undefined) ? 'undecided' : { room: { domain, limits, elsewhere: totalUse(answers.flat()) } };
+  const responses = await Promise.all(others.map((other) => tryActive(other, domainUseMethod, [domain])));
+  return responses.includes(undefined)
+    ? 'undecided'
+    : { room: { domain, limits, elsewhere: totalUse(responses.flat()) } };
 }

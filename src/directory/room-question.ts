@@ -7,16 +7,16 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
-import type { AnswerOf } from '../base/wire/method.ts';
+import type { ResponseOf } from '../base/wire/method.ts';
 import { call } from '../base/wire/method.ts';
 import type { Rpc } from '../base/wire/rpc.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 
-export type RoomAnswer = AnswerOf<typeof mailMethods.room>['problem'];
+export type QuotaResponse = ResponseOf<typeof mailMethods.room>['problem'];
 
-export class RoomQuestion {
+export class QuotaCheck {
   readonly #clock: Clock;
   /** Copies that did not answer in time, and until when they are left alone. */
   readonly #silentUntilMs = new WeakMap<Rpc, number>();
@@ -26,7 +26,11 @@ export class RoomQuestion {
   }
 
   /** Null: there is room. Undefined: nobody said anything in time. */
-  async ask(finder: Pick<CopyFinder, 'active'>, address: string, sizeBytes: number): Promise<RoomAnswer | undefined> {
+  async ask(
+    finder: Pick<CopyFinder, 'active'>,
+    address: string,
+    sizeBytes: number,
+  ): Promise<QuotaResponse | undefined> {
     const { rpc, takingEverything } = finder.active() ?? {};
     if (takingEverything?.has(address) === true) return null;
     if (rpc === undefined || this.#clock.monotonicMs() < (this.#silentUntilMs.get(rpc) ?? 0)) return undefined;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { askForSendAs } from './send-as.ts';
@@ -27,8 +27,8 @@ test('send as: whom an administrator has allowed, by whatever name; not the othe
   const may = (user: string, ...names: string[]) =>
     askForSendAs([finder], { address: user, storageGroup: STORAGE_GROUP }, names);
   assert.equal(await may(BO, ANNA), 'denied');
-  const { found } = (await ask(peopleMethods.senders.name, { address: BO })) as { found: { guid: string } };
-  await ask(peopleMethods.setSenders.name, { address: ANNA, senders: [found.guid] });
+  const { found } = (await ask(recipientMethods.senders.name, { address: BO })) as { found: { guid: string } };
+  await ask(recipientMethods.setSenders.name, { address: ANNA, senders: [found.guid] });
   assert.equal(await may(BO, 'Anna@Example.com'), 'allowed');
   assert.equal(await may(ANNA, BO), 'denied');
   assert.equal(await may(BO, 'nobody@example.com'), 'denied');
@@ -36,11 +36,11 @@ test('send as: whom an administrator has allowed, by whatever name; not the othe
   assert.equal(await may(BO, ANNA, BO), 'allowed');
   assert.equal(await may(ANNA, BO, ANNA), 'denied', 'the first that exists counts');
   assert.equal(await may(BO), 'denied', 'a domain of others');
-  await ask(peopleMethods.renameMailbox.name, { address: ANNA, change: { address: 'anna.berg@example.com' } });
-  await ask(peopleMethods.renameMailbox.name, { address: BO, change: { address: 'bob@example.com' } });
+  await ask(recipientMethods.renameMailbox.name, { address: ANNA, change: { address: 'anna.berg@example.com' } });
+  await ask(recipientMethods.renameMailbox.name, { address: BO, change: { address: 'bob@example.com' } });
   assert.equal(await may('bob@example.com', 'anna.berg@example.com'), 'allowed');
   assert.equal(await may(ANNA, 'anna.berg@example.com'), 'allowed', 'an address that she got since she logged in');
-  await ask(peopleMethods.setSenders.name, { address: ANNA, senders: [] });
+  await ask(recipientMethods.setSenders.name, { address: ANNA, senders: [] });
   assert.equal(await may(BO, ANNA), 'denied');
   copies.crash('node1');
   await settle();

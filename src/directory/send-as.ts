@@ -4,11 +4,11 @@
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { askWhereItMayBe } from './locator.ts';
 
-export type SendAsAnswer = 'allowed' | 'denied' | 'undecided';
+export type SendAsResponse = 'allowed' | 'denied' | 'undecided';
 
 /**
  * May who has logged in at `login`, one of his own addresses, send from an address that is none of them? `names`: of
@@ -19,7 +19,7 @@ export async function askForSendAs(
   finders: readonly CopyFinder[],
   login: { readonly address: string; readonly storageGroup: string; readonly guid?: string | undefined },
   names: readonly string[],
-): Promise<SendAsAnswer> {
+): Promise<SendAsResponse> {
   const own = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
   // Below format level 7 a login has no GUID.
   const user = login.guid === undefined ? own && (await askOne(own, login.address)) : { guid: login.guid };
@@ -37,5 +37,5 @@ export async function askForSendAs(
 async function askOne(finder: CopyFinder, address: string) {
   // An earlier version lets nobody send as somebody else.
   const patience = { waitMs: directoryLimits.wayOutWaitMs, ofEarlier: { found: null } };
-  return (await tryActive(finder, peopleMethods.senders, { address }, patience))?.found;
+  return (await tryActive(finder, recipientMethods.senders, { address }, patience))?.found;
 }

@@ -2,7 +2,7 @@
  * Limits of recipients in other domains. The account's storage group counts, in its log: so the count is one for all
  * hubs and outlasts a takeover. The limits are the register's, and come with the hub's question.
  */
-import type { QuestionOf } from '../base/wire/method.ts';
+import type { RequestOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
@@ -19,9 +19,9 @@ import { listedMailbox } from './locator.ts';
  */
 export async function askToCountSent(
   finder: CopyFinder | undefined,
-  question: QuestionOf<typeof mailMethods.countSent>,
+  request: RequestOf<typeof mailMethods.countSent>,
 ): Promise<SendingVerdict> {
-  return (await tryActive(finder, mailMethods.countSent, question))?.verdict ?? 'allowed';
+  return (await tryActive(finder, mailMethods.countSent, request))?.verdict ?? 'allowed';
 }
 
 /**

@@ -8,7 +8,7 @@ import { outgoingMethods } from '../copy-api/outgoing-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { parseAddress } from '../mail/address.ts';
 
-export async function askForWayOut(
+export async function checkOutboundRoute(
   finder: CopyFinder,
   address: string,
 ): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
@@ -17,7 +17,7 @@ export async function askForWayOut(
   if (domain === undefined || domain.startsWith('[')) return 'invalid';
   // An earlier version sends nothing.
   const patience = { waitMs: directoryLimits.wayOutWaitMs, ofEarlier: { isOpen: false } };
-  const answer = await tryActive(finder, outgoingMethods.wayOut, { address }, patience);
-  if (answer === undefined) return 'undecided';
-  return answer.isOpen ? 'open' : 'closed';
+  const response = await tryActive(finder, outgoingMethods.wayOut, { address }, patience);
+  if (response === undefined) return 'undecided';
+  return response.isOpen ? 'open' : 'closed';
 }

@@ -1,7 +1,7 @@
 /** The rule of the mail service: no answer leaves before what it rests on is committed, and the lease still held. */
 import * as v from 'valibot';
 import { Problem } from '../base/problem.ts';
-import { type Answering, answering, type Method } from '../base/wire/method.ts';
+import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
 import { mailboxGuid } from '../copy-api/copy-protocol.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import type { MailSite } from '../mail/transit/site.ts';
@@ -56,16 +56,16 @@ export interface Served {
   readonly site?: MailSite | undefined;
 }
 
-export type CopyAnswer = Answering<Served>;
+export type CopyResponse = MethodHandler<Served>;
 
 export function committed<Q, A>(
   method: Method<Q, A>,
-  carryOut: (store: CopyStore, question: Q, served: Served) => NoInfer<A> | Promise<NoInfer<A>>,
-): CopyAnswer {
-  return answering(method, async (question, served: Served) => {
-    const answer = await carryOut(served.store, question, served);
+  carryOut: (store: CopyStore, request: Q, served: Served) => NoInfer<A> | Promise<NoInfer<A>>,
+): CopyResponse {
+  return handler(method, async (request, served: Served) => {
+    const response = await carryOut(served.store, request, served);
     await served.store.settled();
-    return answer;
+    return response;
   });
 }
 

@@ -5,7 +5,7 @@ import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { decodeHello } from '../copy-api/copy-protocol.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { decodeDeliveryResults, encodeDelivery } from '../mail/transit/delivery.ts';
 import { Copies } from './testing/copies.ts';
 import { MemoryStore } from './testing/memory-store.ts';
@@ -35,7 +35,7 @@ const message = encodeDelivery({
 
 test('copy service: mailboxes and passwords: made, found, changed', async () => {
   const { ask } = await world();
-  const made = await ask(peopleMethods.createMailbox.name, {
+  const made = await ask(recipientMethods.createMailbox.name, {
     address: 'new@example.com',
     displayName: 'New',
     credential: 'hash',
@@ -46,22 +46,22 @@ test('copy service: mailboxes and passwords: made, found, changed', async () => 
     displayName: '',
     createdMs: 0,
   });
-  await ask(peopleMethods.setCredential.name, { address: 'NEW@example.com', credential: 'other' });
+  await ask(recipientMethods.setCredential.name, { address: 'NEW@example.com', credential: 'other' });
   assert.deepEqual(await ask(mailMethods.credential.name, { address: 'new@example.com' }), {
     found: { mailboxId: 2, address: 'new@example.com', phc: 'other' },
   });
   assert.deepEqual(await ask(mailMethods.credential.name, { address: 'nobody@example.com' }), { found: null });
   const code = (expected: string) => (error: unknown) => isProblem(error, expected);
   await assert.rejects(
-    ask(peopleMethods.createMailbox.name, { address: 'new@example.com', displayName: '', credential: null }),
+    ask(recipientMethods.createMailbox.name, { address: 'new@example.com', displayName: '', credential: null }),
     code('MailboxExists'),
   );
   await assert.rejects(
-    ask(peopleMethods.createMailbox.name, { address: 'no address', displayName: '', credential: null }),
+    ask(recipientMethods.createMailbox.name, { address: 'no address', displayName: '', credential: null }),
     code('AddressInvalid'),
   );
   await assert.rejects(
-    ask(peopleMethods.setCredential.name, { address: 'nobody@example.com', credential: null }),
+    ask(recipientMethods.setCredential.name, { address: 'nobody@example.com', credential: null }),
     code('MailboxNotFound'),
   );
   await assert.rejects(ask(mailMethods.resolve.name, { addresses: 'not a list' }), code('Malformed'));

@@ -9,7 +9,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
-import { answering, decodeBody, encodeBody, handlersOf } from '../base/wire/method.ts';
+import { decodeBody, encodeBody, handler, handlersOf } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { type CopyState, copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
@@ -22,27 +22,27 @@ import { readAnnouncement } from '../mail/transit/large-delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import { noTracking, type Track } from '../mail/transit/tracking.ts';
 import type { Destination } from '../store/delivery/plan-delivery.ts';
-import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
-import { accessAnswers } from './handlers/access-handlers.ts';
-import { reviewAnswers } from './handlers/access-review-handlers.ts';
-import { deletedItemAnswers } from './handlers/deleted-item-handlers.ts';
-import { exportAnswer } from './handlers/export-handlers.ts';
-import { groupAnswers } from './handlers/group-handlers.ts';
-import { importAnswers } from './handlers/import-handlers.ts';
-import { listingAnswers } from './handlers/listed-mailboxes.ts';
-import { listAddresses, mailAnswers } from './handlers/mail-handlers.ts';
-import { mergeAnswers } from './handlers/merge-handlers.ts';
-import { movingAnswers } from './handlers/move-handlers.ts';
-import { outgoingAnswers } from './handlers/outbox-handlers.ts';
-import { ownerAnswer } from './handlers/owner-handlers.ts';
-import { placementAnswers } from './handlers/placement-handlers.ts';
-import { peopleAnswers, pinnedAnswer } from './handlers/recipient-handlers.ts';
-import { referenceAnswers } from './handlers/reference-handlers.ts';
-import { ruleAnswers } from './handlers/rule-handlers.ts';
-import { sendAsAnswers } from './handlers/send-as-handlers.ts';
-import { settingsAnswers } from './handlers/settings-handlers.ts';
+import { type CopyResponse, type CopyStore, committed, type Served } from './committed.ts';
+import { accessHandlers } from './handlers/access-handlers.ts';
+import { reviewHandlers } from './handlers/access-review-handlers.ts';
+import { deletedItemHandlers } from './handlers/deleted-item-handlers.ts';
+import { exportHandler } from './handlers/export-handlers.ts';
+import { groupHandlers } from './handlers/group-handlers.ts';
+import { importHandlers } from './handlers/import-handlers.ts';
+import { listingHandlers } from './handlers/listed-mailboxes.ts';
+import { listAddresses, mailHandlers } from './handlers/mail-handlers.ts';
+import { mergeHandlers } from './handlers/merge-handlers.ts';
+import { moveHandlers } from './handlers/move-handlers.ts';
+import { outboxHandlers } from './handlers/outbox-handlers.ts';
+import { ownerHandler } from './handlers/owner-handlers.ts';
+import { placementHandlers } from './handlers/placement-handlers.ts';
+import { pinnedAnswer, recipientHandlers } from './handlers/recipient-handlers.ts';
+import { referenceHandlers } from './handlers/reference-handlers.ts';
+import { ruleHandlers } from './handlers/rule-handlers.ts';
+import { sendAsHandlers } from './handlers/send-as-handlers.ts';
+import { settingsHandlers } from './handlers/settings-handlers.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
-import { renewalAnswer, returnAnswer } from './returned-mail.ts';
+import { renewalAnswer, returnHandler } from './returned-mail.ts';
 import { trackDelivery } from './tracked-mail.ts';
 
 export interface CopyServiceOptions {
@@ -56,36 +56,36 @@ export interface CopyServiceOptions {
   readonly site?: MailSite | undefined;
 }
 
-export const copyAnswers: readonly CopyAnswer[] = [
-  answering(mailMethods.deliver, (body, served: Served) => take(served, decodeDelivery(body))),
-  ...mailAnswers,
-  ...peopleAnswers,
-  ...listingAnswers,
-  ...placementAnswers,
-  ...groupAnswers,
-  ...referenceAnswers,
-  ...sendAsAnswers,
-  ...accessAnswers,
-  ...reviewAnswers,
-  ...ruleAnswers,
-  ...deletedItemAnswers,
-  ownerAnswer([...peopleAnswers, ...accessAnswers, ...ruleAnswers, ...deletedItemAnswers]),
+export const copyAnswers: readonly CopyResponse[] = [
+  handler(mailMethods.deliver, (body, served: Served) => take(served, decodeDelivery(body))),
+  ...mailHandlers,
+  ...recipientHandlers,
+  ...listingHandlers,
+  ...placementHandlers,
+  ...groupHandlers,
+  ...referenceHandlers,
+  ...sendAsHandlers,
+  ...accessHandlers,
+  ...reviewHandlers,
+  ...ruleHandlers,
+  ...deletedItemHandlers,
+  ownerHandler([...recipientHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
   pinnedAnswer([
-    ...peopleAnswers,
-    ...groupAnswers,
-    ...sendAsAnswers,
-    ...accessAnswers,
-    ...ruleAnswers,
-    ...deletedItemAnswers,
+    ...recipientHandlers,
+    ...groupHandlers,
+    ...sendAsHandlers,
+    ...accessHandlers,
+    ...ruleHandlers,
+    ...deletedItemHandlers,
   ]),
-  ...mergeAnswers,
-  ...importAnswers,
-  exportAnswer,
-  returnAnswer,
+  ...mergeHandlers,
+  ...importHandlers,
+  exportHandler,
+  returnHandler,
   renewalAnswer,
-  ...movingAnswers,
-  ...outgoingAnswers,
-  ...settingsAnswers,
+  ...moveHandlers,
+  ...outboxHandlers,
+  ...settingsHandlers,
 ];
 
 export interface Activation {
@@ -125,7 +125,7 @@ export class CopyService {
   /** Takes over a channel whose hello named the mail service; the client hears the state at once. */
   serve(channel: Channel): void {
     const { clock, gate } = this.#options;
-    const announce = answering(mailMethods.announce, (body, served: Served) =>
+    const announce = handler(mailMethods.announce, (body, served: Served) =>
       take(
         served,
         readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes)),
@@ -143,7 +143,7 @@ export class CopyService {
           this.#served(caller),
         ),
         // Also while it is passive.
-        ...handlersOf([answering(mailMethods.ping, () => undefined)], gate, () => undefined),
+        ...handlersOf([handler(mailMethods.ping, () => undefined)], gate, () => undefined),
       },
       keepNothing: [mailMethods.deliver.name],
       notices: { [copyNotices.loginSeen]: (body) => this.#passOn(rpc, body) },
@@ -217,9 +217,9 @@ export class CopyService {
   }
 
   /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */
-  #room(caller: () => Rpc): CopyAnswer {
+  #room(caller: () => Rpc): CopyResponse {
     const onChange = (): void => caller().notify(copyNotices.roomChanged, Buffer.alloc(0));
-    return answering(mailMethods.room, async ({ address, sizeBytes }, { store }: Served) => {
+    return handler(mailMethods.room, async ({ address, sizeBytes }, { store }: Served) => {
       const takesEverything = store.people.takesEverything(address, onChange);
       if (takesEverything) caller().notify(copyNotices.takesEverything, Buffer.from(address));
       const problem = takesEverything ? undefined : store.people.refusal(address, sizeBytes);

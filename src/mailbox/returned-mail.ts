@@ -11,7 +11,7 @@ import type { Network } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../copy-api/copy-protocol.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { lineTimeMs } from '../copy-api/line-time.ts';
+import { transferTimeMs } from '../copy-api/line-time.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
 import { parseMessage } from '../mail/message/mime.ts';
@@ -51,7 +51,7 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
   const rpc = new Rpc(channel, { clock });
   channel.send(encodeHello({ service: MAIL_SERVICE }));
   const ask = <A>(method: Method<Buffer, A>, body: Buffer): Promise<A> =>
-    call(rpc, method, body, answerTimeoutMs + lineTimeMs(rpc, body.length));
+    call(rpc, method, body, answerTimeoutMs + transferTimeMs(rpc, body.length));
   return {
     deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
     put: async ({ guid, address, folderName }, { returnId, ...message }) => {
@@ -78,7 +78,7 @@ export const renewalAnswer = committed(messageMethods.renewUidValidity, async (s
   if (folder !== undefined) await store.renewUidValidity(folder.id);
 });
 
-export const returnAnswer = committed(messageMethods.returnMessage, async (store, body) => {
+export const returnHandler = committed(messageMethods.returnMessage, async (store, body) => {
   const returnId = Buffer.from(body.subarray(0, deliveryLimits.idBytes));
   const { address, folderName, messages } = decode(messageImport, body.subarray(deliveryLimits.idBytes));
   const [message] = messages;

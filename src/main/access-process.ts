@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { type FrontOptions, startFront } from '../access/front/front.ts';
 import { imapProtocol } from '../access/imap/imap-protocol.ts';
-import { unlessSilent } from '../admin/each-storage-group.ts';
+import { orUndefinedOnProblem } from '../admin/each-storage-group.ts';
 import { hostMethods } from '../admin/host-methods.ts';
-import type { ClusterPicture } from '../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../admin/monitoring/cluster-picture.ts';
 import { isServingMail } from '../admin/monitoring/host-checks.ts';
-import { LivePictures } from '../admin/monitoring/live-pictures.ts';
-import type { AdminAnswer } from '../admin/registry.ts';
+import { LiveOverviews } from '../admin/monitoring/live-pictures.ts';
+import type { AdminResponse } from '../admin/registry.ts';
 import { FIRST_LEVEL } from '../base/format-levels.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { domainCertificates } from '../platform/certificates/domain-certificates.ts';
@@ -18,7 +18,7 @@ import { selfServiceParts } from '../processes/access/self-service-parts.ts';
 import { switchedFronts } from '../processes/access/switched-fronts.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endWithService } from '../processes/common/lifeline.ts';
-import { notedAdministrators, notedSettings } from '../processes/common/register-notes.ts';
+import { localSettings, notedAdministrators } from '../processes/common/register-notes.ts';
 import { HistoryKeeper } from '../service/monitoring/history-keeper.ts';
 import { startAlerts } from '../service/monitoring/host-alerts.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
@@ -89,7 +89,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
 /** Without its ports for IMAP the process ends. `onChange`: another port was opened or closed. */
 async function startFronts(parts: RoleParts, dataFolder: string, onChange: () => void) {
   const { config, clients, logger, copies, groups, certificate, loginsBy } = parts;
-  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
+  const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const shared: Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> = {
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
@@ -108,7 +108,7 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
       { address: clients.address, port: clients.imap, implicitTls: false },
       { address: clients.address, port: clients.imaps, implicitTls: true },
     ],
-    limits: notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock),
+    limits: localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock),
   });
   const { fronts: switched, openPorts } = switchedFronts({ ...shared, dataFolder, clients, loginsBy, onChange });
   await Promise.all(switched.map((front) => front.follow()));
@@ -169,14 +169,14 @@ function startHttp(
 
 /** What the console shows: the cluster now, as it goes on, and as it was. */
 function openPictures({ groups, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
-  const sharedLook = async (): Promise<ClusterPicture> => {
+  const sharedLook = async (): Promise<ClusterOverview> => {
     const seen = await look();
     live.saw(seen);
     return seen;
   };
   const history = new HistoryKeeper({ path, picture: sharedLook, clock: machineClock, logger });
   const picture = () => history.picture();
-  const live = new LivePictures({ picture, clock: machineClock });
+  const live = new LiveOverviews({ picture, clock: machineClock });
   // They hear first that a copy serves, or does no more; on a host without copies nobody else does.
   groups.follow({ onAdded: (finder) => void finder.onChange(() => live.noticed()) });
   return { history, picture, live };
@@ -193,16 +193,16 @@ function askService(
     execute: async (command, parameters, caller, onProgress) => {
       const limitMs = answerTimeoutMs({ command, parameters });
       const order = encodeBody({ command, parameters, caller });
-      const answer =
+      const response =
         onProgress === undefined
           ? links.ask(config.host, hostMethods.command, order, limitMs)
           : links.askLong(config.host, hostMethods.command, order, onProgress, limitMs);
-      return JSON.parse(String(await answer)) as AdminAnswer;
+      return JSON.parse(String(await response)) as AdminResponse;
     },
     keepKey: (given) => links.ask(config.host, hostMethods.keepSecurityKey, given),
     picture: () => links.ask(config.host, hostMethods.picture, undefined),
     isServing: async () => {
-      const condition = await unlessSilent(links.ask(config.host, hostMethods.condition, undefined));
+      const condition = await orUndefinedOnProblem(links.ask(config.host, hostMethods.condition, undefined));
       return condition !== undefined && isServingMail(condition, config.clusteredMailboxServer.storageGroups);
     },
   };

@@ -7,7 +7,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { allSessions } from '../access/all-sessions.ts';
 import type { CopySessions } from '../access/sessions/copy-sessions.ts';
-import { type SpamController, SpamTeacher } from '../access/spam-teacher.ts';
+import { type SpamController, SpamTrainer } from '../access/spam-teacher.ts';
 import { AssembledCopy } from '../assembly/assembled-copy.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
@@ -31,9 +31,9 @@ import { endProcess } from '../platform/process/end-process.ts';
 import { tuneGarbageCollection } from '../platform/process/garbage.ts';
 import { machineClock, machineRandom, yieldTurn } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
-import { sendLastWords } from '../platform/process/pulse.ts';
+import { sendExitReason } from '../platform/process/pulse.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
-import { notedSettings, rereadSettings } from '../processes/common/register-notes.ts';
+import { localSettings, rereadSettings } from '../processes/common/register-notes.ts';
 import { takeFolder } from '../processes/common/sole-process.ts';
 import { ThreadContentIndex } from '../processes/copy/content-index.ts';
 import { notedArchive } from '../processes/copy/copy-archive.ts';
@@ -58,7 +58,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
   const logger = pinoLogger({ host: args.copy, role: 'copy', storageGroup });
   const stop = (reason: string): void => {
     logger.error({ reason }, 'the copy process ends');
-    sendLastWords(reason);
+    sendExitReason(reason);
     endProcess(1);
   };
   const link = openLink(config, () => network, logger, stop);
@@ -66,7 +66,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
   receiveSockets((arrival) => network.take(arrival));
   const folder = await openFolder(args, root, logger);
   const common = { host: args.copy, storageGroup, network, clock: machineClock, logger };
-  const settings = notedSettings(hostFiles.transport(args.dataFolder), defaultTransportSettings, machineClock);
+  const settings = localSettings(hostFiles.transport(args.dataFolder), defaultTransportSettings, machineClock);
   const tracking = new TrackingWriter({ ...common, folder: hostFiles.tracking(args.dataFolder), settings });
   const assembled = new AssembledCopy({
     ...common,
@@ -87,7 +87,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
       // adoptHosts changes this array in place.
       acceptedDomains: config.acceptedDomains,
       tagSeparator: config.tagSeparator,
-      domainAdministrators: notedSettings(hostFiles.domainAdministrators(args.dataFolder), {}, machineClock),
+      domainAdministrators: localSettings(hostFiles.domainAdministrators(args.dataFolder), {}, machineClock),
     },
     track: tracking.track,
     sessions: openSessions(args, link, settings, logger),
@@ -167,9 +167,9 @@ function openSessions(
 ): CopySessions {
   const openFile = namelessFiles(hostFiles.uploads(dataFolder, storageGroup));
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
-  const teacher = new SpamTeacher({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
+  const teacher = new SpamTrainer({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();
-  const domainAdministrators = notedSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
+  const domainAdministrators = localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
   return allSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators });
 }
 

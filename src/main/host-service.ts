@@ -18,8 +18,8 @@ import { forgetOldRecords } from '../cluster/join/join-records.ts';
 import { formatRange, softwareName } from '../cluster/register/format-level.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
-import { RegisterNews } from '../cluster/register/register-news.ts';
-import type { Periodical } from '../cluster/run-periodically.ts';
+import { RegisterChangeDetector } from '../cluster/register/register-news.ts';
+import type { PeriodicTask } from '../cluster/run-periodically.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
@@ -34,7 +34,7 @@ import { runShellCommand } from '../platform/process/shell-command.ts';
 import { notifySystemd } from '../platform/process/systemd-watchdog.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
-import { RegisterNotes } from '../processes/common/register-notes.ts';
+import { LocalSettingsWriter } from '../processes/common/register-notes.ts';
 import { AdminService, type AdminServiceOptions, type ShellFacts } from '../service/commands/admin-service.ts';
 import { MailboxImports } from '../service/commands/import-orders.ts';
 import { MailboxRestores } from '../service/commands/restore-orders.ts';
@@ -118,7 +118,7 @@ function forgetOldTokens(document: RegisterDocument, register: Register): void {
 
 /** For each look at the register: tells the keepers, and calls `onNews` when people would want to see what it says. */
 function peeksTo(onNews: () => void, admin: () => AdminService): (document: RegisterDocument | undefined) => void {
-  const news = new RegisterNews();
+  const news = new RegisterChangeDetector();
   return (document) => {
     if (news.isNews(document)) onNews();
     if (document === undefined) return;
@@ -160,7 +160,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const reports = reportsOf(votes, cluster, () => admin);
   const conditions = new HostConditions({ config, dataFolder, ...asked, ...reports, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
-  const notes = new RegisterNotes(dataFolder, machineClock, logger);
+  const notes = new LocalSettingsWriter(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
     for (const part of [frontEnds, notes, votes, admin.internet]) part.seen(document);
@@ -174,7 +174,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, copies, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
-  const watches: Periodical[] = [];
+  const watches: PeriodicTask[] = [];
   return {
     start: async () => {
       networks.start();

@@ -29,8 +29,8 @@ import { httpPost } from '../platform/network/http-post.ts';
 import { DnsMailExchangers, lookUpAddresses } from '../platform/network/mail-exchangers.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
-import { endWithService, type RoleDuties } from '../processes/common/lifeline.ts';
-import { notedSettings, readPostmaster } from '../processes/common/register-notes.ts';
+import { endWithService, type RoleHandlers } from '../processes/common/lifeline.ts';
+import { localSettings, readPostmaster } from '../processes/common/register-notes.ts';
 import { takeFolder } from '../processes/common/sole-process.ts';
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
@@ -59,8 +59,8 @@ export async function runHub(dataFolder: string): Promise<void> {
   const queues = queuesOf(dataFolder, parts);
   const worker = new AuthenticationWorker({}, logger);
   const outgoing = senderOf(parts, worker);
-  const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
-  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
+  const settings = localSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
+  const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const tracking = new TrackingWriter({
     folder: hostFiles.tracking(dataFolder),
     settings,
@@ -73,8 +73,8 @@ export async function runHub(dataFolder: string): Promise<void> {
     catchUp: () => queues.catchUp(),
     place: parts.groups.place,
     acceptedDomains: config.acceptedDomains,
-    domainLimits: notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock),
-    domainAdministrators: notedSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
+    domainLimits: localSettings(hostFiles.domainLimits(dataFolder), {}, machineClock),
+    domainAdministrators: localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
     tagSeparator: config.tagSeparator,
     people: parts.people,
     postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),
@@ -111,7 +111,7 @@ export async function runHub(dataFolder: string): Promise<void> {
 }
 
 /** `own.stop`: after the hub has closed. */
-function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleDuties, 'report' | 'stop'>): void {
+function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHandlers, 'report' | 'stop'>): void {
   const { config, logger, groups, traffic, lastLogins } = parts;
   queues.follow(hub);
   const ports = hub.servers.map((server, index) => ({ port: hub.ports[index] ?? 0, server: () => server }));

@@ -9,7 +9,7 @@ import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { Authenticator } from '../directory/login/authentication.ts';
 import { loginCredential } from '../directory/login/login-credential.ts';
-import { OrganisationPeople } from '../integrations/ldap/organisation-people.ts';
+import { OrganisationDirectory } from '../integrations/ldap/organisation-people.ts';
 import { Copies } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { wantsScram } from './role-parts.ts';
@@ -26,7 +26,7 @@ test('role parts: SCRAM is switched on, and all have keys: announced only while 
   const parts = { finders: [copies.finder()], clock, random, logger: silentLogger };
   copies.activate('node1', store);
   await settle();
-  const people = new OrganisationPeople(parts);
+  const people = new OrganisationDirectory(parts);
   t.after(() => people.close());
   const { scram } = new Authenticator({ ...parts, wantsScram: () => wantsScram({ offersScram: true }, people) });
   const isOffered = async (): Promise<boolean> => {

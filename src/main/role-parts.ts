@@ -9,7 +9,7 @@ import { CopyFinder } from '../copy-api/copy-finder.ts';
 import { GroupFinders } from '../directory/known-groups.ts';
 import { Authenticator, type Logins } from '../directory/login/authentication.ts';
 import { probeRead } from '../directory/read-probe.ts';
-import { OrganisationPeople } from '../integrations/ldap/organisation-people.ts';
+import { OrganisationDirectory } from '../integrations/ldap/organisation-people.ts';
 import { checkInThread } from '../integrations/passwords/check-in-thread.ts';
 import { readClientCertificate, watchClientCertificate } from '../platform/certificates/client-certificate.ts';
 import { type Identity, identityFolders, readIdentity } from '../platform/certificates/identity.ts';
@@ -27,8 +27,8 @@ import { countedLogins } from '../processes/access/counted-logins.ts';
 import { LastLogins } from '../processes/access/last-logins.ts';
 import { OpenSessions } from '../processes/access/open-sessions.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
-import { endOnInternalError, type RoleDuties, type RoleReport } from '../processes/common/lifeline.ts';
-import { notedSettings } from '../processes/common/register-notes.ts';
+import { endOnInternalError, type RoleHandlers, type RoleReport } from '../processes/common/lifeline.ts';
+import { localSettings } from '../processes/common/register-notes.ts';
 import { RoleTraffic } from '../processes/common/role-traffic.ts';
 import { loadAgreedConfig } from '../service/host-config/agreed-config.ts';
 import { covers } from '../service/host-config/host-list-watch.ts';
@@ -47,14 +47,14 @@ export interface RoleParts {
   /** Told to reread when hosts, storage groups or domains are others: it takes them all into `config`. */
   readonly groups: GroupFinders;
   /** Where people are kept by somebody else, if they are. */
-  readonly people: OrganisationPeople;
+  readonly people: OrganisationDirectory;
   readonly authenticator: Authenticator;
   /** The same, counted and noted. `protocol`: as people call it. */
   readonly loginsBy: (protocol: string) => Logins;
   readonly traffic: RoleTraffic;
   /** What it says of itself to the service. */
   readonly report: () => RoleReport;
-  readonly read: RoleDuties['read'];
+  readonly read: RoleHandlers['read'];
   /** What clients are shown to begin with. */
   readonly certificate: Identity;
   /** Tells of each later one, from now on. */
@@ -85,10 +85,10 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const groups = findGroups(dataFolder, { config, network, copies, logger });
   const { finders, catchUp } = groups;
   const bindsIn = role === 'hub' ? config.acceptedDomains : undefined;
-  const people = new OrganisationPeople({ finders, bindsIn, clock: machineClock, logger });
+  const people = new OrganisationDirectory({ finders, bindsIn, clock: machineClock, logger });
   people.start();
-  const imap = notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
-  const domainLimits = notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
+  const imap = localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
+  const domainLimits = localSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
   const authenticator = new Authenticator({
     finders,
     place: groups.place,
@@ -134,12 +134,12 @@ function loginParts(authenticator: Authenticator, path: string, logger: Logger) 
 }
 
 function internetParts(dataFolder: string, logger: Logger): Pick<RoleParts, 'internet' | 'proxied'> {
-  const internet = notedSettings(hostFiles.internet(dataFolder), defaultInternetSettings, machineClock);
+  const internet = localSettings(hostFiles.internet(dataFolder), defaultInternetSettings, machineClock);
   const proxied = new ProxiedConnections({ proxies: () => internet().proxyAddresses, clock: machineClock, logger });
   return { internet, proxied };
 }
 
-function readerOf({ finders }: GroupFinders): RoleDuties['read'] {
+function readerOf({ finders }: GroupFinders): RoleHandlers['read'] {
   return ({ storageGroup, limitMs }) =>
     probeRead(
       finders.find((finder) => finder.storageGroup === storageGroup),
@@ -174,6 +174,6 @@ function findGroups(
 }
 
 /** A directory that checks passwords itself has no keys for it, and clients choose the strongest that is announced. */
-export function wantsScram(settings: { readonly offersScram: boolean }, people: OrganisationPeople): boolean {
+export function wantsScram(settings: { readonly offersScram: boolean }, people: OrganisationDirectory): boolean {
   return settings.offersScram && people.isNone;
 }

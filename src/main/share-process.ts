@@ -9,11 +9,11 @@ import { ShareAcceptor } from '../platform/disk/share-acceptor.ts';
 import { IpcChannel } from '../platform/network/ipc-channel.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock } from '../platform/process/machine.ts';
-import type { ShareQuestion } from '../service/register/share-votes.ts';
+import type { ShareRequest } from '../service/register/share-votes.ts';
 
 export function runShareProcess(): void {
   const shares = new Map<string, ShareAcceptor>();
-  const shareOf = ({ name, clusterId, path }: ShareQuestion): ShareAcceptor => {
+  const shareOf = ({ name, clusterId, path }: ShareRequest): ShareAcceptor => {
     const key = JSON.stringify([name, path]);
     // Files answer requests of every incarnation by what they hold; their own identity is not used here.
     const share = shares.get(key) ?? new ShareAcceptor({ name, identity: { clusterId, incarnation: 1 }, folder: path });
@@ -24,8 +24,8 @@ export function runShareProcess(): void {
     clock: machineClock,
     handlers: {
       vote: async (body) => {
-        const question = JSON.parse(body.toString('utf8')) as ShareQuestion;
-        return Buffer.from(JSON.stringify(await shareOf(question).ask(parseAcceptorRequest(question.request))));
+        const request = JSON.parse(body.toString('utf8')) as ShareRequest;
+        return Buffer.from(JSON.stringify(await shareOf(request).ask(parseAcceptorRequest(request.request))));
       },
     },
     onClose: () => endProcess(0),

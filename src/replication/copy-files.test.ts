@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { present } from '../base/assert.ts';
-import { encodeNote } from '../base/checked-note.ts';
+import { encodeCheckedJson } from '../base/checked-note.ts';
 import { silentLogger } from '../base/logger.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
@@ -219,7 +219,7 @@ test('copy files: the first file behind a seed has no record yet when the link b
   const first = present(source.disk.files().get(`log/${closedName(COMMON_EPOCH)}`), 'the file is there');
   await source.files.close();
   const disk = new DiskOfCopy();
-  await disk.writeAtomically(SEEDED_FILE, encodeNote({ lsn: source.common.lsn, signature }));
+  await disk.writeAtomically(SEEDED_FILE, encodeCheckedJson({ lsn: source.common.lsn, signature }));
   const end = { commonLsn: source.common.lsn, chain: source.common.chain, isSetBack: false };
   for (let start = 0; start < 2; start++) {
     const files = filesOn(disk, databasePath);

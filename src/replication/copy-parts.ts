@@ -4,7 +4,7 @@
  * here is what the copy knows about it, and the turn in which a file may be replaced. An administrator may also set
  * back the end of its log.
  */
-import { encodeNote } from '../base/checked-note.ts';
+import { encodeCheckedJson } from '../base/checked-note.ts';
 import { Problem } from '../base/problem.ts';
 import type { ClosedFileState } from '../log/closed-file.ts';
 import type { Disk } from '../log/disk.ts';
@@ -71,7 +71,10 @@ export class CopyParts {
       else if (name === BACKUP_FILE) await files.backups.rewrite();
       else if (name === LACK_FILE && files.lacksRecords) await files.rewriteLackNote();
       else if (name === SEEDED_FILE && files.signature !== '')
-        await disk.writeAtomically(SEEDED_FILE, encodeNote({ lsn: files.appliedLsn, signature: files.signature }));
+        await disk.writeAtomically(
+          SEEDED_FILE,
+          encodeCheckedJson({ lsn: files.appliedLsn, signature: files.signature }),
+        );
       else return false;
       return true;
     });

@@ -28,7 +28,7 @@ import { CopyHistory } from './history/copy-history.ts';
 import { replicationLimits } from './limits.ts';
 import { type CopyCondition, obstacleOf, seedNeedOf } from './maintenance/copy-condition.ts';
 import type { CopyRepair } from './maintenance/copy-repair.ts';
-import { CopyUpkeep } from './maintenance/copy-upkeep.ts';
+import { CopyHousekeeping } from './maintenance/copy-upkeep.ts';
 import { DeletedItemPurge } from './maintenance/deleted-item-purge.ts';
 import { explainLogFiles, type LogFileNeed } from './maintenance/explain-truncation.ts';
 import { type LogMarks, logMarksOf } from './maintenance/log-marks.ts';
@@ -46,7 +46,7 @@ import type { OwnSeed } from './seeding/own-seed.ts';
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
   /** Backups, the content index, work on the database. */
-  readonly upkeep: CopyUpkeep;
+  readonly upkeep: CopyHousekeeping;
   readonly parts: CopyParts;
   readonly history: CopyHistory;
   readonly #files: CopyFiles;
@@ -87,7 +87,7 @@ export class Copy implements CopyControl {
       onPutAside: () => this.quarantine.look(),
     });
     this.history = new CopyHistory({ ...options, files: this.#files, active: () => this.#active });
-    this.upkeep = new CopyUpkeep({
+    this.upkeep = new CopyHousekeeping({
       ...options,
       files: this.#files,
       active: () => this.#active,

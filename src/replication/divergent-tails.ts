@@ -4,7 +4,7 @@
  * history too. The note is written before the first file is moved or cut, so a folder without one holds something else:
  * a database, or a log of which nobody can say what it shares with today's.
  */
-import { decodeNote, encodeNote } from '../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-note.ts';
 import type { ForkFinding } from '../cluster/register/rollback-findings.ts';
 import { type Disk, joinName, readFile } from '../log/disk.ts';
 import { type CutReport, truncateAfter } from '../log/divergence.ts';
@@ -73,7 +73,7 @@ export async function noteTail(disk: Disk, folder: string, note: TailNote): Prom
   await disk.remove(joinName(folder, SETTLED_NOTE));
   await disk.writeAtomically(
     joinName(folder, TAIL_NOTE),
-    encodeNote({ behindLsn, isDamaged, returns, ...forkNoteOf(note) }),
+    encodeCheckedJson({ behindLsn, isDamaged, returns, ...forkNoteOf(note) }),
   );
 }
 
@@ -113,7 +113,7 @@ async function holdsAnotherTail(disk: Disk, folder: string, logFolder: string): 
 }
 
 export async function noteSettled(disk: Disk, { folder }: Tail, counts: TailCounts): Promise<void> {
-  await disk.writeAtomically(joinName(folder, SETTLED_NOTE), encodeNote({ ...counts }));
+  await disk.writeAtomically(joinName(folder, SETTLED_NOTE), encodeCheckedJson({ ...counts }));
 }
 
 /** Oldest name first. A folder whose note is damaged is left out: its files are for people. */
@@ -154,7 +154,7 @@ function countsOf(note: Readonly<Record<string, unknown>> | undefined): TailCoun
 
 async function readNote(disk: Disk, path: string): Promise<Readonly<Record<string, unknown>> | undefined> {
   const size = await disk.size(path);
-  return size === undefined ? undefined : decodeNote(await disk.read(path, 0, size));
+  return size === undefined ? undefined : decodeCheckedJson(await disk.read(path, 0, size));
 }
 
 /**

@@ -3,7 +3,7 @@
  * highest one that it has promised to a takeover. A promise is taken back when the takeover is known to have failed;
  * an epoch in use never is.
  */
-import { decodeNote, encodeNote } from '../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-note.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import type { Disk } from '../log/disk.ts';
 
@@ -97,7 +97,9 @@ export class EpochFile {
 
   #change(epochs: Epochs): Promise<void> {
     this.#epochs = epochs;
-    const write = this.#lastWrite.then(() => this.#disk.writeAtomically(EPOCH_FILE, encodeNote({ ...this.#epochs })));
+    const write = this.#lastWrite.then(() =>
+      this.#disk.writeAtomically(EPOCH_FILE, encodeCheckedJson({ ...this.#epochs })),
+    );
     this.#lastWrite = write.then(
       () => {
         this.#failure = null;
@@ -111,7 +113,7 @@ export class EpochFile {
 }
 
 function parseEpochs(bytes: Buffer): Epochs | undefined {
-  const { inUse, promised } = decodeNote(bytes) ?? {};
+  const { inUse, promised } = decodeCheckedJson(bytes) ?? {};
   return isEpoch(inUse) && isEpoch(promised) ? { inUse, promised } : undefined;
 }
 

@@ -4,7 +4,7 @@
  */
 import { assert } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import type { MoveAnswer } from '../cluster/ownership/planned-move.ts';
+import type { MoveResponse } from '../cluster/ownership/planned-move.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { Story } from './machine/story.ts';
@@ -45,20 +45,20 @@ export class Administrator {
   }
 
   /** Restore-StorageGroupCopy: it leads with what it has. */
-  activate({ name, service }: SimulatedHost, isSetBack = false): Promise<MoveAnswer> {
+  activate({ name, service }: SimulatedHost, isSetBack = false): Promise<MoveResponse> {
     assert(service !== undefined, `The host of ${name} runs when somebody speaks to it`);
     this.#wantedActive.add(name);
     return service.force(this.#storageGroup, name, isSetBack);
   }
 
   /** Move-ClusteredMailboxServer. */
-  async move({ name, service }: SimulatedHost, target: SimulatedHost): Promise<MoveAnswer> {
+  async move({ name, service }: SimulatedHost, target: SimulatedHost): Promise<MoveResponse> {
     assert(service !== undefined, `${name} runs when somebody speaks to it`);
     this.#wantedActive.add(target.name);
-    const answer = await service.handOff(this.#storageGroup, target.name);
+    const response = await service.handOff(this.#storageGroup, target.name);
     // As the command does.
-    if (answer.kind === 'moved') target.service?.nudge();
-    return answer;
+    if (response.kind === 'moved') target.service?.nudge();
+    return response;
   }
 
   /** Update-StorageGroupCopy: makes the copy of `host` again from that of `source`. */

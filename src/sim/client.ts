@@ -12,7 +12,7 @@ import type { Network } from '../base/wire/network.ts';
 import { CopyFinder } from '../copy-api/copy-finder.ts';
 import type { ChannelPace } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { ruleMethods } from '../copy-api/rule-methods.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { parseMessage } from '../mail/message/mime.ts';
@@ -108,7 +108,7 @@ export class SimulatedClient {
         const known = active && (await call(active.rpc, mailMethods.credential, { address: ADDRESS }, ASK_TIMEOUT_MS));
         this.mailboxId = known?.found?.mailboxId ?? 0;
         if (this.mailboxId !== 0) return;
-        if (active !== undefined) await call(active.rpc, peopleMethods.createMailbox, mailbox, ASK_TIMEOUT_MS);
+        if (active !== undefined) await call(active.rpc, recipientMethods.createMailbox, mailbox, ASK_TIMEOUT_MS);
       } catch (error) {
         if (!isProblem(error)) throw error;
         await sleep(clock, RETRY_MS);
@@ -181,11 +181,12 @@ export class SimulatedClient {
     const { history, trueNowMs } = this.#options;
     const bytes = this.#message('append');
     const operation = history.begin('append', sha256(bytes).toString('hex'), trueNowMs());
-    const answer = await this.#program.append(INBOX, bytes);
-    if (answer.kind === 'answered') {
-      if (answer.value !== undefined) history.seen.push({ folder: INBOX, ...answer.value, sha256: operation.sha256 });
+    const response = await this.#program.append(INBOX, bytes);
+    if (response.kind === 'answered') {
+      if (response.value !== undefined)
+        history.seen.push({ folder: INBOX, ...response.value, sha256: operation.sha256 });
       history.end(operation, 'acknowledged', trueNowMs());
-    } else history.end(operation, answer.kind === 'not-done' ? 'refused' : 'unknown', trueNowMs());
+    } else history.end(operation, response.kind === 'not-done' ? 'refused' : 'unknown', trueNowMs());
   }
 
   /** Looks at a folder; then changes something about one of the messages that it shows. */
@@ -199,9 +200,9 @@ export class SimulatedClient {
 
   /** `host`: the copy there is asked, and no access role. */
   async list(name = INBOX, host?: string): Promise<SeenFolder | undefined> {
-    const answer = await this.#program.list(name, host);
-    if (answer.kind !== 'answered') return undefined;
-    const folder = answer.value;
+    const response = await this.#program.list(name, host);
+    if (response.kind !== 'answered') return undefined;
+    const folder = response.value;
     for (const { uid, sha256: hash } of folder.messages) {
       this.#options.history.seen.push({ folder: name, uidValidity: folder.uidValidity, uid, sha256: hash });
     }

@@ -18,11 +18,11 @@ export class OpenShrinks {
     this.#open = open;
     return altered(service, {
       requestShrink: (...asked) => {
-        const answer = service.requestShrink(...asked);
-        const close = (): boolean => open.delete(answer);
-        open.add(answer);
-        answer.then(close, close);
-        return answer;
+        const response = service.requestShrink(...asked);
+        const close = (): boolean => open.delete(response);
+        open.add(response);
+        response.then(close, close);
+        return response;
       },
     });
   }

@@ -147,14 +147,14 @@ export class Stage {
 
   /** Moves the server to `target`, as Move-ClusteredMailboxServer does. */
   async move(target: SimulatedHost): Promise<void> {
-    const answer = await this.cluster.administrator.move(this.active, target);
-    assert.equal(answer.kind, 'moved', `${SERVER} is moved`);
+    const response = await this.cluster.administrator.move(this.active, target);
+    assert.equal(response.kind, 'moved', `${SERVER} is moved`);
   }
 
   /** Restore-StorageGroupCopy -Force: `host` leads with what it has. */
   async activate(host: SimulatedHost): Promise<void> {
-    const answer = await this.cluster.administrator.activate(host);
-    assert.equal(answer.kind, 'moved', JSON.stringify(answer));
+    const response = await this.cluster.administrator.activate(host);
+    assert.equal(response.kind, 'moved', JSON.stringify(response));
   }
 
   /** Suspend-StorageGroupCopy: the register says so, and the copy takes no more log. */

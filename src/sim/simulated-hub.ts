@@ -170,14 +170,14 @@ export class SimulatedHub {
     });
     this.#core = core;
     const { onInternalError } = this.#options;
-    const answer = async (body: Buffer): Promise<Buffer> => {
+    const response = async (body: Buffer): Promise<Buffer> => {
       const reply = await receive(core, JSON.parse(body.toString('utf8')) as Transaction);
       return Buffer.from(JSON.stringify(reply));
     };
     port.listen(receptionEndpoint(this.name), (channel) => {
       new Rpc(channel, {
         clock,
-        handlers: { [RECEPTION_METHOD]: answer },
+        handlers: { [RECEPTION_METHOD]: response },
         // An error of the log ends a connection; everything else is ours.
         onInternalError: (_method, error) => log.failure === undefined && onInternalError(error),
       });
@@ -288,7 +288,7 @@ export class SimulatedHub {
   }
 }
 
-/** MAIL, RCPT, DATA and the message, and what the hub says to it. Problem('NoAnswer'): nothing. */
+/** MAIL, RCPT, DATA and the message, and what the hub says to it. Problem('NoResponse'): nothing. */
 async function receive(core: HubCore, { sender, recipient, text }: Transaction): Promise<Reply> {
   const known = await core.resolve(recipient);
   if (known.outcome !== 'known') return replies.recipient[known.outcome];

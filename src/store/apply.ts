@@ -8,7 +8,7 @@
  */
 import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
-import { ComingMessages } from './bodies/coming-messages.ts';
+import { IncomingMessages } from './bodies/coming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
@@ -27,9 +27,9 @@ import { OutgoingWriter } from './outbox/apply-outgoing.ts';
 import type { OutgoingFact } from './outbox/outgoing-facts.ts';
 import type { Queries } from './queries.ts';
 import type { AccessFact } from './recipients/access-facts.ts';
-import { PeopleWriter } from './recipients/apply-people.ts';
-import type { PeopleFact } from './recipients/people-facts.ts';
-import { isAboutPeople } from './recipients/people-notes.ts';
+import { RecipientWriter } from './recipients/apply-people.ts';
+import type { RecipientFact } from './recipients/people-facts.ts';
+import { isRecipientAnnotation } from './recipients/people-notes.ts';
 import { RetainedWriter } from './retention/apply-retained.ts';
 import { TimeWriter } from './retention/apply-time.ts';
 import { migrateRights } from './sharing/granted-rights.ts';
@@ -60,7 +60,7 @@ export class Applier {
     this.#database = database;
     this.#packs = packs;
     const retained = new RetainedWriter(database);
-    const coming = new ComingMessages(database, packs);
+    const coming = new IncomingMessages(database, packs);
     const messages = new MessageWriter(database, packs, queries, { coming, retained });
     const folders = new FolderWriter(database);
     const settings = new SettingsWriter(database);
@@ -68,7 +68,7 @@ export class Applier {
     this.#handlers = {
       ...mailHandlers(folders, messages, retained, settings),
       ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
-      ...peopleHandlers(new PeopleWriter(database, queries, PURGED_ROWS)),
+      ...peopleHandlers(new RecipientWriter(database, queries, PURGED_ROWS)),
       ...accessHandlers((fact) => queries.access.apply(fact)),
       ...movingHandlers(new MovingWriter(database, queries, messages)),
       // What was begun in several records does not outlive its epoch.
@@ -80,7 +80,8 @@ export class Applier {
       MessagePiece: (fact) => coming.add(fact),
       CommandNoted: (fact, lsn) => noteCommand(queries.commands, database.tally, fact, lsn),
       TimePassed: (fact, lsn) => time.passed(fact, lsn),
-      AnnotationsSet: (fact) => (isAboutPeople(fact) ? queries.people.note(fact) : settings.annotationsSet(fact)),
+      AnnotationsSet: (fact) =>
+        isRecipientAnnotation(fact) ? queries.people.note(fact) : settings.annotationsSet(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
       ScriptsChanged: (fact) => queries.rules.scriptsChanged(fact),
       MarksSet: (fact) => queries.rules.marksSet(fact),
@@ -200,7 +201,7 @@ function outgoingHandlers(outgoing: OutgoingWriter): Pick<Handlers, OutgoingFact
   };
 }
 
-function peopleHandlers(people: PeopleWriter): Pick<Handlers, PeopleFact['type']> {
+function peopleHandlers(people: RecipientWriter): Pick<Handlers, RecipientFact['type']> {
   return {
     MailboxNamed: (fact) => people.named(fact),
     MailboxRemoved: (fact, lsn) => people.removed(fact, lsn),

@@ -4,22 +4,22 @@ import { UidSet } from '../mail/uid-set.ts';
 import type { ChangePort } from './database/change-port.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
 import { planFirstRemoval } from './mailbox-settings/plan-keeping.ts';
-import { knownAnswer, noteOf, type Once, refuseDone } from './messages/command-memory.ts';
+import { type IdempotencyKey, knownAnswer, noteOf, refuseDone } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
-import { folderNamed, type Present, planDelete, planFolder, planRename } from './messages/plan-folders.ts';
+import { folderNamed, type PlanContext, planDelete, planFolder, planRename } from './messages/plan-folders.ts';
 import { inheritedRights } from './sharing/folder-rights.ts';
 
 interface Named {
   readonly mailboxId: number;
   readonly name: string;
-  readonly once: Once | undefined;
+  readonly once: IdempotencyKey | undefined;
 }
 
 interface Asked {
   readonly mailboxId: number;
   readonly from: string;
   readonly to: string;
-  readonly once: Once | undefined;
+  readonly once: IdempotencyKey | undefined;
 }
 
 export function createFolder(
@@ -50,7 +50,7 @@ export async function deleteFolder(port: ChangePort, { mailboxId, name, once }: 
       port.record(isLast ? [...facts, ...noteOf(present, once), deletion] : facts);
       return isLast;
     });
-    if (!isGone) await port.giveWay();
+    if (!isGone) await port.yieldTurn();
   }
 }
 
@@ -70,7 +70,7 @@ export async function renameFolder(port: ChangePort, asked: Asked): Promise<void
 }
 
 /** Returns up to which UID messages are to move, if any are. */
-function begin(port: ChangePort, present: Present, { mailboxId, from, to, once }: Asked): number | undefined {
+function begin(port: ChangePort, present: PlanContext, { mailboxId, from, to, once }: Asked): number | undefined {
   refuseDone(present, once);
   const { facts, lastUid } = planRename(present, mailboxId, from, to);
   const pairs = lastUid === undefined ? [] : [{ source: 1, target: 1, count: lastUid }];

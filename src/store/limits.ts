@@ -92,10 +92,10 @@ export const REMOVED_MAILBOX_RETENTION_MS = 30 * 24 * HOUR_MS;
 /** That one record gives a message to: the members of a group, and others beside it. */
 export const MAX_DELIVERY_INBOXES = 11_000;
 /** Members of a group, those of groups in it included. */
-export const MAX_GROUP_PEOPLE = 10_000;
+export const MAX_GROUP_RECIPIENTS = 10_000;
 /** Both below neededLevel.largeGroups. */
 export const EARLIER_DELIVERY_INBOXES = 2_000;
-export const EARLIER_GROUP_PEOPLE = 1_000;
+export const EARLIER_GROUP_RECIPIENTS = 1_000;
 
 /** A claim of an address (recipients/address-claims.ts) that nobody releases ends after this time. */
 export const ADDRESS_CLAIM_MS = 2 * 60_000;
@@ -188,7 +188,7 @@ export const WORDS_PER_MATCH = 256;
  */
 export const MAX_UNLIKELY_READ = 2_000;
 /** Texts of one SEARCH that the index is asked about. */
-export const MAX_TEXT_QUESTIONS = 64;
+export const MAX_TEXT_QUERIES = 64;
 
 /** Recipients in other domains are counted in periods of this length: an hour's limit frees itself in such steps. */
 export const SENT_PERIOD_MS = 10 * 60_000;

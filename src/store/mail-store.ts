@@ -17,19 +17,19 @@ import type { UidSet } from '../mail/uid-set.ts';
 import type { MailboxData } from './data/mailbox-data.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
-import type { FolderAnswer, TextQuestion } from './index/content-index.ts';
+import type { FolderMatches, TextQuery } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
-import type { CommandAnswer } from './messages/command-facts.ts';
-import type { Once } from './messages/command-memory.ts';
+import type { CommandResponse } from './messages/command-facts.ts';
+import type { IdempotencyKey } from './messages/command-memory.ts';
 import type { FolderChanges } from './messages/folder-changes.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
 import type { StoredMessages } from './messages/stored-messages.ts';
-import type { ToldMessages } from './messages/told-messages.ts';
+import type { RecentMarks } from './messages/told-messages.ts';
 import type { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
 import type { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
 import type { Outbox } from './outbox/outbox.ts';
-import type { People } from './recipients/people.ts';
+import type { Recipients } from './recipients/people.ts';
 import type { Scripts } from './rules/scripts.ts';
 
 export interface Mailbox {
@@ -115,7 +115,7 @@ export interface FlagChange {
   /** Messages that changed behind this MODSEQ stay as they are, and are not returned. */
   readonly unchangedSince?: number;
   /** For a change that depends on what is there. What the same command changed before counts as unchanged. */
-  readonly once?: Once | undefined;
+  readonly once?: IdempotencyKey | undefined;
 }
 
 export type { Delivery, DeliveryResult };
@@ -131,21 +131,21 @@ export type FolderEvent =
 export interface MailStore {
   settled(mailboxId?: number): Promise<void>;
   /**
-   * The LSN of the last change, to be kept for `Once.saidSinceLsn`. Undefined: commands are not noted, because an
-   * earlier version of the software may have to lead.
+   * The LSN of the last change, to be kept for `IdempotencyKey.saidSinceLsn`. Undefined: commands are not noted,
+   * because an earlier version of the software may have to lead.
    */
   readonly commandsNotedAt: number | undefined;
   /** Of the cluster (base/format-levels.ts): what needs a higher one is not offered. */
   readonly formatLevel: number;
   /** What the command is answered when it was done before. Problem('CommandForgotten') */
-  answerTo(once: Once): CommandAnswer | undefined;
+  answerTo(once: IdempotencyKey): CommandResponse | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
-  readonly people: People;
+  readonly people: Recipients;
   /** Exports, restores and revokes a mailbox's data as it is declared. */
   readonly data: MailboxData;
   readonly scripts: Scripts;
-  readonly toldMessages: Pick<ToldMessages, 'begin' | 'untoldFrom' | 'note'>;
+  readonly toldMessages: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
   /** The UIDs and POP3 ids that mail has brought from another server. */
   readonly imported: ImportedMail;
@@ -179,16 +179,22 @@ export interface MailStore {
    * Missing parents are created too. They inherit the rights of the folder above them, unless `isPrivate`.
    * Problem('FolderExists' | 'FolderNameInvalid' | 'SpecialUseTaken')
    */
-  createFolder(mailboxId: number, name: string, once?: Once, use?: SpecialUse, isPrivate?: boolean): Promise<Folder>;
+  createFolder(
+    mailboxId: number,
+    name: string,
+    once?: IdempotencyKey,
+    use?: SpecialUse,
+    isPrivate?: boolean,
+  ): Promise<Folder>;
   /** With everything below it. Renaming INBOX moves its messages to a new folder (RFC 3501 6.3.5).
    * Problem('FolderNotFound') | Problem('FolderExists') | Problem('FolderNameInvalid') */
-  renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void>;
+  renameFolder(mailboxId: number, from: string, to: string, once?: IdempotencyKey): Promise<void>;
   /**
    * Its messages become deleted items, and folders below it stay. Problem('FolderNotFound') |
    * Problem('FolderNameInvalid') for INBOX | Problem('FolderNotEmpty') when there are folders below it
    * and an earlier version may have to lead
    */
-  deleteFolder(mailboxId: number, name: string, once?: Once): Promise<void>;
+  deleteFolder(mailboxId: number, name: string, once?: IdempotencyKey): Promise<void>;
   setSubscribed(mailboxId: number, name: string, subscribed: boolean): Promise<void>;
 
   /** All UIDs of the folder, ascending: index + 1 is the sequence number. */
@@ -210,7 +216,7 @@ export interface MailStore {
   /**
    * What the content index knows about texts in a folder's messages; undefined: nothing now, read them. Never rejects.
    */
-  searchTexts(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined>;
+  searchTexts(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
 
   /**
    * One record for all of them (MULTIAPPEND is all or nothing). `replaced` is expunged in the same change.
@@ -219,7 +225,7 @@ export interface MailStore {
   append(
     folderId: number,
     messages: readonly NewMessage[],
-    once?: Once,
+    once?: IdempotencyKey,
     replaced?: MessagePlace,
   ): Promise<AppendResult>;
   /** Returns the rows as they are now, of all `uids` that exist; only those that differ are recorded. */
@@ -267,7 +273,7 @@ export interface AppendResult {
 export interface CopyHow {
   /** Flags that go along; all of them unless it is given. */
   readonly keeps?: FlagMask;
-  readonly once?: Once | undefined;
+  readonly once?: IdempotencyKey | undefined;
 }
 
 export interface CopyResult {

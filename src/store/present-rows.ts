@@ -4,14 +4,14 @@ import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { AnnotatedCommands } from './legacy-rows/annotated-commands.ts';
 import { AnnotatedOutgoing } from './legacy-rows/annotated-outgoing.ts';
-import { AnnotatedPeople } from './legacy-rows/annotated-people.ts';
+import { AnnotatedRecipients } from './legacy-rows/annotated-people.ts';
 import { type CommandRows, CommandTable } from './messages/command-rows.ts';
 import { type OutgoingRows, OutgoingTable } from './outbox/outgoing-rows.ts';
-import type { PeopleRows } from './recipients/people-rows.ts';
-import { PeopleTables } from './recipients/people-tables.ts';
+import type { RecipientRows } from './recipients/people-rows.ts';
+import { RecipientTables } from './recipients/people-tables.ts';
 
 export interface PresentRows {
-  readonly people: PeopleRows;
+  readonly people: RecipientRows;
   readonly commands: CommandRows;
   readonly outgoing: OutgoingRows;
 }
@@ -19,12 +19,12 @@ export interface PresentRows {
 /** To be asked at each use: a migration may come, and a rollback may take it back. */
 export function presentRows(database: Database): () => PresentRows {
   const tables = {
-    people: new PeopleTables(database),
+    people: new RecipientTables(database),
     commands: new CommandTable(database),
     outgoing: new OutgoingTable(database),
   };
   const annotated = {
-    people: new AnnotatedPeople(database),
+    people: new AnnotatedRecipients(database),
     commands: new AnnotatedCommands(database),
     outgoing: new AnnotatedOutgoing(database),
   };

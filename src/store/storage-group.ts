@@ -34,8 +34,8 @@ import { planReturn } from './delivery/plan-return.ts';
 import { capacityFor } from './fact-capacity.ts';
 import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
-import type { ContentIndex, FolderAnswer, TextQuestion } from './index/content-index.ts';
-import { MAX_TEXT_QUESTIONS, PIECE_SIZES } from './limits.ts';
+import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
+import { MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
 import type {
   AppendResult,
   CopyHow,
@@ -56,12 +56,12 @@ import type {
   SpecialUse,
 } from './mail-store.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
-import { KeepingQueries } from './mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from './mailbox-settings/keeping-queries.ts';
 import { StoredSettings } from './mailbox-settings/mailbox-settings.ts';
 import { appendMessages } from './messages/appended-messages.ts';
 import { changeFlags } from './messages/changed-flags.ts';
-import type { CommandAnswer } from './messages/command-facts.ts';
-import { knownAnswer, type Once } from './messages/command-memory.ts';
+import type { CommandResponse } from './messages/command-facts.ts';
+import { type IdempotencyKey, knownAnswer } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
 import { expungeMessages } from './messages/expunged-messages.ts';
 import { type FolderChanges, StoredChanges } from './messages/folder-changes.ts';
@@ -71,14 +71,14 @@ import { type FolderListener, Listeners } from './messages/listeners.ts';
 import { MessageIdentities } from './messages/message-identities.ts';
 import {
   folderOrProblem,
-  type Present,
+  type PlanContext,
   planCredential,
   planMailbox,
   planRenewal,
   planSubscription,
 } from './messages/plan-folders.ts';
 import { StoredMessages } from './messages/stored-messages.ts';
-import { ToldMessages } from './messages/told-messages.ts';
+import { RecentMarks } from './messages/told-messages.ts';
 import { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
 import { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
@@ -86,7 +86,7 @@ import { withNotice } from './notices/plan-notice.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
 import { Queries } from './queries.ts';
 import { refuseExpected } from './recipients/address-claims.ts';
-import { type People, StoredPeople } from './recipients/people.ts';
+import { type Recipients, StoredRecipients } from './recipients/people.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
 
@@ -118,17 +118,17 @@ export class StorageGroup implements MailStore {
   #gate: Deferred<void> | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
-  readonly people: People;
+  readonly people: Recipients;
   readonly data: MailboxData;
   readonly scripts: StoredScripts;
-  readonly toldMessages: ToldMessages;
+  readonly toldMessages: RecentMarks;
   readonly messageIdentities: MessageIdentities;
   readonly imported: ImportedMail;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
-  readonly #keeping: KeepingQueries;
+  readonly #keeping: MailboxStateQueries;
   readonly #plain: PlainMailboxes;
   readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
@@ -148,7 +148,7 @@ export class StorageGroup implements MailStore {
     this.#applier = new Applier(database, packs, this.#queries);
     this.stored = new StoredMessages(this.#queries, packs);
     this.#listeners = new Listeners(logger, this.stored.note);
-    this.#keeping = new KeepingQueries(database);
+    this.#keeping = new MailboxStateQueries(database);
     this.#plain = new PlainMailboxes(this.#queries, this.#keeping);
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
@@ -158,10 +158,10 @@ export class StorageGroup implements MailStore {
     this.#large = new LargeMessages(port, options.pieceSizes ?? PIECE_SIZES);
     this.deletedItems = new StoredDeletedItems(port, this.#keeping);
     this.settings = new StoredSettings(port);
-    this.people = new StoredPeople(port, random);
+    this.people = new StoredRecipients(port, random);
     this.data = new MailboxData(port);
     this.scripts = new StoredScripts(port);
-    this.toldMessages = new ToldMessages(port);
+    this.toldMessages = new RecentMarks(port);
     this.messageIdentities = new MessageIdentities(port, packs);
     this.imported = new ImportedMail(port);
     this.departing = new DepartingMailboxes(port, packs, this.toldMessages);
@@ -186,7 +186,7 @@ export class StorageGroup implements MailStore {
     return this.formatLevel < neededLevel.commandIds ? undefined : this.#database.appliedLsn;
   }
 
-  answerTo(once: Once): CommandAnswer | undefined {
+  answerTo(once: IdempotencyKey): CommandResponse | undefined {
     return knownAnswer(this.#present(), once);
   }
 
@@ -278,15 +278,21 @@ export class StorageGroup implements MailStore {
     return this.#queries.subscriptions(mailboxId);
   }
 
-  createFolder(mailboxId: number, name: string, once?: Once, use?: SpecialUse, isPrivate?: boolean): Promise<Folder> {
+  createFolder(
+    mailboxId: number,
+    name: string,
+    once?: IdempotencyKey,
+    use?: SpecialUse,
+    isPrivate?: boolean,
+  ): Promise<Folder> {
     return createFolder(this.#port, { mailboxId, name, once }, use, isPrivate);
   }
 
-  renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void> {
+  renameFolder(mailboxId: number, from: string, to: string, once?: IdempotencyKey): Promise<void> {
     return renameFolder(this.#port, { mailboxId, from, to, once });
   }
 
-  deleteFolder(mailboxId: number, name: string, once?: Once): Promise<void> {
+  deleteFolder(mailboxId: number, name: string, once?: IdempotencyKey): Promise<void> {
     return deleteFolder(this.#port, { mailboxId, name, once });
   }
 
@@ -333,14 +339,14 @@ export class StorageGroup implements MailStore {
     return this.stored.body(bodyId, start, end);
   }
 
-  async searchTexts(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined> {
-    return questions.length > MAX_TEXT_QUESTIONS ? undefined : await this.#contentIndex?.search(folderId, questions);
+  async searchTexts(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined> {
+    return requests.length > MAX_TEXT_QUERIES ? undefined : await this.#contentIndex?.search(folderId, requests);
   }
 
   append(
     folderId: number,
     messages: readonly NewMessage[],
-    once?: Once,
+    once?: IdempotencyKey,
     replaced?: MessagePlace,
   ): Promise<AppendResult> {
     return appendMessages(this.#port, { folderId, messages, once, replaced });
@@ -399,7 +405,7 @@ export class StorageGroup implements MailStore {
     }
   }
 
-  #present(): Present {
+  #present(): PlanContext {
     return {
       queries: this.#queries,
       keeping: this.#keeping,
@@ -418,7 +424,7 @@ export class StorageGroup implements MailStore {
       record: (facts, source) =>
         this.#record(source ? withNotice(this.#present(), facts, source, this.scripts) : facts),
       committed: (lsn) => this.#journal.committed(lsn),
-      giveWay: () => this.#giveWay(),
+      yieldTurn: () => this.#yieldTurn(),
     };
   }
 
@@ -430,7 +436,7 @@ export class StorageGroup implements MailStore {
   }
 
   /** Lets other sessions have a turn in the middle of a long change. */
-  #giveWay(): Promise<void> {
+  #yieldTurn(): Promise<void> {
     return sleep(this.#clock, 0);
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { decodeNote } from '../base/checked-note.ts';
+import { decodeCheckedJson } from '../base/checked-note.ts';
 import { sleep } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
@@ -49,7 +49,7 @@ test('backup: a restored copy: says that it comes from a backup, whatever become
   await world.work(1);
   const full = await world.backUp('Full');
   await world.restore('there');
-  const note = decodeNote(readFileSync(join(world.root, 'there', 'damaged.json')));
+  const note = decodeCheckedJson(readFileSync(join(world.root, 'there', 'damaged.json')));
   assert.deepEqual([note?.['restored'], note?.['lsn']], [true, full.endLsn]);
 });
 
@@ -64,7 +64,7 @@ test('backup: the note of a restored copy rots and the scrub has it written agai
   writeFileSync(join(root, 'damaged.json'), 'rot');
   assert.equal(await parts.rewriteNote('damaged.json'), true);
   await close();
-  const note = decodeNote(readFileSync(join(root, 'damaged.json')));
+  const note = decodeCheckedJson(readFileSync(join(root, 'damaged.json')));
   assert.deepEqual([note?.['restored'], note?.['lsn']], [true, full.endLsn]);
   assert.ok(files.isRestored);
   const again = await openRestored(root);

@@ -10,11 +10,11 @@ import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
-import type { AnswerOf, Method } from '../base/wire/method.ts';
+import type { Method, ResponseOf } from '../base/wire/method.ts';
 import { isOn } from '../cluster/copy-name.ts';
 import { formatLevelOf } from '../cluster/register/format-level.ts';
 import { isWanted, member, type RegisterDocument } from '../cluster/register/register-document.ts';
-import { movingMethods } from '../copy-api/moving-methods.ts';
+import { moveMethods } from '../copy-api/moving-methods.ts';
 import type { MailboxMoves } from './mailbox-moves.ts';
 
 const FIRST_RETRY_MS = 500;
@@ -26,13 +26,13 @@ const LOOK_MS = 120_000;
 export interface ArrivalKeeperOptions {
   readonly host: string;
   /** Of the active copy. */
-  readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+  readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
   readonly mailboxMoves: Pick<MailboxMoves, 'run'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly logger: Logger;
 }
 
-type Arriving = AnswerOf<typeof movingMethods.arrivingMailboxes>[number];
+type Arriving = ResponseOf<typeof moveMethods.arrivingMailboxes>[number];
 
 export class ArrivalKeeper {
   readonly #options: ArrivalKeeperOptions;
@@ -81,7 +81,7 @@ export class ArrivalKeeper {
     const open = new Set<string>();
     let haveAllAnswered = true;
     for (const to of own) {
-      const arriving = await unlessRefused(this.#options.ask(to, movingMethods.arrivingMailboxes, undefined));
+      const arriving = await unlessRefused(this.#options.ask(to, moveMethods.arrivingMailboxes, undefined));
       haveAllAnswered &&= arriving !== undefined;
       for (const mailbox of arriving ?? []) {
         const hasSource = member(document.storageGroups, mailbox.from) !== undefined;
@@ -95,14 +95,14 @@ export class ArrivalKeeper {
   /** True when it has arrived. */
   async #finish({ guid, address, from }: Arriving, to: string): Promise<boolean> {
     const { ask, mailboxMoves, logger } = this.#options;
-    const departure = await unlessRefused(ask(from, movingMethods.departure, { guid }));
+    const departure = await unlessRefused(ask(from, moveMethods.departure, { guid }));
     if (departure?.leftFor !== to) {
       if (departure !== undefined) this.#stuck.delete(guid);
       return false;
     }
     try {
       // It may have arrived since it was listed, and gone on. The source would not know that.
-      if (!(await ask(to, movingMethods.arrivingMailboxes, undefined)).some((each) => each.guid === guid)) return true;
+      if (!(await ask(to, moveMethods.arrivingMailboxes, undefined)).some((each) => each.guid === guid)) return true;
       await mailboxMoves.run({ guid, from, to, endsTies: false }, () => undefined);
       logger.info({ address, from, to }, 'an interrupted move of a mailbox is finished');
       return true;
@@ -117,9 +117,9 @@ export class ArrivalKeeper {
 }
 
 /** A storage group that does not answer has its own checks, and is asked again. */
-async function unlessRefused<T>(answer: Promise<T>): Promise<T | undefined> {
+async function unlessRefused<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (!isProblem(error)) throw error;
     return undefined;

@@ -6,7 +6,7 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { call, type Method } from '../base/wire/method.ts';
 import { documentOf, groupRecord } from '../cluster/testing/documents.ts';
-import { movingMethods } from '../copy-api/moving-methods.ts';
+import { moveMethods } from '../copy-api/moving-methods.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { handlersOver } from '../mailbox/testing/handlers.ts';
@@ -38,10 +38,10 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
     const handlers = handlersOver(store);
     const ask = async (method: string, body: Uint8Array): Promise<Buffer> => {
       await onAsked(store, method);
-      const answer = (await handlers[method]?.(Buffer.from(body), 'node1')) ?? assert.fail(method);
-      return Buffer.from(answer);
+      const response = (await handlers[method]?.(Buffer.from(body), 'node1')) ?? assert.fail(method);
+      return Buffer.from(response);
     };
-    return <Q, A>(method: Method<Q, A>, question: Q) => call({ ask }, method, question);
+    return <Q, A>(method: Method<Q, A>, request: Q) => call({ ask }, method, request);
   };
   const order = { guid: mailbox.guid, from: 'First', to: 'Second', endsTies: false };
   const clock = new ManualClock();
@@ -55,7 +55,7 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
   const run = () => new MailboxMove(order, port).run((line) => told.push(line));
   const keeper = new ArrivalKeeper({
     host: 'A',
-    ask: (storageGroup, method, question) => askOf(storageGroup === 'First' ? here : there)(method, question),
+    ask: (storageGroup, method, request) => askOf(storageGroup === 'First' ? here : there)(method, request),
     mailboxMoves: { run: (given) => new MailboxMove(given, port).run(() => undefined) },
     clock,
     logger: silentLogger,
@@ -104,7 +104,7 @@ test('move mailbox: whoever does it is killed at any question: it is in use at o
 test('move mailbox: messages come all the while, at every look: it goes all the same, with all of them', async () => {
   let came = 0;
   const { here, there, inbox, run } = await story(async (store, method) => {
-    if (method !== movingMethods.leaveMailbox.name) return;
+    if (method !== moveMethods.leaveMailbox.name) return;
     came += 1;
     await store.append(inbox.id, [newMessage(`new ${came}`)]);
   });
@@ -117,7 +117,7 @@ test('move mailbox: messages come all the while, at every look: it goes all the 
 test('move mailbox: a folder gets a new UIDVALIDITY just before the mailbox leaves: it is copied again', async () => {
   let isRenewed = false;
   const renew: Asked = async (store, method) => {
-    if (method !== movingMethods.leaveMailbox.name || isRenewed) return;
+    if (method !== moveMethods.leaveMailbox.name || isRenewed) return;
     isRenewed = true;
     await store.renewUidValidity(inbox.id);
   };
@@ -143,7 +143,7 @@ test('move mailbox: its messages keep their save dates', async () => {
 
 test('move mailbox: it cannot arrive after all: it is in use again where it was', async () => {
   const { here, there, run } = await story((_store, method) => {
-    if (method === movingMethods.arriveMailbox.name) throw new Problem('DatabaseDamaged', 'Cannot read a row.');
+    if (method === moveMethods.arriveMailbox.name) throw new Problem('DatabaseDamaged', 'Cannot read a row.');
   });
   await assert.rejects(run(), { code: 'DatabaseDamaged' });
   assert.equal(textsIn(here).length, 602);
@@ -177,7 +177,7 @@ test('move mailbox: groups and forwardings that lead to it, and where its own ma
 
 test('move mailbox: page by page: it says how many of all messages are there, and the time left', async () => {
   const { run, clock, told } = await story(async (_store, method): Promise<void> => {
-    if (method === movingMethods.takeMessages.name) await clock.advance(1_000);
+    if (method === moveMethods.takeMessages.name) await clock.advance(1_000);
   });
   await run();
   assert.match(told[0] ?? '', /^anna@example.test: \d+ of 602 messages, \d+ a second, \d+ (s|min) left$/);
@@ -203,7 +203,7 @@ function killerAt(method: { readonly name: string }) {
 }
 
 test('interrupted move: the mailbox has left and not arrived: the node that serves the target finishes it unasked', async () => {
-  const killer = killerAt(movingMethods.arriveMailbox);
+  const killer = killerAt(moveMethods.arriveMailbox);
   const { here, there, run, keeper, look } = await story(killer.onAsked, 130, 1_000);
   const before = textsIn(here);
   await assert.rejects(run(), { code: 'TimedOut' });
@@ -216,7 +216,7 @@ test('interrupted move: the mailbox has left and not arrived: the node that serv
 });
 
 test('interrupted move: the mailbox has not left yet: it stays where it is', async () => {
-  const killer = killerAt(movingMethods.leaveMailbox);
+  const killer = killerAt(moveMethods.leaveMailbox);
   const { here, there, run, keeper, look } = await story(killer.onAsked, 130, 1_000);
   await assert.rejects(run(), { code: 'TimedOut' });
   killer.isOn = false;
@@ -225,7 +225,7 @@ test('interrupted move: the mailbox has not left yet: it stays where it is', asy
 });
 
 test('interrupted move: the mailbox was connected again where it was, and removed later: it does not come back', async () => {
-  const killer = killerAt(movingMethods.arriveMailbox);
+  const killer = killerAt(moveMethods.arriveMailbox);
   const { here, there, mailbox, run, look } = await story(killer.onAsked, 130, 1_000);
   await assert.rejects(run(), { code: 'TimedOut' });
   killer.isOn = false;
@@ -240,7 +240,7 @@ test('interrupted move: another host finishes it just before the one that began 
   const told = await story(
     async (store, method): Promise<void> => {
       const hasLeft = told.here.mailboxByAddress(ANNA) === undefined;
-      if (isOvertaken || !hasLeft || store !== told.there || method !== movingMethods.prepareMailbox.name) return;
+      if (isOvertaken || !hasLeft || store !== told.there || method !== moveMethods.prepareMailbox.name) return;
       isOvertaken = true;
       await told.look(1);
     },

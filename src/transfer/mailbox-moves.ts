@@ -8,13 +8,13 @@
 import type { transferMethods } from '../admin/host-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
-import type { AnswerOf, Checked, Method } from '../base/wire/method.ts';
-import { call, type QuestionOf } from '../base/wire/method.ts';
+import type { Checked, Method, ResponseOf } from '../base/wire/method.ts';
+import { call, type RequestOf } from '../base/wire/method.ts';
 import { changeRegister } from '../cluster/register/change-register.ts';
 import { passEpoch } from '../cluster/register/configuration-changes.ts';
 import { member } from '../cluster/register/register-document.ts';
-import { movingMethods, type placeSchema } from '../copy-api/moving-methods.ts';
-import { peopleMethods } from '../copy-api/people-methods.ts';
+import { moveMethods, type placeSchema } from '../copy-api/moving-methods.ts';
+import { recipientMethods } from '../copy-api/people-methods.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { FOLDERS_APART } from '../store/moves/departing-mailboxes.ts';
 import type { MovedFolder, MovedMailbox } from '../store/moves/moving-mailbox.ts';
@@ -22,9 +22,9 @@ import { mayHelp, patiently } from './merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts } from './merge/merge-threads.ts';
 import { MoveProgress } from './move-progress.ts';
 
-export type MoveOrder = QuestionOf<typeof transferMethods.moveMailbox>;
+export type MoveOrder = RequestOf<typeof transferMethods.moveMailbox>;
 
-export type MoveResult = AnswerOf<typeof transferMethods.moveMailbox>;
+export type MoveResult = ResponseOf<typeof transferMethods.moveMailbox>;
 
 /** Each has a mailbox's worth of pages under way. */
 const MAX_MOVES = 4;
@@ -41,7 +41,7 @@ const ITEMS_AT_ONCE = 500;
 /** Of two hubs, as far as one may have accepted a message later than another that came before. */
 const CLOCKS_APART_MS = 10 * 60_000;
 
-type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
 type Place = Checked<typeof placeSchema>;
 
 export interface MovePort {
@@ -70,10 +70,10 @@ export class MailboxMoves {
     // Every question may be asked again: it makes things be as it says.
     const asking =
       (copy: ActiveCopy): Ask =>
-      (method, question) =>
+      (method, request) =>
         patiently(
           () => sleep(clock, REST_MS),
-          () => call(copy, method, question),
+          () => call(copy, method, request),
         );
     try {
       const passSource = () => this.#pass(order);
@@ -132,12 +132,12 @@ export class MailboxMove {
       if (leftFor !== null) throw elsewhere(address, leftFor);
       this.#checkTies(mailbox);
       await this.#copy(mailbox, round === 0 ? await this.#count(mailbox, onProgress) : undefined);
-      await this.#askTarget(movingMethods.expectMailbox, description);
+      await this.#askTarget(moveMethods.expectMailbox, description);
       const leftMs = this.#clock.monotonicMs();
       const isEnough = round >= ROUNDS_IN_USE && leftMs - beginMs < MAX_PAUSE_MS;
       const [asTold = ''] = isEnough ? digest.split(FOLDERS_APART) : [digest];
-      const question = { guid, digest: asTold, storageGroup };
-      const { left } = await this.#askSource(movingMethods.leaveMailbox, question);
+      const request = { guid, digest: asTold, storageGroup };
+      const { left } = await this.#askSource(moveMethods.leaveMailbox, request);
       if (left) return { leftMs, address };
     }
     throw temporaryProblem(
@@ -147,9 +147,9 @@ export class MailboxMove {
   }
 
   /** The source also says that it has left when it arrived long ago, and was removed or moved on. That must stand. */
-  async #checkUnfinished(description: AnswerOf<typeof movingMethods.describeMailbox>): Promise<void> {
+  async #checkUnfinished(description: ResponseOf<typeof moveMethods.describeMailbox>): Promise<void> {
     try {
-      await this.#askTarget(movingMethods.expectMailbox, description);
+      await this.#askTarget(moveMethods.expectMailbox, description);
     } catch (error) {
       if (isProblem(error, 'AddressTaken')) return;
       if (!isProblem(error, 'MoveNotPrepared')) throw error;
@@ -160,14 +160,14 @@ export class MailboxMove {
   }
 
   #look() {
-    return this.#askSource(movingMethods.describeMailbox, { guid: this.#order.guid });
+    return this.#askSource(moveMethods.describeMailbox, { guid: this.#order.guid });
   }
 
   /** Its move was interrupted after the last step. */
   async #isThere(): Promise<boolean> {
     try {
-      const answer = await this.#askTarget(movingMethods.describeMailbox, { guid: this.#order.guid });
-      return answer.leftFor === null;
+      const response = await this.#askTarget(moveMethods.describeMailbox, { guid: this.#order.guid });
+      return response.leftFor === null;
     } catch (error) {
       if (isProblem(error, 'MailboxNotFound')) return false;
       throw error;
@@ -188,7 +188,7 @@ export class MailboxMove {
     for (const { id, name, uidValidity } of folders) {
       const place = { guid: this.#order.guid, id, name, uidValidity };
       if (uidValidity !== null)
-        progress.expect(id, (await this.#askSource(movingMethods.giveOutline, place)).outline.runs);
+        progress.expect(id, (await this.#askSource(moveMethods.giveOutline, place)).outline.runs);
     }
     return progress;
   }
@@ -213,11 +213,11 @@ export class MailboxMove {
     await this.#bringDeliveries();
   }
 
-  async #prepare(mailbox: MovedMailbox): Promise<AnswerOf<typeof movingMethods.prepareMailbox>> {
-    const question = { mailbox, from: this.#order.from };
+  async #prepare(mailbox: MovedMailbox): Promise<ResponseOf<typeof moveMethods.prepareMailbox>> {
+    const request = { mailbox, from: this.#order.from };
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#askTarget(movingMethods.prepareMailbox, question);
+        return await this.#askTarget(moveMethods.prepareMailbox, request);
       } catch (error) {
         if (!isProblem(error, 'EpochTooLow') || attempt >= MAX_ATTEMPTS) throw error;
         await this.#port.passSource();
@@ -229,9 +229,9 @@ export class MailboxMove {
   /** Hubs may bring a message again of which they do not know whether it was taken. */
   async #bringDeliveries(): Promise<void> {
     for (;;) {
-      const question = { guid: this.#order.guid, afterMs: this.#deliveriesAfterMs };
-      const told = await this.#askSource(movingMethods.giveDeliveries, question);
-      await this.#askTarget(movingMethods.takeDeliveries, told);
+      const request = { guid: this.#order.guid, afterMs: this.#deliveriesAfterMs };
+      const told = await this.#askSource(moveMethods.giveDeliveries, request);
+      await this.#askTarget(moveMethods.takeDeliveries, told);
       const { deliveries, throughMs } = told;
       const newestMs = throughMs ?? deliveries.at(-1)?.acceptedMs ?? 0;
       this.#deliveriesAfterMs = Math.max(this.#deliveriesAfterMs, newestMs - CLOCKS_APART_MS);
@@ -244,20 +244,20 @@ export class MailboxMove {
     onProgress: (throughUid: number) => void,
   ): Promise<void> {
     for (let afterUid = 0; afterUid < MAX_UID; ) {
-      const page = await this.#askSource(movingMethods.giveMessages, { ...wanted, afterUid });
-      const { throughUid } = await this.#askTarget(movingMethods.takeMessages, page);
+      const page = await this.#askSource(moveMethods.giveMessages, { ...wanted, afterUid });
+      const { throughUid } = await this.#askTarget(moveMethods.takeMessages, page);
       onProgress(throughUid);
       afterUid = throughUid;
     }
   }
 
   async #bringItems(place: Place): Promise<void> {
-    const outline = await this.#askSource(movingMethods.giveOutline, place);
-    const answer = await this.#askTarget(movingMethods.takeOutline, outline);
-    for (let { missing } = answer; missing.length > 0; ) {
-      const question = { ...place, uids: missing.slice(0, ITEMS_AT_ONCE) };
-      const items = await this.#askSource(movingMethods.giveItems, question);
-      const { throughUid } = await this.#askTarget(movingMethods.takeItems, items);
+    const outline = await this.#askSource(moveMethods.giveOutline, place);
+    const response = await this.#askTarget(moveMethods.takeOutline, outline);
+    for (let { missing } = response; missing.length > 0; ) {
+      const request = { ...place, uids: missing.slice(0, ITEMS_AT_ONCE) };
+      const items = await this.#askSource(moveMethods.giveItems, request);
+      const { throughUid } = await this.#askTarget(moveMethods.takeItems, items);
       missing = missing.filter((uid) => uid > throughUid);
     }
   }
@@ -269,13 +269,13 @@ export class MailboxMove {
     if (description.leftFor !== this.#order.to) throw undone(description.mailbox.address);
     try {
       await this.#copy(description.mailbox);
-      await this.#askTarget(movingMethods.arriveMailbox, description);
+      await this.#askTarget(moveMethods.arriveMailbox, description);
     } catch (error) {
       if (!isProblem(error) || mayHelp(error)) throw error;
       // Another host has finished the same move meanwhile.
       if (await this.#isThere()) return;
-      const question = { guid: this.#order.guid, address: null };
-      await this.#askSource(peopleMethods.connectMailbox, question);
+      const request = { guid: this.#order.guid, address: null };
+      await this.#askSource(recipientMethods.connectMailbox, request);
       throw error;
     }
   }

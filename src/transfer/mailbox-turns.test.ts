@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { settle } from '../base/testing/manual-clock.ts';
-import { MailboxTurns } from './mailbox-turns.ts';
+import { ImportQueue } from './mailbox-turns.ts';
 
 test('import: the same command given again, and more than a host does at once: all wait for their turn', async () => {
-  const turns = new MailboxTurns();
+  const turns = new ImportQueue();
   const begun: string[] = [];
   const ends = new Map<string, PromiseWithResolvers<string>>();
   const said: string[] = [];

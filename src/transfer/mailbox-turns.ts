@@ -2,15 +2,15 @@
  * Imports into mailboxes, a few at a time and never two into one: both would bring what it lacks. The others wait. An
  * import goes on when whoever gave the command has gone, so the same command given again often meets the first one.
  */
-import { KeyedTurnstile } from '../base/keyed-turnstile.ts';
+import { KeyedSemaphore } from '../base/keyed-turnstile.ts';
 import { type Problem, temporaryProblem } from '../base/problem.ts';
 
 /** Each has a thread, and the list of its messages in memory. */
 const MAX_AT_ONCE = 4;
 const MAX_WAITING = 1_000;
 
-export class MailboxTurns {
-  readonly #turnstile = new KeyedTurnstile<string>(MAX_AT_ONCE);
+export class ImportQueue {
+  readonly #turnstile = new KeyedSemaphore<string>(MAX_AT_ONCE);
   #waiting = 0;
 
   /** Problem('ImportBusy'), or whatever `task` throws. */

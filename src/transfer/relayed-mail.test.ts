@@ -20,8 +20,8 @@ async function halfMoved(t: TestContext) {
   await story.pass(2);
   /** What leaves because of it. */
   const send = async (to: readonly string[], text = HELLO, origin: Origin = 'outside', sender: string = CARLA) => {
-    const answers = await Promise.all(to.map((address) => story.hub.resolve(address)));
-    const recipients = answers.filter((answer) => answer.outcome === 'known');
+    const responses = await Promise.all(to.map((address) => story.hub.resolve(address)));
+    const recipients = responses.filter((response) => response.outcome === 'known');
     const trace = encodeTrace({ received: 'from pc by hub1; today', names: new Map(), origin });
     await story.hub.accept({ sender, recipients, bytes: Buffer.from(text), trace, hasOneReply: true });
     await story.pass(4);

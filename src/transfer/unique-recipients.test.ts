@@ -27,16 +27,16 @@ async function story() {
   const hooks = { before: async (_group: string, _method: string): Promise<void> => undefined };
   const askOf =
     (group: string) =>
-    <Q, A>(method: Method<Q, A>, question: Q): Promise<A> => {
+    <Q, A>(method: Method<Q, A>, request: Q): Promise<A> => {
       const ask = async (name: string, body: Uint8Array) => {
         await hooks.before(group, name);
         return Buffer.from(
           (await handlersOver(stores[group]!)[name]?.(Buffer.from(body), 'node1')) ?? assert.fail(name),
         );
       };
-      return call({ ask }, method, question);
+      return call({ ask }, method, request);
     };
-  cluster.askActiveCopy = (group, method, question) => askOf(group)(method, question);
+  cluster.askActiveCopy = (group, method, request) => askOf(group)(method, request);
   const runMove = (order: MoveOrder) => {
     // Records of any kind bring the target's LSN past the source's, as a new epoch does.
     const passSource = async () => {

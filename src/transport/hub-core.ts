@@ -6,18 +6,18 @@
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
-import type { OpenNamelessFile } from '../base/nameless-file.ts';
+import type { OpenTempFile } from '../base/nameless-file.ts';
 import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import {
   type DirectoryCache,
-  type RecipientAnswer,
   RecipientDirectory,
   type RecipientDirectoryOptions,
+  type RecipientLookup,
 } from '../directory/recipients.ts';
-import { askForSendAs, type SendAsAnswer } from '../directory/send-as.ts';
-import { askForWayOut } from '../directory/way-out-question.ts';
+import { askForSendAs, type SendAsResponse } from '../directory/send-as.ts';
+import { checkOutboundRoute } from '../directory/way-out-question.ts';
 import type { TransactionLog } from '../log/transaction-log.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import { decodeTrace, encodeTrace } from '../mail/transit/delivery-trace.ts';
@@ -82,7 +82,7 @@ export interface HubCoreOptions
   /** Seals the return addresses of forwarded mail, the same on all hubs. Absent: it keeps its sender. */
   readonly returnKey?: Uint8Array | undefined;
   /** For long messages that come or leave. */
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   /** The log of a queue has failed for good: only a new process can use that disk again. */
   readonly onFatal: (error: Error) => void;
   /** Where they differ from limits.ts. */
@@ -115,7 +115,7 @@ interface SendingUser {
   readonly storageGroup: string;
 }
 
-interface Way {
+interface GroupPipeline {
   readonly storageGroup: string;
   readonly queue: DeliveryQueue;
   readonly redelivery: Redelivery;
@@ -128,7 +128,7 @@ export class HubCore {
   readonly #options: HubCoreOptions;
   readonly #directory: RecipientDirectory;
   /** By storage group. */
-  readonly #ways = new Map<string, Way>();
+  readonly #ways = new Map<string, GroupPipeline>();
   readonly #acceptance: Acceptance;
   readonly #shadows: HubShadows | undefined;
   readonly #common: Common;
@@ -136,7 +136,7 @@ export class HubCore {
   /** Rejects when a queue cannot be read. */
   static async open(options: HubCoreOptions): Promise<HubCore> {
     const core = new HubCore(options);
-    const ways = await Promise.all(options.storageGroups.map((group) => openWay(group, options, core.#common)));
+    const ways = await Promise.all(options.storageGroups.map((group) => openPipeline(group, options, core.#common)));
     for (const way of ways) core.#ways.set(way.storageGroup, way);
     await core.#directory.start();
     core.#shadows?.start();
@@ -170,23 +170,23 @@ export class HubCore {
   }
 
   /** `mayRelay`: the sender has logged in. */
-  async resolve(recipient: string, sizeBytes = 0, mayRelay = false): Promise<RecipientAnswer> {
-    const answer = await this.#directory[mayRelay ? 'resolve' : 'resolveIncoming'](recipient, sizeBytes);
-    if (answer.outcome === 'unknown' && this.#common.relay.shares(recipient)) {
+  async resolve(recipient: string, sizeBytes = 0, mayRelay = false): Promise<RecipientLookup> {
+    const response = await this.#directory[mayRelay ? 'resolve' : 'resolveIncoming'](recipient, sizeBytes);
+    if (response.outcome === 'unknown' && this.#common.relay.shares(recipient)) {
       const way = await this.#anyWayOut(recipient);
       if (typeof way === 'object') return { outcome: 'known', ...way };
-      return way === 'undecided' ? { outcome: way } : answer;
+      return way === 'undecided' ? { outcome: way } : response;
     }
-    if (answer.outcome !== 'known') return answer;
-    const queue = this.#ways.get(answer.storageGroup)?.queue;
-    return queue?.owesMuchTo(this.#directory.referenceTo(answer)) === true ? { outcome: 'full' } : answer;
+    if (response.outcome !== 'known') return response;
+    const queue = this.#ways.get(response.storageGroup)?.queue;
+    return queue?.owesMuchTo(this.#directory.referenceTo(response)) === true ? { outcome: 'full' } : response;
   }
 
   /** May somebody of this storage group send to an address in another domain? */
   async wayOut(recipient: string, storageGroup: string): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
     const way = this.#ways.get(storageGroup);
     if (way === undefined) return 'undecided';
-    return way.sender === undefined ? 'closed' : askForWayOut(way.finder, recipient);
+    return way.sender === undefined ? 'closed' : checkOutboundRoute(way.finder, recipient);
   }
 
   get knowsOrigins(): boolean {
@@ -209,18 +209,19 @@ export class HubCore {
   }
 
   /** May this user send from an address that is none of his own? */
-  async maySendAs(sender: string, login: SendingUser): Promise<SendAsAnswer> {
+  async maySendAs(sender: string, login: SendingUser): Promise<SendAsResponse> {
     const finders = [...this.#ways.values()].map(({ finder }) => finder);
     await this.#directory.refreshPostmasterFor(sender);
-    const answer = await askForSendAs(finders, login, this.#directory.namesFor(sender));
-    return answer === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : answer;
+    const response = await askForSendAs(finders, login, this.#directory.namesFor(sender));
+    return response === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : response;
   }
 
   /** By an alias that a directory of people gives him. */
   async #getsMailFor(sender: string, { address, others = [], storageGroup }: SendingUser): Promise<boolean> {
-    const answer = await this.#directory.locate(sender);
-    if (answer.outcome !== 'known' || answer.others !== undefined || answer.storageGroup !== storageGroup) return false;
-    return [address, ...others].some((own) => canonicalAddress(own) === canonicalAddress(answer.address));
+    const response = await this.#directory.locate(sender);
+    if (response.outcome !== 'known' || response.others !== undefined || response.storageGroup !== storageGroup)
+      return false;
+    return [address, ...others].some((own) => canonicalAddress(own) === canonicalAddress(response.address));
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {
@@ -255,7 +256,7 @@ export class HubCore {
 
   /** Takes its mail from now on. Rejects when its queue cannot be read; nothing has changed then. */
   async addStorageGroup(group: HubStorageGroup): Promise<void> {
-    this.#ways.set(group.finder.storageGroup, await openWay(group, this.#options, this.#common));
+    this.#ways.set(group.finder.storageGroup, await openPipeline(group, this.#options, this.#common));
     this.#directory.addStorageGroup(group.finder);
   }
 
@@ -283,7 +284,7 @@ export class HubCore {
       );
   }
 
-  async #passOnFrom({ storageGroup, queue }: Way): Promise<void> {
+  async #passOnFrom({ storageGroup, queue }: GroupPipeline): Promise<void> {
     try {
       await passOnLeftBehind({ queue, directory: this.#directory, queueOf: (name) => this.#ways.get(name)?.queue });
     } catch (error) {
@@ -300,7 +301,7 @@ export class HubCore {
   /** Queues stay for the next start. */
   async close(): Promise<void> {
     this.#shadows?.close();
-    await Promise.all([...this.#ways.values()].map(closeWay));
+    await Promise.all([...this.#ways.values()].map(closePipeline));
     await this.#directory.close();
   }
 }
@@ -336,11 +337,11 @@ interface Common {
   readonly relay: InternalRelay;
 }
 
-async function openWay(
+async function openPipeline(
   group: HubStorageGroup,
   options: HubCoreOptions,
   { queues, shadows, reports, sendingOn, departures, clearance, relay }: Common,
-): Promise<Way> {
+): Promise<GroupPipeline> {
   const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
   const { storageGroup } = finder;
@@ -385,7 +386,7 @@ async function openWay(
   };
 }
 
-async function closeWay(way: Way): Promise<void> {
+async function closePipeline(way: GroupPipeline): Promise<void> {
   await way.sender?.close();
   await way.redelivery.close();
   await way.queue.close();

@@ -6,7 +6,7 @@ import { SeededRandom } from '../base/random.ts';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { stallProofClock } from '../base/testing/stall-proof-clock.ts';
-import { BYTES_A_TURN } from '../base/turns.ts';
+import { BYTES_PER_TURN } from '../base/turns.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { decodeStructure } from '../mail/message/structure-codec.ts';
@@ -208,7 +208,7 @@ for (const way of ['in pieces', 'to an earlier copy', 'by the queue', 'by the du
     const isRefused = way === 'from a bad file';
     assert.equal(reply, isRefused ? '452 4.3.1' : '250 2.0.0');
     assert.ok(store.messagesOf('anna@example.com').join('|') === `first\r\n${isRefused ? '' : `|${LARGE}\r\n`}`);
-    assert.ok(Math.max(...reads) < 1.01 * BYTES_A_TURN);
+    assert.ok(Math.max(...reads) < 1.01 * BYTES_PER_TURN);
     const { structure } = store.arrived.get('anna@example.com')?.at(-1) ?? assert.fail();
     assert.equal(decodeStructure(structure).root.lines, isRefused ? 0 : 250_001);
   });

@@ -1,6 +1,6 @@
 /** The hub put together: its inner parts, and the ports that mail comes in by. */
 import type { Server } from 'node:net';
-import { type ConnectionLimits, ConnectionRoom } from '../base/wire/connection-room.ts';
+import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-room.ts';
 import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
@@ -94,7 +94,7 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
   const { hostName, certificate, allowPlaintextLogin, openFile, login, checks, spamFilter, clock, logger } = options;
   const limits = { ...receptionLimits, ...options.limits };
   const memory = new ReceivingMemory(clock, limits);
-  const room = new ConnectionRoom(options.connections ?? (() => defaultSmtpConnections));
+  const room = new ConnectionLimiter(options.connections ?? (() => defaultSmtpConnections));
   const clientAt = knownClients(options.settings ?? (() => defaultTransportSettings));
   const accept = async (message: IncomingMessage): Promise<Verdict> => {
     const startedMs = clock.monotonicMs();

@@ -105,7 +105,7 @@ export const replies = {
 };
 
 /** A refusal that no waiting helps against. What an earlier version does not know by its code may pass. */
-export function isForGood({ code, text }: Reply): boolean {
+export function isPermanent({ code, text }: Reply): boolean {
   return code >= 500 && text !== replies.refused.text;
 }
 

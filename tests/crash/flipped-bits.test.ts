@@ -11,7 +11,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { encodeNote } from '../../src/base/checked-note.ts';
+import { encodeCheckedJson } from '../../src/base/checked-note.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../src/cluster/votes/acceptor-codec.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
@@ -203,16 +203,20 @@ const manifest = {
 
 const notes: Readonly<Record<string, readonly [Buffer, ReadNote]>> = {
   'epoch.json': [
-    encodeNote({ inUse: 3, promised: 4 }),
+    encodeCheckedJson({ inUse: 3, promised: 4 }),
     onDisk('epoch.json', async (disk) => {
       const epochs = new EpochFile(disk);
       await epochs.load();
       return epochs.floor;
     }),
   ],
-  'seeded.json': [encodeNote({ lsn: 4_294_967_300, signature }), onDisk('seeded.json', seededSignature)],
+  'seeded.json': [encodeCheckedJson({ lsn: 4_294_967_300, signature }), onDisk('seeded.json', seededSignature)],
   'backup.json': [
-    encodeNote({ latestFullMs: 1_700_000_000_000, latestIncrementalMs: 1_700_000_100_000, throughLsn: 4_294_967_300 }),
+    encodeCheckedJson({
+      latestFullMs: 1_700_000_000_000,
+      latestIncrementalMs: 1_700_000_100_000,
+      throughLsn: 4_294_967_300,
+    }),
     onDisk('backup.json', async (disk) => {
       const note = new BackupNote(disk);
       await note.load();
@@ -220,7 +224,7 @@ const notes: Readonly<Record<string, readonly [Buffer, ReadNote]>> = {
     }),
   ],
   'seeding/complete': [
-    encodeNote(exchange),
+    encodeCheckedJson(exchange),
     onDisk('seeding/complete', async (disk) => {
       for (const name of ['seeding/database.sqlite', 'packs/00000001.pack', 'packs/00000002.pack']) {
         await disk.write(name, 0, Buffer.from(name));

@@ -6,11 +6,11 @@ import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import type { Method } from '../../src/base/wire/method.ts';
 import { claimMethods } from '../../src/copy-api/claim-methods.ts';
 import { changeMailbox, requestsOf } from '../../src/copy-api/mailbox-change.ts';
-import { movingMethods } from '../../src/copy-api/moving-methods.ts';
-import { peopleMethods } from '../../src/copy-api/people-methods.ts';
+import { moveMethods } from '../../src/copy-api/moving-methods.ts';
+import { recipientMethods } from '../../src/copy-api/people-methods.ts';
 import { RecipientDirectory } from '../../src/directory/recipients.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
-import { PeopleTables } from '../../src/store/recipients/people-tables.ts';
+import { RecipientTables } from '../../src/store/recipients/people-tables.ts';
 import type { Mismatch } from './scene.ts';
 import { type Failure, type Plant, runSeed } from './sequence.ts';
 import { Cluster } from './world/cluster.ts';
@@ -96,9 +96,9 @@ export const plantedFaults: readonly PlantedFault[] = [
     breaks: ['listing'],
     seed: 2,
     plant: () => [
-      intercept(peopleMethods.removedMailboxes, async (_, ask) => [
-        ...(await ask(peopleMethods.removedMailboxes, undefined)),
-        ...(await ask(movingMethods.departedMailboxes, undefined)),
+      intercept(recipientMethods.removedMailboxes, async (_, ask) => [
+        ...(await ask(recipientMethods.removedMailboxes, undefined)),
+        ...(await ask(moveMethods.departedMailboxes, undefined)),
       ]),
     ],
   },
@@ -107,10 +107,10 @@ export const plantedFaults: readonly PlantedFault[] = [
     breaks: ['unique'],
     seed: 2,
     plant: () => [
-      intercept(movingMethods.arriveMailbox, async (request, ask, cluster, storageGroup) => {
-        const answer = await ask(movingMethods.arriveMailbox, request);
+      intercept(moveMethods.arriveMailbox, async (request, ask, cluster, storageGroup) => {
+        const answer = await ask(moveMethods.arriveMailbox, request);
         const source = storageGroup === SECOND ? GROUP : SECOND;
-        await cluster.askActiveCopy(source, peopleMethods.connectMailbox, {
+        await cluster.askActiveCopy(source, recipientMethods.connectMailbox, {
           guid: request.mailbox.guid,
           address: 'twin@a.test',
         });
@@ -133,9 +133,9 @@ export const plantedFaults: readonly PlantedFault[] = [
     breaks: ['command', 'listing', 'reads', 'sends', 'receives'],
     seed: 52,
     plant: () => [
-      intercept(peopleMethods.namedMailboxes, async (request, ask) => {
-        const { mailboxes } = await ask(peopleMethods.mailboxPage, { after: '', limit: 100, isBrief: false });
-        return (await ask(peopleMethods.namedMailboxes, request)).map((owner) => {
+      intercept(recipientMethods.namedMailboxes, async (request, ask) => {
+        const { mailboxes } = await ask(recipientMethods.mailboxPage, { after: '', limit: 100, isBrief: false });
+        return (await ask(recipientMethods.namedMailboxes, request)).map((owner) => {
           const alias = request.names.find((name) => owner.otherAddresses?.includes(name));
           const impostor = mailboxes.find(({ displayName }) => displayName === alias);
           return impostor === undefined ? owner : { ...impostor, otherAddresses: [impostor.displayName] };
@@ -148,8 +148,8 @@ export const plantedFaults: readonly PlantedFault[] = [
     breaks: ['listing', 'reads'],
     seed: 2,
     plant: () => [
-      intercept(movingMethods.describeMailbox, async (request, ask) => {
-        const description = await ask(movingMethods.describeMailbox, request);
+      intercept(moveMethods.describeMailbox, async (request, ask) => {
+        const description = await ask(moveMethods.describeMailbox, request);
         return { ...description, mailbox: { ...description.mailbox, access: undefined } };
       }),
     ],
@@ -190,10 +190,10 @@ export async function findPlanted(
 /** Of members, or of forwarding targets, in other storage groups. */
 function targetsByAddress(kind: 'group' | 'mailbox'): Undo {
   return replace(
-    PeopleTables.prototype,
+    RecipientTables.prototype,
     'recipientsOf',
     (original) =>
-      function (this: PeopleTables, id: number) {
+      function (this: RecipientTables, id: number) {
         const targets = original.call(this, id);
         const isAffected = targets !== undefined && this.isGroup(id) === (kind === 'group');
         return isAffected ? { ...targets, elsewhere: targets.elsewhere.map(addressIn) } : targets;

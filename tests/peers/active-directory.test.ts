@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { peopleWorld } from '../../src/directory/testing/people-world.ts';
-import { LdapPeople } from '../../src/integrations/ldap/ldap-people.ts';
+import { LdapDirectory } from '../../src/integrations/ldap/ldap-people.ts';
 import { ldapLimits } from '../../src/integrations/ldap/limits.ts';
 import { machineClock } from '../../src/platform/process/machine.ts';
 import {
@@ -15,7 +15,7 @@ import {
 
 const skip = skipWithoutDomainController();
 let controller: DomainController;
-let people: LdapPeople;
+let people: LdapDirectory;
 
 const setMail = (name: string, address: string): string =>
   `dn: cn=${name},${USERS_DN}\nchangetype: modify\nreplace: mail\nmail: ${address}`;
@@ -31,7 +31,7 @@ before(async () => {
     [`dn: cn=sales,${USERS_DN}`, 'objectClass: group', 'mail: sales@example.test', ...members].join('\n'),
     setMail('Domain Users', 'all@example.test'),
   );
-  people = new LdapPeople(controller.settings, machineClock, { ...ldapLimits, pageEntries: 2 });
+  people = new LdapDirectory(controller.settings, machineClock, { ...ldapLimits, pageEntries: 2 });
 });
 after(async () => {
   people?.close();

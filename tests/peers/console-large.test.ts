@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import type { CheckPicture, ClusterPicture, CopyPicture } from '../../src/admin/monitoring/cluster-picture.ts';
+import type { CheckOverview, ClusterOverview, CopyOverview } from '../../src/admin/monitoring/cluster-picture.ts';
 import { headlineOf } from '../../src/admin/monitoring/headline.ts';
 import { troublesOf } from '../../src/admin/monitoring/troubles.ts';
 import { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
@@ -17,15 +17,15 @@ const NODES = Array.from({ length: 16 }, (_, index) => `mbx01-node${index + 1}`)
 const [DEAD, RESTING, SICK] = ['mbx01-node3', 'mbx01-node7', 'mbx01-node12'];
 const SCREEN = { width: 1440, height: 900 };
 
-function groupsLike({ groups: [model] }: ClusterPicture, isTroubled: boolean): ClusterPicture['groups'] {
+function groupsLike({ groups: [model] }: ClusterOverview, isTroubled: boolean): ClusterOverview['groups'] {
   return Array.from({ length: 100 }, (_, index) => {
     const name = `Storage Group ${index + 1}`;
     const hosts = [0, 1 + (index % 5), 7 + (index % 7)].map((step) => NODES[(index + step) % NODES.length]!);
-    const faults: Record<string, CopyPicture['status']> = isTroubled
+    const faults: Record<string, CopyOverview['status']> = isTroubled
       ? { [DEAD]: 'ServiceDown', ...(index % 2 === 0 && !hosts.includes(DEAD) && { [SICK]: 'Suspended' }) }
       : {};
     const active = hosts.find((host) => !faults[host] && !(isTroubled && host === RESTING));
-    const copies = hosts.map((host): CopyPicture => {
+    const copies = hosts.map((host): CopyOverview => {
       const status = faults[host] ?? (host === active ? 'Active' : 'Healthy');
       return { ...model!.copies[1]!, name: host, host, status, isInSync: !faults[host] };
     });
@@ -33,7 +33,7 @@ function groupsLike({ groups: [model] }: ClusterPicture, isTroubled: boolean): C
   });
 }
 
-function enlarged(small: ClusterPicture, isTroubled: boolean): ClusterPicture {
+function enlarged(small: ClusterOverview, isTroubled: boolean): ClusterOverview {
   const groups = groupsLike(small, isTroubled);
   const hosts = NODES.map((name) => {
     const isReachable = !isTroubled || name !== DEAD;
@@ -43,7 +43,7 @@ function enlarged(small: ClusterPicture, isTroubled: boolean): ClusterPicture {
     return { ...model, ...seen, ...mark, name, roles: ['mailbox', 'hub', 'access'], isReachable };
   });
   const suspended = groups.filter(({ copies }) => copies.some(({ status }) => status === 'Suspended'));
-  const failed: CheckPicture[] = [
+  const failed: CheckOverview[] = [
     { server: RESTING, check: 'NodeMaintenance', error: 'in maintenance', storageGroups: [] },
     {
       server: SICK,

@@ -1,8 +1,8 @@
 /** OpenLDAP as the directory of people: what the hosts ask it, over each way that it offers. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { PeopleSettings } from '../../src/copy-api/settings-methods.ts';
-import { LdapPeople } from '../../src/integrations/ldap/ldap-people.ts';
+import type { DirectorySettings } from '../../src/copy-api/settings-methods.ts';
+import { LdapDirectory } from '../../src/integrations/ldap/ldap-people.ts';
 import { machineClock } from '../../src/platform/process/machine.ts';
 import { BASE_DN, baseEntries, DirectoryServer, personEntry, READER } from '../support/directory-server.ts';
 import { skipWithout } from '../support/skip-without.ts';
@@ -12,7 +12,7 @@ const MANY = 10_000;
 const USERS = Array.from({ length: MANY }, (_, index) => `user${index}`);
 
 let server: DirectoryServer;
-const opened: LdapPeople[] = [];
+const opened: LdapDirectory[] = [];
 
 before(async () => {
   if (skip !== false) return;
@@ -70,9 +70,9 @@ after(async () => {
   await server?.stop();
 });
 
-function peopleBy(given: Partial<PeopleSettings>): LdapPeople {
+function peopleBy(given: Partial<DirectorySettings>): LdapDirectory {
   const settings = { servers: [server.url], baseDn: BASE_DN, ...READER, filter: null, requiresTls: true };
-  const people = new LdapPeople({ ...settings, authority: server.authority, ...given }, machineClock);
+  const people = new LdapDirectory({ ...settings, authority: server.authority, ...given }, machineClock);
   opened.push(people);
   return people;
 }

@@ -12,7 +12,7 @@ import { openMemoryFile } from '../../src/base/testing/memory-file.ts';
 import { sampled } from '../../src/base/testing/sample.ts';
 import { call, encodeBody } from '../../src/base/wire/method.ts';
 import { CopyFinder } from '../../src/copy-api/copy-finder.ts';
-import { peopleMethods } from '../../src/copy-api/people-methods.ts';
+import { recipientMethods } from '../../src/copy-api/people-methods.ts';
 import { ruleMethods } from '../../src/copy-api/rule-methods.ts';
 import { settingsMethods } from '../../src/copy-api/settings-methods.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
@@ -137,7 +137,7 @@ async function submitter(stage: Stage, random: SeededRandom, acknowledged: strin
   const active = await finder.whenActive(10_000);
   await active?.rpc.ask(settingsMethods.setSendConnector.name, encodeBody({ name: 'out', connector }), 5_000);
   if (isRuled && active !== undefined) {
-    await call(active.rpc, peopleMethods.createMailbox, { address: RITA, displayName: '', credential: null });
+    await call(active.rpc, recipientMethods.createMailbox, { address: RITA, displayName: '', credential: null });
     await call(active.rpc, ruleMethods.setScript, { owner: RITA, name: 'main', text: SCRIPT, isActive: true });
   }
   const envelope = isRuled

@@ -8,10 +8,10 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
-import type { ClusterPicture } from '../../src/admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../src/admin/monitoring/cluster-picture.ts';
 import { ClusterWatch } from '../../src/admin/monitoring/cluster-watch.ts';
 import { type History, noHistory, withReading } from '../../src/admin/monitoring/history.ts';
-import { LivePictures } from '../../src/admin/monitoring/live-pictures.ts';
+import { LiveOverviews } from '../../src/admin/monitoring/live-pictures.ts';
 import { execute } from '../../src/admin/registry.ts';
 import type { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { withWarnings } from '../../src/admin/warnings.ts';
@@ -54,7 +54,7 @@ interface ConsoleParts {
   readonly administrators?: NonNullable<AdminApiOptions['administrators']>;
   readonly history?: History;
   /** Makes another picture of the true one. */
-  readonly redraw?: (picture: ClusterPicture) => ClusterPicture;
+  readonly redraw?: (picture: ClusterOverview) => ClusterOverview;
 }
 
 let built: ReturnType<typeof readPage>;
@@ -74,7 +74,7 @@ export async function serveConsole(
 ): Promise<ServedConsole> {
   const watch = new ClusterWatch({ context: () => cluster, clock: machineClock, logger: silentLogger });
   const picture = async () => redraw(await watch.picture());
-  const live = new LivePictures({ picture, clock: machineClock });
+  const live = new LiveOverviews({ picture, clock: machineClock });
   const port = await freePort();
   const app = createAdminApi({
     execute: (command, parameters, caller, onProgress = () => undefined) => {

@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PeopleSettings } from '../../src/copy-api/settings-methods.ts';
+import type { DirectorySettings } from '../../src/copy-api/settings-methods.ts';
 import { BASE_DN } from './directory-server.ts';
 import { runProgram } from './program.ts';
 import { skipWithout } from './skip-without.ts';
@@ -24,7 +24,7 @@ export class DomainController {
   readonly #address = `127.89.${(process.pid >> 8) & 0xff}.${1 + (process.pid % 254)}`;
   #process: ChildProcess | undefined;
 
-  get settings(): PeopleSettings {
+  get settings(): DirectorySettings {
     const servers = [`ldap://${this.#address}`];
     return { servers, baseDn: BASE_DN, ...ADMINISTRATOR, filter: null, requiresTls: false, authority: null };
   }

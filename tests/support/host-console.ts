@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterPicture } from '../../src/admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../src/admin/monitoring/cluster-picture.ts';
 import { demoNodeCalled } from '../../src/tools/demo/specification.ts';
 import { type Demo, HUB, NODES } from './demo.ts';
 import { waitFor } from './wait.ts';
@@ -20,7 +20,7 @@ export async function untilHostShows(demo: Demo, host: string, dead?: string): P
   await waitFor(`${host} shows the cluster`, async () => {
     assert.match(await get('/', { accept: 'text/html' }), /src="\/console\.js"/);
     for (const path of ['/console.js', '/console.css']) assert.notEqual(await get(path, {}), '');
-    const picture = JSON.parse(await get('/api/v1/picture', { authorization })) as ClusterPicture;
+    const picture = JSON.parse(await get('/api/v1/picture', { authorization })) as ClusterOverview;
     const metrics = await get('/metrics', { authorization });
     assert.equal(picture.seenBy, host);
     for (const each of [HUB, ...NODES]) {

@@ -11,7 +11,7 @@ import { UidSet } from '../../src/mail/uid-set.ts';
 import type { StoredRecord } from '../../src/store/apply.ts';
 import { Packs } from '../../src/store/bodies/packs.ts';
 import { Database } from '../../src/store/database/database.ts';
-import { KeepingQueries } from '../../src/store/mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from '../../src/store/mailbox-settings/keeping-queries.ts';
 import { Queries } from '../../src/store/queries.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
@@ -97,7 +97,7 @@ export function copyOf(packs: MemoryPacks): MemoryPacks {
 /** As whoever opens the database is given it. Problem('DatabaseDamaged' | 'BodyDamaged') */
 export function servedBy(database: Database, packs: Packs): string {
   const queries = new Queries(database);
-  const keeping = new KeepingQueries(database);
+  const keeping = new MailboxStateQueries(database);
   const id = newDelivery(DELIVERY, []).deliveryId;
   const mailboxes = queries
     .mailboxes()

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { constants, createInflateRaw, deflateRawSync } from 'node:zlib';
 import { SeededRandom } from '../../base/random.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import { SharedReading } from '../../base/wire/shared-reading.ts';
+import { ReadScheduler } from '../../base/wire/shared-reading.ts';
 import { compressionLimits } from '../limits.ts';
 import { CompressedStream } from './compressed-stream.ts';
 
@@ -18,7 +18,7 @@ async function connected(context: TestContext): Promise<{ client: net.Socket; st
     server.close();
     for (const each of [client, socket]) each.destroy();
   });
-  return { client, stream: new CompressedStream(socket, new SharedReading(realClock)) };
+  return { client, stream: new CompressedStream(socket, new ReadScheduler(realClock)) };
 }
 
 const flushed = (bytes: Buffer): Buffer => deflateRawSync(bytes, { finishFlush: constants.Z_SYNC_FLUSH });

@@ -10,20 +10,20 @@
 import type net from 'node:net';
 import { Duplex } from 'node:stream';
 import { constants, createInflateRaw, deflateRawSync } from 'node:zlib';
-import type { SharedReading } from '../../base/wire/shared-reading.ts';
+import type { ReadScheduler } from '../../base/wire/shared-reading.ts';
 import { compressionLimits } from '../limits.ts';
 
 type Done = (error?: Error | null) => void;
 
 export class CompressedStream extends Duplex {
   readonly #socket: net.Socket;
-  readonly #turns: SharedReading;
+  readonly #turns: ReadScheduler;
   readonly #inflater = createInflateRaw({ chunkSize: compressionLimits.inflatedChunkBytes });
   #dictionary: Buffer = Buffer.alloc(0);
   #takenBytes = 0;
 
   /** Nobody else reads from `socket` any more. A stream that is wrong, or has an end, is an error. */
-  constructor(socket: net.Socket, turns: SharedReading) {
+  constructor(socket: net.Socket, turns: ReadScheduler) {
     super({ readableHighWaterMark: compressionLimits.inflatedChunkBytes });
     this.#socket = socket;
     this.#turns = turns;

@@ -7,9 +7,9 @@ import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { type ConnectionLimits, ConnectionRoom } from '../../base/wire/connection-room.ts';
+import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-room.ts';
 import type { Network } from '../../base/wire/network.ts';
-import { SharedReading } from '../../base/wire/shared-reading.ts';
+import { ReadScheduler } from '../../base/wire/shared-reading.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
@@ -64,7 +64,7 @@ export async function startFront(options: FrontOptions): Promise<Front> {
     ...options,
     lanes: new CopyLanes(options.network, options.clock),
     unanswered: new UnansweredRoom(),
-    reading: new SharedReading(options.clock),
+    reading: new ReadScheduler(options.clock),
   };
   let secureContext = contextOf(options.certificate);
   const servers: net.Server[] = [];
@@ -122,14 +122,14 @@ class ClientSet {
   readonly #options: FrontOptions;
   readonly #clients = new Map<net.Socket, ClientConnection>();
   readonly #countByAddress = new Map<string, number>();
-  readonly #room: ConnectionRoom;
+  readonly #room: ConnectionLimiter;
   #refusals = 0;
   #refusedSinceTold = 0;
   #tellAgainMs = 0;
 
   constructor(options: FrontOptions) {
     this.#options = options;
-    this.#room = new ConnectionRoom(options.limits);
+    this.#room = new ConnectionLimiter(options.limits);
   }
 
   get size(): number {

@@ -18,7 +18,7 @@ type State = 'command' | 'sasl' | 'startTls' | 'authenticating' | 'done';
 export type Refusal = 'bad' | 'wrong' | 'temporary' | 'mechanism' | 'needsTls';
 
 /** How a protocol spells what is said here: whole lines. */
-export interface LoginWords {
+export interface LoginResponses {
   ok(tag: string, text: string): string;
   refusal(tag: string, why: Refusal, text: string): string;
   challenge(base64: string): string;
@@ -46,7 +46,7 @@ export abstract class LoginGreeting implements Greeting {
   protected readonly limits: GreetingLimits;
   protected abstract readonly input: GreetingInput;
   readonly #options: GreetingOptions;
-  readonly #words: LoginWords;
+  readonly #words: LoginResponses;
   #secure: boolean;
   #state: State = 'command';
   /** Of the login under way. */
@@ -57,7 +57,7 @@ export abstract class LoginGreeting implements Greeting {
   #refusedLogins = 0;
   #effects: GreetingEffect[] = [];
 
-  constructor(options: GreetingOptions & { readonly limits?: GreetingLimits }, words: LoginWords) {
+  constructor(options: GreetingOptions & { readonly limits?: GreetingLimits }, words: LoginResponses) {
     this.limits = options.limits ?? greetingLimits;
     this.#options = options;
     this.#words = words;

@@ -12,7 +12,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
-import type { SharedReading } from '../../base/wire/shared-reading.ts';
+import type { ReadScheduler } from '../../base/wire/shared-reading.ts';
 import { type ActiveCopy, type CopyFinder, mayLackSince } from '../../copy-api/copy-finder.ts';
 import type { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import { copyEndpoint, encodeHello } from '../../copy-api/copy-protocol.ts';
@@ -36,7 +36,7 @@ export interface RelayParts {
   readonly protocol: Pick<FrontProtocol, 'name' | 'service'>;
   readonly lanes: CopyLanes;
   readonly unanswered: UnansweredRoom;
-  readonly reading: SharedReading;
+  readonly reading: ReadScheduler;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -6,8 +6,8 @@ import type { Clock } from '../../base/clock.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Account, MailQueries } from '../../mailbox/account/account.ts';
-import type { Slice } from '../../mailbox/account/slice.ts';
-import type { Once } from '../../store/messages/command-memory.ts';
+import type { TimeSlice } from '../../mailbox/account/slice.ts';
+import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../limits.ts';
 import type { KnownStructures } from './fetch/known-structures.ts';
 import type { Notifier } from './notify/notifier.ts';
@@ -23,7 +23,7 @@ export interface SessionContext {
   readonly account: Account;
   /** These two are the account's. */
   readonly store: MailQueries;
-  readonly slice: Slice;
+  readonly slice: TimeSlice;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: SessionLimits;
@@ -38,7 +38,7 @@ export interface SessionContext {
   /** Of the command under way. */
   readonly tag: string;
   /** By it the store knows the command under way when it is said again. Undefined: it is never said again. */
-  readonly once: Once | undefined;
+  readonly once: IdempotencyKey | undefined;
   /** Commands behind the one under way were said to another copy, which may have done them. */
   readonly isLate: boolean;
   readonly selected: SelectedFolder | undefined;

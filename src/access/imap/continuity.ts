@@ -3,7 +3,7 @@
  * what of a client's words was said before, and by what state they go on (session-at-rest.ts).
  */
 import type { MailQueries } from '../../mailbox/account/account.ts';
-import { commandId, type Once } from '../../store/messages/command-memory.ts';
+import { commandId, type IdempotencyKey } from '../../store/messages/command-memory.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { EnabledExtensions, NotifyAtRest, SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
 
@@ -50,7 +50,7 @@ export class Continuity {
   }
 
   /** Of the command that ends there. */
-  once(heardBytes: number): Once | undefined {
+  once(heardBytes: number): IdempotencyKey | undefined {
     if (this.#connectionId === undefined || this.#store.commandsNotedAt === undefined) return undefined;
     const id = commandId(this.#connectionId, this.#position(heardBytes));
     if (!this.wasSaidBefore(heardBytes)) return { id };

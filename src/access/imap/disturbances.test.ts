@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { SessionTurns } from '../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../mailbox/account/session-turns.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom } from './upload-room.ts';
 
@@ -79,7 +79,7 @@ async function countingWorld() {
     const file = await openMemoryFile();
     return { ...file, read: (offset, length, memory) => counted(length, file.read(offset, length, memory)) };
   });
-  const turns = new SessionTurns({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: () => nextTurn() });
+  const turns = new SessionScheduler({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: () => nextTurn() });
   const send = async ({ length }: Buffer): Promise<void> => counted(length + MIB / 50, undefined);
   return { world, client: (mailboxId = world.mailboxId) => new Client(world, { uploads, turns, send, mailboxId }) };
 }

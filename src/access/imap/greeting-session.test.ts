@@ -101,9 +101,9 @@ test('greeting: wrong passwords and bad commands: end the connection', () => {
   const session = new GreetingSession(tls);
   for (const last of [false, false, true]) {
     session.feed(Buffer.from('a LOGIN u p\r\n'));
-    const answer = told(session.refused('wrong'));
-    assert.match(answer, /^a NO \[AUTHENTICATIONFAILED\] Wrong user or password\r\n/);
-    assert.equal(answer.endsWith('<close>'), last);
+    const response = told(session.refused('wrong'));
+    assert.match(response, /^a NO \[AUTHENTICATIONFAILED\] Wrong user or password\r\n/);
+    assert.equal(response.endsWith('<close>'), last);
   }
   const bad = say(tls, 'x FOO\r\n'.repeat(100));
   assert.equal(bad.split('x BAD').length - 1, 5);

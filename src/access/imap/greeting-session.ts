@@ -1,7 +1,7 @@
 /** IMAP before a login (RFC 3501 6.1, 6.2). What it shares with other protocols is in front/login-greeting.ts. */
 import { assert } from '../../base/assert.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
-import { LoginGreeting, type LoginWords, type Refusal } from '../front/login-greeting.ts';
+import { LoginGreeting, type LoginResponses, type Refusal } from '../front/login-greeting.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import type { GreetingLimits } from '../limits.ts';
 import { capabilitiesBeforeLogin } from './capability.ts';
@@ -19,7 +19,7 @@ const codes: Readonly<Record<Exclude<Refusal, 'bad'>, string>> = {
   needsTls: 'PRIVACYREQUIRED',
 };
 
-export const imapWords: LoginWords = {
+export const imapWords: LoginResponses = {
   ok: (tag, text) => tagged(tag, 'OK', text),
   refusal: (tag, why, text) => (why === 'bad' ? tagged(tag, 'BAD', text) : tagged(tag, 'NO', text, codes[why])),
   challenge: (base64) => `+ ${base64}\r\n`,

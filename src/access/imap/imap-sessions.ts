@@ -3,9 +3,9 @@ import * as v from 'valibot';
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { messageOf } from '../../base/problem.ts';
-import { ReusedBlocks } from '../../base/reused-blocks.ts';
+import { BufferPool } from '../../base/reused-blocks.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
@@ -52,22 +52,22 @@ const sessionAtRest = v.strictObject({
 });
 
 /** Room for what gathers before it leaves, and for a message, or a piece of one, behind it. */
-const ANSWER_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBytes + 16 * 1024;
+const RESPONSE_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBytes + 16 * 1024;
 /** Of all sessions. */
-const MAX_FREE_ANSWER_BLOCKS = 8;
+const MAX_FREE_RESPONSE_BLOCKS = 8;
 
 export interface ImapSessionsOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   /** For what comes of long messages. */
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
 }
 
 export class ImapSessions implements SessionProtocol {
   readonly front = imapProtocol;
   readonly #options: Omit<ImapSessionsOptions, 'openFile'>;
   readonly #uploads: UploadRoom;
-  readonly #answerMemory = new ReusedBlocks(ANSWER_BLOCK_BYTES, MAX_FREE_ANSWER_BLOCKS);
+  readonly #answerMemory = new BufferPool(RESPONSE_BLOCK_BYTES, MAX_FREE_RESPONSE_BLOCKS);
   #serving: Pick<ImapSessionOptions, 'recent' | 'structures'> | undefined;
 
   constructor({ openFile, ...options }: ImapSessionsOptions) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
-import { ReusedBlocks } from '../../base/reused-blocks.ts';
+import { BufferPool } from '../../base/reused-blocks.ts';
 import { Output } from './output.ts';
 import { makeWorld } from './testing/imap-world.ts';
 
@@ -12,7 +12,7 @@ test('output: long answers are taken late, in any order: each is whole until the
   const memory = new Set<ArrayBufferLike>();
   const out = new Output({
     account: store,
-    memory: new ReusedBlocks(100_000, 4),
+    memory: new BufferPool(100_000, 4),
     highWaterBytes: 50_000,
     isClosed: () => false,
     send: (parts, taken) => {
@@ -23,7 +23,7 @@ test('output: long answers are taken late, in any order: each is whole until the
   });
   let expected = '';
   const said: Buffer[] = [];
-  for (let answer = 0; answer < 200; answer++) {
+  for (let response = 0; response < 200; response++) {
     for (let line = 0; !out.isLarge; line++) {
       const body = String(line % 10).repeat(random.below(20_000));
       out.text(`* ${line} {${body.length}}\r\n`);

@@ -2,10 +2,10 @@
  * What a session is going to say. Lines gather here and leave together, and only through `flush`, which waits for the
  * account to be settled first: that is the commit rule, kept in the one place through which every byte goes.
  */
-import type { ReusedBlocks } from '../../base/reused-blocks.ts';
+import type { BufferPool } from '../../base/reused-blocks.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
-import { AnswerBytes } from './wire/answer-bytes.ts';
+import { ResponseBuffer } from './wire/answer-bytes.ts';
 
 /** The connection is to be closed without another word: this copy no longer serves, or the client is gone. */
 export class SessionEnded extends Error {
@@ -17,7 +17,7 @@ export interface OutputOptions {
   /** Bytes that stand behind each other. Resolves when the client's side has room again. */
   readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
   /** For long answers; given back when `send` says that they were taken. */
-  readonly memory: ReusedBlocks | undefined;
+  readonly memory: BufferPool | undefined;
   readonly highWaterBytes: number;
   readonly isClosed: () => boolean;
 }
@@ -25,7 +25,7 @@ export interface OutputOptions {
 export class Output {
   readonly #options: OutputOptions;
   /** Behind all that was said. For those who say much; a line or two go by `text`. */
-  readonly answer: AnswerBytes;
+  readonly answer: ResponseBuffer;
   #parts: Buffer[] = [];
   #partsBytes = 0;
   #flushes = 0;
@@ -34,7 +34,7 @@ export class Output {
 
   constructor(options: OutputOptions) {
     this.#options = options;
-    this.answer = new AnswerBytes(options.memory);
+    this.answer = new ResponseBuffer(options.memory);
   }
 
   text(text: string): void {

@@ -16,8 +16,8 @@ async function takenOver(world: ImapWorld): Promise<ImapWorld> {
 }
 
 async function recent(world: ImapWorld, command = 'SELECT'): Promise<string | undefined> {
-  const answer = await new Client(world).say(`a ${command} INBOX${command === 'STATUS' ? ' (RECENT)' : ''}`);
-  return /\* (\d+) RECENT|RECENT (\d+)/.exec(answer)?.slice(1).join('');
+  const response = await new Client(world).say(`a ${command} INBOX${command === 'STATUS' ? ' (RECENT)' : ''}`);
+  return /\* (\d+) RECENT|RECENT (\d+)/.exec(response)?.slice(1).join('');
 }
 
 test('recent: mail for a mailbox that nobody has opened: new for the first session, and for no other', async () => {

@@ -14,8 +14,8 @@ async function worldWith(count: number): Promise<ImapWorld> {
   return world;
 }
 
-function highest(answer: string): number {
-  return Number(/HIGHESTMODSEQ (\d+)/.exec(answer)?.[1]);
+function highest(response: string): number {
+  return Number(/HIGHESTMODSEQ (\d+)/.exec(response)?.[1]);
 }
 
 async function selected(world: ImapWorld, enable = 'CONDSTORE'): Promise<{ client: Client; modseq: number }> {
@@ -55,17 +55,17 @@ test('condstore: STORE UNCHANGEDSINCE: what somebody else changed stays, and is 
   const { client, modseq } = await selected(world);
   const { client: other } = await selected(world);
   await other.say('a STORE 2 +FLAGS (\\Seen)');
-  const answer = await client.say(`a UID STORE 1:3 (UNCHANGEDSINCE ${modseq}) +FLAGS.SILENT (\\Deleted)`);
-  assert.match(answer, /^\* 1 FETCH \(UID 1 MODSEQ \(\d+\)\)\n\* 3 FETCH \(UID 3 MODSEQ \(\d+\)\)\n/);
-  assert.match(answer, /\* 2 FETCH \(UID 2 FLAGS \(\\Seen\) MODSEQ \(\d+\)\)\na OK \[MODIFIED 2\]/);
+  const response = await client.say(`a UID STORE 1:3 (UNCHANGEDSINCE ${modseq}) +FLAGS.SILENT (\\Deleted)`);
+  assert.match(response, /^\* 1 FETCH \(UID 1 MODSEQ \(\d+\)\)\n\* 3 FETCH \(UID 3 MODSEQ \(\d+\)\)\n/);
+  assert.match(response, /\* 2 FETCH \(UID 2 FLAGS \(\\Seen\) MODSEQ \(\d+\)\)\na OK \[MODIFIED 2\]/);
 });
 
 test('qresync: an expunge is told by UIDs, with the MODSEQ up to which the client knows all', async () => {
   const { client, modseq } = await selected(await worldWith(5), 'QRESYNC');
   await client.say('a STORE 2:4 +FLAGS.SILENT (\\Deleted)');
-  const answer = await client.say('b EXPUNGE');
-  assert.match(answer, /^\* VANISHED 2:4\nb OK \[HIGHESTMODSEQ \d+\]/);
-  assert.ok(highest(answer) > modseq);
+  const response = await client.say('b EXPUNGE');
+  assert.match(response, /^\* VANISHED 2:4\nb OK \[HIGHESTMODSEQ \d+\]/);
+  assert.ok(highest(response) > modseq);
   assert.match(
     await client.say(`c UID FETCH 1:* (FLAGS) (CHANGEDSINCE ${modseq} VANISHED)`),
     /^\* VANISHED \(EARLIER\) 2:4\nc/,
@@ -98,15 +98,15 @@ class OfflineClient {
     const client = new Client(world);
     await client.say('a ENABLE QRESYNC');
     const known = this.#modseq === 0 ? '' : ` (QRESYNC (${this.#uidValidity} ${this.#modseq}))`;
-    let answer = await client.say(`b SELECT INBOX${known}`);
-    this.#uidValidity = Number(/UIDVALIDITY (\d+)/.exec(answer)?.[1]);
-    this.#modseq = highest(answer);
-    if (known === '') answer += await client.say('c UID FETCH 1:* (FLAGS)');
-    for (const [, uids = ''] of answer.matchAll(/VANISHED \(EARLIER\) (\S+)/g)) {
+    let response = await client.say(`b SELECT INBOX${known}`);
+    this.#uidValidity = Number(/UIDVALIDITY (\d+)/.exec(response)?.[1]);
+    this.#modseq = highest(response);
+    if (known === '') response += await client.say('c UID FETCH 1:* (FLAGS)');
+    for (const [, uids = ''] of response.matchAll(/VANISHED \(EARLIER\) (\S+)/g)) {
       const gone = UidSet.parse(uids);
       for (const uid of this.flags.keys()) if (gone?.has(uid) === true) this.flags.delete(uid);
     }
-    for (const [, uid, flags = ''] of answer.matchAll(/FETCH \(UID (\d+) FLAGS \(([^)]*)\)/g))
+    for (const [, uid, flags = ''] of response.matchAll(/FETCH \(UID (\d+) FLAGS \(([^)]*)\)/g))
       this.flags.set(Number(uid), flags.replace('\\Recent', '').trim());
     await client.say('d LOGOUT');
   }

@@ -6,7 +6,7 @@ import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import type { MailQueries } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import type { Once } from '../../store/messages/command-memory.ts';
+import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import type { CommandDefinition, SessionContext } from './command.ts';
 import { close } from './commands/close.ts';
 import { deleteFolder } from './commands/delete.ts';
@@ -18,7 +18,11 @@ import { isRepeatable } from './dispatch.ts';
  */
 export type SaidAgain = 'run' | 'done' | 'unknown';
 
-export function saidAgain(store: MailQueries, definition: CommandDefinition, once: Once | undefined): SaidAgain {
+export function saidAgain(
+  store: MailQueries,
+  definition: CommandDefinition,
+  once: IdempotencyKey | undefined,
+): SaidAgain {
   if (isRepeatable(definition)) return 'run';
   if (once === undefined) return 'unknown';
   try {
@@ -42,7 +46,7 @@ export function mayRemoveMore({ store, selected, once }: SessionContext, definit
 }
 
 /** A command that was done and is refused now, because others have changed something since: NO would be wrong. */
-export function isDone(store: MailQueries, once: Once | undefined, error: unknown): boolean {
+export function isDone(store: MailQueries, once: IdempotencyKey | undefined, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
   return once?.saidSinceLsn !== undefined && store.answerTo(once) !== undefined;
 }

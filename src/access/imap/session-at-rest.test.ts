@@ -44,10 +44,10 @@ class CountingClient {
     return !this.#client.isClosed;
   }
 
-  #hear(answer: string): string {
-    for (const [, number, what] of answer.matchAll(/^\* (\d+) (EXISTS|EXPUNGE)$/gm))
+  #hear(response: string): string {
+    for (const [, number, what] of response.matchAll(/^\* (\d+) (EXISTS|EXPUNGE)$/gm))
       this.count = what === 'EXISTS' ? Number(number) : this.count - 1;
-    return answer;
+    return response;
   }
 }
 
@@ -82,9 +82,9 @@ test('session at rest: whatever others did meanwhile: the numbers are right, or 
     await client.say('c NOOP');
     const uids = world.store.uids(world.store.folderByName(world.mailboxId, 'INBOX')?.id ?? 0);
     assert.equal(client.count, uids.length, `round ${round}`);
-    const answer = await client.say('d FETCH 1:* (UID)');
+    const response = await client.say('d FETCH 1:* (UID)');
     assert.deepEqual(
-      [...answer.matchAll(/FETCH \(UID (\d+)\)/g)].map(([, uid]) => Number(uid)),
+      [...response.matchAll(/FETCH \(UID (\d+)\)/g)].map(([, uid]) => Number(uid)),
       [...uids],
       `round ${round}`,
     );
@@ -140,19 +140,19 @@ async function sayAgain(
   assert(known !== undefined, 'it is told at once');
   const bytes = Buffer.from(`${line}\r\n`);
   await first.session.feed(bytes.subarray(0, heard));
-  const answer = first.heard();
+  const response = first.heard();
   first.session.disconnected();
   if (meanwhile.length > 0) await new Client(world).say(...meanwhile);
   const next = new Client(world, { connectionId, onRest });
   await next.session.resume(known, { repeatedBytes: Math.min(heard, bytes.length), invited: 0 });
-  return { answers: [await next.say(line), answer], world };
+  return { answers: [await next.say(line), response], world };
 }
 
 const countOf = async (world: ImapWorld, folder = 'INBOX'): Promise<string> =>
   /MESSAGES (\d+)/.exec(await new Client(world).say(`a STATUS ${folder} (MESSAGES)`))?.[1] ?? 'none';
 
 /** What is recent is told once, whatever becomes of the answer. */
-const withoutRecent = (answer: string): string => answer.replace(/ ?\\Recent|^\* \d+ RECENT\n/gm, '');
+const withoutRecent = (response: string): string => response.replace(/ ?\\Recent|^\* \d+ RECENT\n/gm, '');
 
 test('session at rest: a command was done and not answered: the next copy answers the same, and does it no second time', async () => {
   const stories = [
@@ -283,13 +283,13 @@ test('session at rest: with QRESYNC: what another copy has removed is told with 
   const first = new Client(world, { onRest: (state) => told.push(state) });
   await first.say(`a APPEND INBOX (\\Deleted) ${literal('x')}`, 'b ENABLE QRESYNC', 'c SELECT INBOX');
   const known = told.at(-1);
-  const answer = await first.say('d EXPUNGE');
+  const response = await first.say('d EXPUNGE');
   first.session.disconnected();
   assert(known !== undefined);
   const next = new Client(world);
   await next.session.resume(known, { repeatedBytes: 100, invited: 0 });
-  assert.match(answer, /^\* VANISHED 1\nd OK \[HIGHESTMODSEQ \d+\]/);
-  assert.equal(await next.say('d EXPUNGE'), answer);
+  assert.match(response, /^\* VANISHED 1\nd OK \[HIGHESTMODSEQ \d+\]/);
+  assert.equal(await next.say('d EXPUNGE'), response);
 });
 
 test('session at rest: LOGOUT: nobody is told to go on, so the connection ends', async () => {

@@ -322,8 +322,8 @@ test('session: long commands: give others their turn', async () => {
 
 test('session: short commands that came together: give others their turn as a long one does', async () => {
   const client = new Client(await makeWorld(), { sliceMs: 0 });
-  const answers = await client.say(...Array.from({ length: 500 }, (_, index) => `t${index} NOOP`));
-  assert.equal(answers.match(/ OK /g)?.length, 500);
+  const responses = await client.say(...Array.from({ length: 500 }, (_, index) => `t${index} NOOP`));
+  assert.equal(responses.match(/ OK /g)?.length, 500);
   assert.ok(client.turnsYielded >= 500, `${client.turnsYielded}`);
 });
 

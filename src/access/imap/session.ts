@@ -11,11 +11,11 @@ import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import type { ReusedBlocks } from '../../base/reused-blocks.ts';
+import type { BufferPool } from '../../base/reused-blocks.ts';
 import type { Account, MailQueries } from '../../mailbox/account/account.ts';
 import { viewAt } from '../../mailbox/account/folder-changes.ts';
-import type { Slice } from '../../mailbox/account/slice.ts';
-import type { Once } from '../../store/messages/command-memory.ts';
+import type { TimeSlice } from '../../mailbox/account/slice.ts';
+import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
 import type { Completion, SessionContext } from './command.ts';
@@ -56,7 +56,7 @@ export interface ImapSessionOptions {
    */
   readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
   /** For long answers, one for all sessions of the process; absent: new memory each time. */
-  readonly answerMemory?: ReusedBlocks;
+  readonly answerMemory?: BufferPool;
   /** Called once, when everything that is to be sent has been given to `send`. */
   readonly close: () => void;
   readonly clock: Clock;
@@ -80,7 +80,7 @@ export class ImapSession implements SessionContext {
   readonly logger: Logger;
   readonly limits: SessionLimits;
   readonly out: Output;
-  readonly slice: Slice;
+  readonly slice: TimeSlice;
   readonly upload: Upload;
   readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
   readonly frontCompresses: boolean;
@@ -120,8 +120,8 @@ export class ImapSession implements SessionContext {
     this.#close = options.close;
     this.#onRest = options.onRest;
     this.#continuity = new Continuity(account.store, options.connectionId);
-    const giveWay = (): void => void this.bye('Nothing more came of the message');
-    this.upload = new Upload(options.uploads, { mailboxId: account.mailboxId, giveWay });
+    const evict = (): void => void this.bye('Nothing more came of the message');
+    this.upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
     this.#reader = new CommandReader(this.limits.command);
     this.out = new Output({
       account,
@@ -150,7 +150,7 @@ export class ImapSession implements SessionContext {
     return this.#selected;
   }
 
-  get once(): Once | undefined {
+  get once(): IdempotencyKey | undefined {
     return this.#continuity.once(this.#answeredBytes);
   }
 

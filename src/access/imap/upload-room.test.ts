@@ -21,9 +21,9 @@ test('upload room: forty sessions stop in the middle of a large message: a bound
   const last = new Client(world, { uploads });
   const message = Buffer.alloc(5 * MIB, 'x').toString('latin1');
   let isTaken = false;
-  const taken = last.say(`a APPEND INBOX {${5 * MIB}+}`, message).then((answer) => {
+  const taken = last.say(`a APPEND INBOX {${5 * MIB}+}`, message).then((response) => {
     isTaken = true;
-    return answer;
+    return response;
   });
   await last.settle();
   assert.equal(isTaken, false);
@@ -44,7 +44,7 @@ function uploaderIn(uploads: UploadRoom, mailboxId = ++lastMailboxId) {
   const uploader = {
     mailboxId,
     isGone: false,
-    giveWay() {
+    evict() {
       uploader.isGone = true;
       queueMicrotask(() => uploads.release(uploader));
     },

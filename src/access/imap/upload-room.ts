@@ -7,8 +7,8 @@
  * One person has a share of the room. What he uploads beyond it waits for his own messages, and others go by.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -28,7 +28,7 @@ export const uploadLimits = {
 
 export interface Uploader {
   readonly mailboxId: number;
-  giveWay(): void;
+  evict(): void;
 }
 
 interface Hold {
@@ -43,10 +43,10 @@ interface Wait {
 }
 
 export class UploadRoom {
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly #clock: Clock;
   readonly #maxBytes: number;
-  readonly #whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: uploadLimits.maxWholeBytes });
+  readonly #whole = new Semaphore({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: uploadLimits.maxWholeBytes });
   readonly #held = new Map<Uploader, Hold>();
   /** By mailbox; the holders oldest first. */
   readonly #shares = new Map<number, { bytes: number; readonly holders: Set<Uploader> }>();
@@ -55,7 +55,7 @@ export class UploadRoom {
   #bytes = 0;
   #isLooking = false;
 
-  constructor(clock: Clock, openFile: OpenNamelessFile, maxBytes = uploadLimits.maxBytes) {
+  constructor(clock: Clock, openFile: OpenTempFile, maxBytes = uploadLimits.maxBytes) {
     this.openFile = openFile;
     this.#clock = clock;
     this.#maxBytes = maxBytes;
@@ -147,7 +147,7 @@ export class UploadRoom {
       this.#isLooking = false;
       if (this.#waiting.size === 0) return;
       for (const uploader of this.#inTheWay()) {
-        uploader.giveWay();
+        uploader.evict();
         this.#endWait(uploader);
       }
       this.#look();

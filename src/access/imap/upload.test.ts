@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { Problem } from '../../base/problem.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom, uploadLimits } from './upload-room.ts';
@@ -19,7 +19,7 @@ function mailOf(sizeBytes: number, name = 'a'): string {
 /** A disk that has room for so many bytes, and says what lies on it. */
 function diskOf(world: ImapWorld, roomBytes = Number.POSITIVE_INFINITY) {
   const disk = { roomBytes, files: 0, bytes: 0, longestRead: 0, readsLeft: Number.POSITIVE_INFINITY };
-  const openFile: OpenNamelessFile = async () => {
+  const openFile: OpenTempFile = async () => {
     const file = await openMemoryFile();
     let own = 0;
     disk.files += 1;
@@ -141,7 +141,7 @@ for (const formatLevel of [3, 4])
     const { disk, uploads } = diskOf(world);
     const client = new Client(world, { uploads });
     assert.match(await client.say(`a APPEND INBOX ${[LINES, MENDED, 'A: b\n'].map(literal).join(' ')}`), /^a OK/);
-    assert.ok(disk.longestRead < 1.01 * BYTES_A_TURN, `${disk.longestRead} bytes at once`);
+    assert.ok(disk.longestRead < 1.01 * BYTES_PER_TURN, `${disk.longestRead} bytes at once`);
     const { id } = world.store.folderByName(world.mailboxId, 'INBOX') ?? assert.fail();
     const rows = world.store.messages(id, 1, 3, 3);
     assert.ok(rows.map(({ bodyId }) => world.store.body(bodyId)).join('|') === `${MENDED}|${MENDED}|A: b\r\n`);
@@ -161,8 +161,8 @@ test('upload: the file cannot be read back, sooner or later: NO, nothing is ther
   const client = new Client(world, { uploads });
   for (const readsLeft of [0, 4, 10, 20, 30]) {
     disk.readsLeft = readsLeft;
-    const answer = await client.say(`a APPEND INBOX ${literal(MENDED)}`, 'b STATUS INBOX (MESSAGES)');
-    assert.match(answer, /^a NO .*\n\* STATUS "?INBOX"? \(MESSAGES 0\)/);
+    const response = await client.say(`a APPEND INBOX ${literal(MENDED)}`, 'b STATUS INBOX (MESSAGES)');
+    assert.match(response, /^a NO .*\n\* STATUS "?INBOX"? \(MESSAGES 0\)/);
   }
   disk.readsLeft = Number.POSITIVE_INFINITY;
   assert.match(await client.say(`a APPEND INBOX ${literal(MENDED)}`), /^a OK/);

@@ -2,13 +2,13 @@
  * The messages of the APPEND that a session is reading. Short ones stay in memory. The others come into one file, and
  * the storage group takes them from there: a client that is slow, or stops in the middle, holds no memory.
  */
-import type { NamelessFile } from '../../base/nameless-file.ts';
+import type { TempFile } from '../../base/nameless-file.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
 import { SessionEnded } from './output.ts';
 import { type Uploader, type UploadRoom, uploadLimits } from './upload-room.ts';
 
 /** The pieces that have come, behind each other. More may be appended. */
-export interface UploadFile extends Pick<NamelessFile, 'read' | 'append'> {
+export interface UploadFile extends Pick<TempFile, 'read' | 'append'> {
   readonly uploadedBytes: number;
 }
 
@@ -16,7 +16,7 @@ export class Upload {
   readonly #room: UploadRoom;
   readonly #uploader: Uploader;
   #inMemoryBytes = 0;
-  #file: NamelessFile | undefined;
+  #file: TempFile | undefined;
   #inFileBytes = 0;
   /** The rest of the command is read all the same, and dropped: none of it may be taken for commands. */
   #problem: Problem | undefined;
@@ -55,7 +55,7 @@ export class Upload {
     }
   }
 
-  /** `work` gets the file, if there is one, when it is its turn. Problems as of NamelessFile. */
+  /** `work` gets the file, if there is one, when it is its turn. Problems as of TempFile. */
   async withFile<T>(work: (file: UploadFile | undefined) => Promise<T>): Promise<T> {
     if (this.#problem !== undefined) throw this.#problem;
     if (this.#file === undefined && !this.#isClosed) return work(undefined);

@@ -5,39 +5,39 @@
 import { present } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { type Pieces, partOf, piecesOf } from '../../base/pieces.ts';
-import { BYTES_A_TURN, type GiveWay } from '../../base/turns.ts';
+import { BYTES_PER_TURN, type YieldTurn } from '../../base/turns.ts';
 import { withBinaryPartsEncoded } from '../../mail/message/binary-parts.ts';
-import { mendedContent, mendPieces } from '../../mail/message/mended-content.ts';
+import { mendPieces, repairedContent } from '../../mail/message/mended-content.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
-import { asComing, FIRST_BYTES } from '../../mail/transit/large-delivery.ts';
+import { asRemoteBytes, FIRST_BYTES } from '../../mail/transit/large-delivery.ts';
 import type { NewMessage } from '../../store/mail-store.ts';
 import type { UploadFile } from './upload.ts';
 import type { PieceRange } from './wire/token.ts';
 
 /** Of one command's file. They are stored by one record, in one turn. */
-const MAX_IN_MEMORY_BYTES = BYTES_A_TURN;
+const MAX_IN_MEMORY_BYTES = BYTES_PER_TURN;
 
 type Content = Pick<NewMessage, 'bytes' | 'coming' | 'structure'>;
 
 export class UploadedContents {
   readonly #file: UploadFile | undefined;
-  readonly #giveWay: GiveWay;
+  readonly #yieldTurn: YieldTurn;
   #fileBytes: number;
   #inMemoryBytes = 0;
   /** Something went wrong with the file, whoever has asked for it. */
   hasFailed = false;
 
-  constructor(file: UploadFile | undefined, giveWay: GiveWay) {
+  constructor(file: UploadFile | undefined, yieldTurn: YieldTurn) {
     this.#file = file;
-    this.#giveWay = giveWay;
+    this.#yieldTurn = yieldTurn;
     this.#fileBytes = file?.uploadedBytes ?? 0;
   }
 
-  /** Problems as of NamelessFile. */
+  /** Problems as of TempFile. */
   async of(literal: Buffer | PieceRange): Promise<Content> {
     if (Buffer.isBuffer(literal)) return this.#inMemory(literal);
     const uploaded = this.#part(literal.start, literal.end);
-    if (uploaded.sizeBytes > BYTES_A_TURN) return this.#inFile(uploaded);
+    if (uploaded.sizeBytes > BYTES_PER_TURN) return this.#inFile(uploaded);
     const bytes = await uploaded.read(0, uploaded.sizeBytes);
     const content = await this.#inMemory(bytes);
     this.#inMemoryBytes += bytes.length;
@@ -47,13 +47,13 @@ export class UploadedContents {
     return { ...content, bytes: first, coming: { ...message, crc32: crc32(content.bytes) } };
   }
 
-  /** For a binary literal: the parts that mending would spoil are in base64. Problems as of NamelessFile. */
+  /** For a binary literal: the parts that mending would spoil are in base64. Problems as of TempFile. */
   async encoded(literal: Buffer | PieceRange): Promise<Buffer | PieceRange> {
     if (Buffer.isBuffer(literal)) {
-      const pieces = await withBinaryPartsEncoded(piecesOf(literal), this.#giveWay);
+      const pieces = await withBinaryPartsEncoded(piecesOf(literal), this.#yieldTurn);
       return pieces === undefined ? literal : Buffer.concat(await Array.fromAsync(pieces));
     }
-    const pieces = await withBinaryPartsEncoded(this.#part(literal.start, literal.end), this.#giveWay);
+    const pieces = await withBinaryPartsEncoded(this.#part(literal.start, literal.end), this.#yieldTurn);
     if (pieces === undefined) return literal;
     const start = this.#fileBytes;
     for await (const piece of pieces) await this.#putBehind(piece);
@@ -64,21 +64,21 @@ export class UploadedContents {
     const message = await this.#mended(uploaded);
     return {
       bytes: await message.read(0, FIRST_BYTES),
-      coming: await asComing(message, this.#giveWay),
-      structure: await parseMessageInTurns(message, this.#giveWay),
+      coming: await asRemoteBytes(message, this.#yieldTurn),
+      structure: await parseMessageInTurns(message, this.#yieldTurn),
     };
   }
 
   async #inMemory(uploaded: Buffer): Promise<Content> {
-    const bytes = mendedContent(uploaded);
-    await this.#giveWay();
-    return { bytes, structure: await parseMessageInTurns(bytes, this.#giveWay) };
+    const bytes = repairedContent(uploaded);
+    await this.#yieldTurn();
+    return { bytes, structure: await parseMessageInTurns(bytes, this.#yieldTurn) };
   }
 
   async #mended(uploaded: Pieces): Promise<Pieces> {
     const start = this.#fileBytes;
     const put = async (piece: Buffer): Promise<void> => void (await this.#putBehind(piece));
-    return (await mendPieces(uploaded, put, this.#giveWay)) ? this.#part(start, this.#fileBytes) : uploaded;
+    return (await mendPieces(uploaded, put, this.#yieldTurn)) ? this.#part(start, this.#fileBytes) : uploaded;
   }
 
   async #putBehind(bytes: Buffer): Promise<Pieces> {

@@ -12,7 +12,7 @@ import { ScriptError } from '../../mail/sieve/script-error.ts';
 import { findScript, type NamedScript } from '../../mail/sieve/script-set.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { manageSieveLimits } from '../limits.ts';
-import type { Answer, Outcome, Speaker } from '../sessions/dialogue.ts';
+import type { Answer, CommandInterpreter, Outcome } from '../sessions/dialogue.ts';
 import { type Argument, type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
 import { capabilities, literal, noop, response, string } from './words.ts';
 
@@ -34,7 +34,7 @@ const DONE = response('OK', 'Done');
 const NOT_UNDERSTOOD = response('NO', 'Unknown command, or wrong arguments');
 const TOO_LARGE = response('NO', `A script may have ${sieveLimits.scriptBytes / 1024} KiB`, 'QUOTA/MAXSIZE');
 
-export class ManageSieveSpeaker implements Speaker<SieveCommand> {
+export class ManageSieveSpeaker implements CommandInterpreter<SieveCommand> {
   readonly input = new SieveCommandReader(manageSieveLimits.afterLogin);
   readonly internalError = response('NO', 'Internal error');
   readonly #account: Account;
@@ -53,19 +53,19 @@ export class ManageSieveSpeaker implements Speaker<SieveCommand> {
     return error.temporary ? response('NO', 'Try again later', 'TRYLATER') : undefined;
   }
 
-  async answer(command: SieveCommand, answer: Answer): Promise<Outcome> {
-    const last = lastWords(command, answer);
+  async answer(command: SieveCommand, response: Answer): Promise<Outcome> {
+    const last = finalResponse(command, response);
     if (last !== undefined) {
-      answer.say(last);
+      response.say(last);
       return 'last';
     }
-    const words = command.fault === undefined ? await this.#carryOut(command, answer) : undefined;
-    answer.say(words ?? (command.fault === 'tooLarge' ? TOO_LARGE : NOT_UNDERSTOOD));
+    const words = command.fault === undefined ? await this.#carryOut(command, response) : undefined;
+    response.say(words ?? (command.fault === 'tooLarge' ? TOO_LARGE : NOT_UNDERSTOOD));
     return words === undefined ? 'bad' : 'answered';
   }
 
   /** Undefined: there is no such command. */
-  async #carryOut(command: SieveCommand, answer: Answer): Promise<string | undefined> {
+  async #carryOut(command: SieveCommand, response: Answer): Promise<string | undefined> {
     const { scripts, store, mailboxId } = this.#account;
     const [first, second] = command.arguments;
     switch (shapeOf(command)) {
@@ -91,10 +91,10 @@ export class ManageSieveSpeaker implements Speaker<SieveCommand> {
         await scripts.activate(nameIn(first) || undefined);
         return DONE;
       case 'DELETESCRIPT s':
-        if (!answer.wasSaidBefore || this.#has(first)) await scripts.remove(nameIn(first));
+        if (!response.wasSaidBefore || this.#has(first)) await scripts.remove(nameIn(first));
         return DONE;
       case 'RENAMESCRIPT ss':
-        if (!answer.wasSaidBefore || this.#has(first) || !this.#has(second))
+        if (!response.wasSaidBefore || this.#has(first) || !this.#has(second))
           await scripts.rename(nameIn(first), nameIn(second));
         return DONE;
       default:
@@ -112,7 +112,7 @@ function listLine({ name, isActive }: NamedScript): string {
 }
 
 /** Of a command that ends the connection. */
-function lastWords(command: SieveCommand, { wasMoreSaid }: Answer): string | undefined {
+function finalResponse(command: SieveCommand, { wasMoreSaid }: Answer): string | undefined {
   if (command.fault === 'outOfStep') return response('BYE', 'The command is too long');
   if (command.fault !== undefined) return undefined;
   if (shapeOf(command) === 'LOGOUT') return response('OK', 'Goodbye');

@@ -1,7 +1,7 @@
 /** How ManageSieve spells its answers (RFC 5804 1.3, 1.7, 4). */
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { extensionsAt } from '../../mail/sieve/signatures.ts';
-import type { LoginOffer, LoginWords, Refusal } from '../front/login-greeting.ts';
+import type { LoginOffer, LoginResponses, Refusal } from '../front/login-greeting.ts';
 import { manageSieveLimits } from '../limits.ts';
 
 /** In quotes wherever that is lawful: Roundcube takes the name of a script in no other form. */
@@ -41,7 +41,7 @@ export function capabilities(state: LoginOffer | { readonly owner: string }, for
 
 const codes: Partial<Record<Refusal, string>> = { needsTls: 'ENCRYPT-NEEDED', temporary: 'TRYLATER' };
 
-export const manageSieveWords: LoginWords = {
+export const manageSieveWords: LoginResponses = {
   ok: (_tag, text) => response('OK', text),
   refusal: (_tag, why, text) => response('NO', text, codes[why]),
   challenge: (base64) => `${string(base64)}\r\n`,

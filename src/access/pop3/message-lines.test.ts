@@ -19,9 +19,9 @@ test('pop3 message lines: any message, cut anywhere: dots are doubled, TOP stops
   const property = fc.property(message, count, fc.array(fc.nat()), (parts, bodyLines, places) => {
     const lines = new MessageLines(bodyLines);
     const pieces = cutAt(Buffer.from(parts.join(''), 'latin1'), places).map((piece) => lines.of(piece));
-    const answer = Buffer.concat(pieces).toString('latin1') + lines.end();
-    assert.equal(answer, expected(parts.join(''), bodyLines));
-    assert.equal(`\n${answer}`.indexOf('\n.\r\n'), answer.length - 3);
+    const response = Buffer.concat(pieces).toString('latin1') + lines.end();
+    assert.equal(response, expected(parts.join(''), bodyLines));
+    assert.equal(`\n${response}`.indexOf('\n.\r\n'), response.length - 3);
   });
   fc.assert(property, { numRuns: 1_000 });
 });

@@ -6,7 +6,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { pop3Limits } from '../limits.ts';
-import type { Answer, Outcome, Speaker } from '../sessions/dialogue.ts';
+import type { Answer, CommandInterpreter, Outcome } from '../sessions/dialogue.ts';
 import { CommandLines, numbersOf, type Pop3Line } from './command-lines.ts';
 import type { Maildrop, NumberedMessage } from './maildrop.ts';
 import { MessageLines } from './message-lines.ts';
@@ -14,7 +14,7 @@ import { capabilities, END_OF_LIST, ok, pop3Words, refused } from './words.ts';
 
 const NO_SUCH_MESSAGE = refused('No such message');
 
-export class Pop3Speaker implements Speaker<Pop3Line> {
+export class Pop3Speaker implements CommandInterpreter<Pop3Line> {
   readonly input = new CommandLines();
   readonly internalError = refused('Internal error', 'SYS/TEMP');
   readonly #account: Account;
@@ -43,20 +43,20 @@ export class Pop3Speaker implements Speaker<Pop3Line> {
     return isProblem(error) && error.temporary ? refused('Try again later', 'SYS/TEMP') : undefined;
   }
 
-  async answer(line: Pop3Line, answer: Answer): Promise<Outcome> {
+  async answer(line: Pop3Line, response: Answer): Promise<Outcome> {
     if (line === 'tooLong' || this.#maildrop.isLost) {
-      answer.say(pop3Words.farewell(line === 'tooLong' ? 'Line is too long' : 'The inbox cannot be read any more'));
+      response.say(pop3Words.farewell(line === 'tooLong' ? 'Line is too long' : 'The inbox cannot be read any more'));
       return 'last';
     }
     const numbers = numbersOf(line);
-    if (line.name === 'QUIT' && numbers?.length === 0) return await this.#quit(answer);
-    const words = numbers && (await this.#carryOut(line.name, numbers, answer));
-    answer.say(words ?? refused('Unknown command, or wrong arguments'));
+    if (line.name === 'QUIT' && numbers?.length === 0) return await this.#quit(response);
+    const words = numbers && (await this.#carryOut(line.name, numbers, response));
+    response.say(words ?? refused('Unknown command, or wrong arguments'));
     return words === undefined ? 'bad' : 'answered';
   }
 
   /** Returns the answer, or the end of a long one. Undefined: there is no such command. */
-  async #carryOut(name: string, numbers: readonly number[], answer: Answer): Promise<string | undefined> {
+  async #carryOut(name: string, numbers: readonly number[], response: Answer): Promise<string | undefined> {
     const maildrop = this.#maildrop;
     const [number = 0, bodyLines = Infinity] = numbers;
     const size = ({ number, row }: NumberedMessage) => `${number} ${row.sizeBytes}`;
@@ -69,16 +69,16 @@ export class Pop3Speaker implements Speaker<Pop3Line> {
       case 'STAT/0':
         return await maildrop.sum().then(({ messageCount, sizeBytes }) => ok(`${messageCount} ${sizeBytes}`));
       case 'LIST/0':
-        return await this.#listAll(size, answer);
+        return await this.#listAll(size, response);
       case 'UIDL/0':
-        return await this.#listAll(uniqueId, answer);
+        return await this.#listAll(uniqueId, response);
       case 'LIST/1':
         return this.#listOne(size, number);
       case 'UIDL/1':
         return this.#listOne(uniqueId, number);
       case 'RETR/1':
       case 'TOP/2':
-        return await this.#send(number, bodyLines, answer);
+        return await this.#send(number, bodyLines, response);
       case 'DELE/1':
         if (maildrop.message(number) === undefined) return NO_SUCH_MESSAGE;
         maildrop.mark(number);
@@ -96,43 +96,43 @@ export class Pop3Speaker implements Speaker<Pop3Line> {
     return message === undefined ? NO_SUCH_MESSAGE : ok(print(message));
   }
 
-  async #listAll(print: (message: NumberedMessage) => string, answer: Answer): Promise<string> {
+  async #listAll(print: (message: NumberedMessage) => string, response: Answer): Promise<string> {
     let [lines, count] = [ok('The list follows'), 0];
     for (const message of this.#maildrop.messages()) {
       lines += `${print(message)}\r\n`;
       if (++count % accountLimits.pageRows > 0) continue;
-      answer.say(lines);
+      response.say(lines);
       lines = '';
-      await answer.pause();
+      await response.pause();
     }
     return lines + END_OF_LIST;
   }
 
   /** Nothing leaves before the message is checked: a damaged one then costs an error and not the connection. */
-  async #send(number: number, bodyLines: number, answer: Answer): Promise<string> {
+  async #send(number: number, bodyLines: number, response: Answer): Promise<string> {
     const row = this.#maildrop.message(number)?.row;
     if (row === undefined) return NO_SUCH_MESSAGE;
     const { store, slice } = this.#account;
     const { bodyPieceBytes } = pop3Limits;
     if (row.sizeBytes > bodyPieceBytes) await slice.through(store.stored.checkBody(row.bodyId));
     const [pieces, lines] = [store.stored.pieces(row.bodyId), new MessageLines(bodyLines)];
-    answer.say(ok(bodyLines === Infinity ? `${row.sizeBytes} octets` : 'The beginning follows'));
+    response.say(ok(bodyLines === Infinity ? `${row.sizeBytes} octets` : 'The beginning follows'));
     for (let at = 0; at < pieces.sizeBytes && !lines.isComplete; at += bodyPieceBytes) {
-      if (at > 0) await answer.pause();
-      answer.say(lines.of(await pieces.read(at, bodyPieceBytes)));
+      if (at > 0) await response.pause();
+      response.say(lines.of(await pieces.read(at, bodyPieceBytes)));
     }
     return lines.end();
   }
 
   /** The connection ends whether or not the messages could be removed (RFC 1939 6). */
-  async #quit(answer: Answer): Promise<Outcome> {
+  async #quit(response: Answer): Promise<Outcome> {
     try {
       await this.#maildrop.removeMarked();
-      answer.say(ok('Goodbye'));
+      response.say(ok('Goodbye'));
     } catch (error) {
       const refusal = isProblem(error, 'NotActive') ? undefined : this.refusal(error);
       if (refusal === undefined) throw error;
-      answer.say(refusal);
+      response.say(refusal);
     }
     return 'last';
   }

@@ -1,5 +1,5 @@
 /** How POP3 spells its answers, with the response codes of RFC 2449 8 and RFC 3206. */
-import type { LoginOffer, LoginWords, Refusal } from '../front/login-greeting.ts';
+import type { LoginOffer, LoginResponses, Refusal } from '../front/login-greeting.ts';
 
 export const END_OF_LIST = '.\r\n';
 
@@ -32,7 +32,7 @@ const codes = {
   temporary: 'SYS/TEMP',
 } as const satisfies Record<Refusal, unknown>;
 
-export const pop3Words: LoginWords = {
+export const pop3Words: LoginResponses = {
   ok: (_tag, text) => ok(text),
   refusal: (_tag, why, text) => refused(text, codes[why]),
   challenge: (base64) => `+ ${base64}\r\n`,

@@ -85,9 +85,9 @@ test('imap sessions: how another copy can go on: leaves in one frame with the an
   const [, together, ...more] = await framesFor({ invited: 0 });
   assert.match(together ?? '', new RegExp(`${state.source}b OK NOOP completed\\r\\n$`));
   assert.deepEqual(more, []);
-  const [login, , answer, apart] = await framesFor({});
+  const [login, , response, apart] = await framesFor({});
   assert.match(login ?? '', /^a OK /);
-  assert.equal(answer, 'b OK NOOP completed\r\n');
+  assert.equal(response, 'b OK NOOP completed\r\n');
   assert.match(apart ?? '', new RegExp(`${state.source}$`));
 });
 

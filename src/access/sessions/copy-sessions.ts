@@ -14,9 +14,9 @@ import type { CopyHello } from '../../copy-api/copy-protocol.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { Account, type AccountOptions } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { SessionTurns } from '../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../mailbox/account/session-turns.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import { GatheredAnswers } from './gathered-answers.ts';
+import { ResponseBatcher } from './gathered-answers.ts';
 import type { Session, SessionLink, SessionProtocol } from './session-protocol.ts';
 
 const helloSchema = v.looseObject({
@@ -52,13 +52,13 @@ export class CopySessions {
   readonly #options: CopySessionsOptions;
   readonly #protocols: readonly SessionProtocol[];
   readonly #open = new Set<Channel>();
-  readonly #turns: SessionTurns;
+  readonly #turns: SessionScheduler;
   #store: MailStore | undefined;
 
   constructor(options: CopySessionsOptions, protocols: readonly SessionProtocol[]) {
     this.#options = options;
     this.#protocols = protocols;
-    this.#turns = new SessionTurns({ ...options, sliceMs: accountLimits.sliceMs });
+    this.#turns = new SessionScheduler({ ...options, sliceMs: accountLimits.sliceMs });
   }
 
   /** From now on sessions work on `store`; those on another one end. */
@@ -109,23 +109,23 @@ export class CopySessions {
     channel: Channel,
     { tag, restMark, repeatedBytes, invited }: v.InferOutput<typeof helloSchema>,
   ): Omit<SessionLink, 'account' | 'hello'> {
-    const answers = new GatheredAnswers({ channel, yieldTurn: this.#options.yieldTurn, restMark: restMark ?? '' });
+    const responses = new ResponseBatcher({ channel, yieldTurn: this.#options.yieldTurn, restMark: restMark ?? '' });
     return {
       tag,
       repeatedBytes,
       invited: invited ?? 0,
       send: (parts, taken, rest) => {
         const isEarlierFrontEnd = invited === undefined;
-        answers.send(parts, taken, isEarlierFrontEnd ? undefined : rest);
-        if (rest !== undefined && isEarlierFrontEnd && rest.invited === undefined) answers.tellRest(rest);
+        responses.send(parts, taken, isEarlierFrontEnd ? undefined : rest);
+        if (rest !== undefined && isEarlierFrontEnd && rest.invited === undefined) responses.tellRest(rest);
         return channel.drained();
       },
       close: () => {
-        answers.leave();
+        responses.leave();
         channel.close('the session ended');
       },
       ...(restMark !== undefined && {
-        onRest: (rest) => answers.tellRest(rest),
+        onRest: (rest) => responses.tellRest(rest),
         connectionId: Buffer.from(restMark, 'hex'),
       }),
     };

@@ -1,14 +1,14 @@
 /**
  * A session in a protocol whose server speaks only when it is asked: POP3 and ManageSieve. Commands are answered one
  * after the other. No byte leaves before the account is settled, and each whole answer takes along the state by which
- * another copy goes on behind it. What the commands are and do is the `Speaker`'s.
+ * another copy goes on behind it. What the commands are and do is the `CommandInterpreter`'s.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
 import { dialogueLimits } from '../limits.ts';
-import type { Rest, Session, SessionLink } from './session-protocol.ts';
+import type { ResumeState, Session, SessionLink } from './session-protocol.ts';
 
 /** The answer to one command. */
 export interface Answer {
@@ -25,9 +25,9 @@ export interface Answer {
 /** `bad`: the command was not understood. `last`: the connection ends. */
 export type Outcome = 'answered' | 'bad' | 'last';
 
-export interface Speaker<Command> {
+export interface CommandInterpreter<Command> {
   readonly input: { readonly pendingBytes: number; push(bytes: Buffer): void; next(): Command | undefined };
-  answer(command: Command, answer: Answer): Promise<Outcome>;
+  answer(command: Command, response: Answer): Promise<Outcome>;
   /** The line for a command that has failed so. Undefined: it is our own mistake. */
   refusal(error: unknown): string | undefined;
   /** The line for such a mistake. */
@@ -44,7 +44,7 @@ export interface DialogueParts {
 
 interface DialogueOptions<Command> extends DialogueParts {
   readonly link: SessionLink;
-  readonly speaker: Speaker<Command>;
+  readonly speaker: CommandInterpreter<Command>;
   readonly front: Pick<FrontProtocol, 'name' | 'farewell'>;
   readonly inactivityMs: number;
 }
@@ -169,7 +169,7 @@ export class Dialogue<Command> implements Session {
     return this.#heardBytes - this.#options.speaker.input.pendingBytes;
   }
 
-  #rest(): Rest | undefined {
+  #rest(): ResumeState | undefined {
     const { speaker, link } = this.#options;
     const state = link.onRest && speaker.state();
     return state && { ...state, heardBytes: this.#answeredBytes };
@@ -189,7 +189,7 @@ export class Dialogue<Command> implements Session {
   }
 
   /** The commit rule, in the one place through which every byte goes. */
-  async #flush(rest?: Rest): Promise<void> {
+  async #flush(rest?: ResumeState): Promise<void> {
     const { link } = this.#options;
     const parts = this.#takeParts();
     if (parts.length === 0) return;

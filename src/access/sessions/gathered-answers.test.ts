@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Channel, type Frame, frameParts } from '../../base/wire/network.ts';
-import { GatheredAnswers } from './gathered-answers.ts';
+import { ResponseBatcher } from './gathered-answers.ts';
 
 function world() {
   const frames: string[] = [];
@@ -13,7 +13,7 @@ function world() {
     new Promise((resolve) => {
       endTurn = resolve;
     });
-  const answers = new GatheredAnswers({ channel, yieldTurn, restMark: '#' });
+  const answers = new ResponseBatcher({ channel, yieldTurn, restMark: '#' });
   const say = (...texts: string[]): void => {
     for (const text of texts) answers.send([Buffer.from(text)]);
   };

@@ -8,31 +8,31 @@
  */
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import { GrowingBytes } from '../wire/growing-bytes.ts';
-import type { Rest } from './session-protocol.ts';
+import type { ResumeState } from './session-protocol.ts';
 
 const GATHERED_BYTES = 32 * 1024;
 
-export interface GatheredAnswersOptions {
+export interface ResponseBatcherOptions {
   readonly channel: Channel;
   readonly yieldTurn: () => Promise<void>;
   /** How a state begins. */
   readonly restMark: string;
 }
 
-export class GatheredAnswers {
-  readonly #options: GatheredAnswersOptions;
+export class ResponseBatcher {
+  readonly #options: ResponseBatcherOptions;
   #isFirst = true;
   /** A copy. Thousands of small buffers that wait for the socket would grow old, and V8 would go through its heap. */
   #gathered: GrowingBytes | undefined;
   /** Behind what is gathered. */
-  #rest: Rest | undefined;
+  #rest: ResumeState | undefined;
 
-  constructor(options: GatheredAnswersOptions) {
+  constructor(options: ResponseBatcherOptions) {
     this.#options = options;
   }
 
   /** `taken` as Channel.send has it. `rest`: behind these parts the session is between two commands. */
-  send(parts: readonly Uint8Array[], taken?: () => void, rest?: Rest): void {
+  send(parts: readonly Uint8Array[], taken?: () => void, rest?: ResumeState): void {
     if (this.#isFirst) {
       this.#isFirst = false;
       this.#leave(parts, taken, rest);
@@ -65,12 +65,12 @@ export class GatheredAnswers {
   }
 
   /** There is nothing new for the client. */
-  tellRest(rest: Rest): void {
+  tellRest(rest: ResumeState): void {
     this.leave();
     this.#leave([], undefined, rest);
   }
 
-  #leave(parts: readonly Uint8Array[], taken: (() => void) | undefined, rest: Rest | undefined): void {
+  #leave(parts: readonly Uint8Array[], taken: (() => void) | undefined, rest: ResumeState | undefined): void {
     const { channel, restMark } = this.#options;
     const line = rest && Buffer.from(`${restMark}${JSON.stringify(rest)}\n`);
     channel.send(line === undefined ? parts : [line, ...parts], taken);

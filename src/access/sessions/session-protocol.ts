@@ -7,7 +7,7 @@ import type { MailStore } from '../../store/mail-store.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
 
 /** By it another copy goes on with a session. The front end keeps it, and reads no more of it than this. */
-export interface Rest {
+export interface ResumeState {
   /** Of what the client said to this session: so much is answered. */
   readonly heardBytes: number;
   /** So often the client was told to go on with a literal since. */
@@ -30,10 +30,10 @@ export interface SessionLink {
    * Resolves when there is room, or the client is gone. The parts stay as they are until `taken` is called.
    * `rest`: as soon as the client has them, another copy can go on by it.
    */
-  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: Rest) => Promise<void>;
+  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ResumeState) => Promise<void>;
   readonly close: () => void;
   /** For a state that comes without an answer. Absent with `connectionId`: the front end cannot use one. */
-  readonly onRest?: (rest: Rest) => void;
+  readonly onRest?: (rest: ResumeState) => void;
   /** 16 bytes, the same for the sessions that go on with this one. */
   readonly connectionId?: Buffer;
 }

@@ -8,11 +8,11 @@ import type { Logger } from '../../base/logger.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Account } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { SessionTurns } from '../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../mailbox/account/session-turns.ts';
 import type { GreetingEffect } from '../front/protocol.ts';
 import type { ImapWorld } from '../imap/testing/imap-world.ts';
 import type { DialogueParts } from '../sessions/dialogue.ts';
-import type { Rest, Session, SessionProtocol } from '../sessions/session-protocol.ts';
+import type { ResumeState, Session, SessionProtocol } from '../sessions/session-protocol.ts';
 
 type Protocol = (parts: DialogueParts) => SessionProtocol;
 
@@ -25,7 +25,7 @@ export class DialogueClient {
   readonly #world: ImapWorld;
   readonly #protocol: Protocol;
   #session: Session | undefined;
-  #rest: Rest | undefined;
+  #rest: ResumeState | undefined;
   #said = Buffer.alloc(0);
   #received: Buffer[] = [];
   #isDeaf = false;
@@ -80,7 +80,7 @@ export class DialogueClient {
     this.hangUp();
     this.#isDeaf = false;
     assert.ok(this.#rest !== undefined, 'The front end can go on');
-    const { heardBytes, ...state } = JSON.parse(JSON.stringify(this.#rest)) as Rest;
+    const { heardBytes, ...state } = JSON.parse(JSON.stringify(this.#rest)) as ResumeState;
     const again = this.#said.subarray(heardBytes);
     this.#said = Buffer.alloc(0);
     await this.#open('*', state, again.length);
@@ -91,9 +91,9 @@ export class DialogueClient {
   #open(tag: string, resume: object | undefined, repeatedBytes: number): Promise<void> {
     const { clock } = this.#world;
     const logger: Logger = { ...silentLogger, error: (fields) => void this.errors.push(fields) };
-    const turns = new SessionTurns({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: nextTurn });
+    const turns = new SessionScheduler({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: nextTurn });
     const protocol = this.#protocol({ clock, logger });
-    const hear = (parts: readonly Buffer[], rest: Rest | undefined): void => {
+    const hear = (parts: readonly Buffer[], rest: ResumeState | undefined): void => {
       if (this.#isDeaf) return;
       this.#received.push(...parts);
       this.#rest = rest;

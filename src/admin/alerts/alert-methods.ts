@@ -1,7 +1,7 @@
 /** The request for a test alert. The host's access process sends it, as it does real ones. */
 import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
-import { type AnswerOf, defineMethod } from '../../base/wire/method.ts';
+import { defineMethod, type ResponseOf } from '../../base/wire/method.ts';
 
 /** A destination that has not responded by then has failed the test. */
 export const TEST_ALERT_MS = 35_000;
@@ -13,4 +13,4 @@ export const testAlertMethod = defineMethod('test-alert', {
   answer: v.array(v.object({ destination: v.string(), error: v.nullable(v.string()) })),
 });
 
-export type TestAlertResults = AnswerOf<typeof testAlertMethod>;
+export type TestAlertResults = ResponseOf<typeof testAlertMethod>;

@@ -14,7 +14,7 @@ export interface DescriptionReport {
 }
 
 /** Undefined: there is no archive, or no node reports on it. */
-export function descriptionStanding(
+export function descriptionStatus(
   archive: ArchiveRecord | undefined,
   conditions: readonly Pick<HostCondition, 'description'>[],
 ): DescriptionReport | undefined {

@@ -3,13 +3,13 @@
  * it. To find the same history there proves that a folder is one share, and not a local disk of the same name.
  */
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import type { AdminContext, HostReport } from '../context.ts';
 import { isUnanswered } from '../unanswered.ts';
 import { archiveMethods } from './archive-methods.ts';
 
-type History = QuestionOf<typeof archiveMethods.reach>;
+type History = RequestOf<typeof archiveMethods.reach>;
 
 export function historyOf(record: ArchiveRecord): History {
   const { keepMs: _keepMs, drillIntervalMs: _intervalMs, sinceMs: _sinceMs, ...history } = record;

@@ -5,7 +5,7 @@
  */
 import { isProblem, type Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
-import { type CopyStanding, servedGroupsOf } from '../../cluster/decisions/maintenance.ts';
+import { type CopyAvailability, servedGroupsOf } from '../../cluster/decisions/maintenance.ts';
 import type { ActiveMove, ServedGroup } from '../../cluster/placement/active-spread.ts';
 import { isWanted } from '../../cluster/register/register-document.ts';
 import { blockedReason } from '../cluster/service-state.ts';
@@ -29,7 +29,7 @@ export const moveColumns: readonly Column[] = [
   { name: 'To', type: 'text', description: 'The node where it is active now.' },
 ];
 
-export function standingOf(facts: ClusterFacts): CopyStanding {
+export function standingOf(facts: ClusterFacts): CopyAvailability {
   return {
     document: facts.document,
     reachable: reachableHosts(facts),

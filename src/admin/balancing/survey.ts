@@ -4,8 +4,8 @@
 
 import { isProblem } from '../../base/problem.ts';
 import { type GroupContents, type Survey, whyLeftOut } from '../../cluster/placement/optimization.ts';
-import { movingMethods } from '../../copy-api/moving-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { moveMethods } from '../../copy-api/moving-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { gatherFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
@@ -41,8 +41,8 @@ export async function surveyCluster(context: AdminContext, withMailboxes: boolea
 /** Or why it does not answer. */
 async function contentsOf(context: AdminContext, group: StorageGroup): Promise<GroupContents | string> {
   try {
-    const limits = await context.askActiveCopy(group.name, peopleMethods.limits, { address: null });
-    const tied = new Set(await context.askActiveCopy(group.name, movingMethods.tiedMailboxes, undefined));
+    const limits = await context.askActiveCopy(group.name, recipientMethods.limits, { address: null });
+    const tied = new Set(await context.askActiveCopy(group.name, moveMethods.tiedMailboxes, undefined));
     const mailboxes = (await firstMailboxes(context, group)).mailboxes.map(({ guid, address, quota }) => ({
       guid,
       address,

@@ -1,6 +1,6 @@
 /** May these addresses move between the machines of a server? Asked before anything is changed, of each machine. */
 import { isProblem, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import type { AddressOwner } from '../../cluster/addresses/address-owners.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { bareAddress, findRepeated, parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
@@ -16,7 +16,7 @@ export interface AddressOrder {
   readonly own: ReadonlyMap<string, readonly string[]>;
 }
 
-export type AddressQuestion = QuestionOf<typeof hostMethods.checkAddresses>;
+export type AddressRequest = RequestOf<typeof hostMethods.checkAddresses>;
 
 /** On every network, and the one that administrators know. */
 export function addressesOfHosts({ configuration, networks }: AdminContext): ReadonlyMap<string, readonly string[]> {
@@ -60,13 +60,13 @@ export async function checkAddresses(context: AdminContext, order: AddressOrder)
       `${cannot} ${addresses[0] ?? ''}: none of its machines is a front end. Give them the roles hub and access.`,
     );
   }
-  const question = { addresses, command: command ?? null, present: server.record.addresses ?? [] };
-  for (const { name } of frontEnds) await mustFit(context, name, question, cannot);
+  const request = { addresses, command: command ?? null, present: server.record.addresses ?? [] };
+  for (const { name } of frontEnds) await mustFit(context, name, request, cannot);
 }
 
-async function mustFit(context: AdminContext, host: string, question: AddressQuestion, cannot: string): Promise<void> {
+async function mustFit(context: AdminContext, host: string, request: AddressRequest, cannot: string): Promise<void> {
   try {
-    const { fault } = await context.askHost(host, hostMethods.checkAddresses, question);
+    const { fault } = await context.askHost(host, hostMethods.checkAddresses, request);
     if (fault !== undefined && fault !== null) throw new Problem('AddressUnfit', `${cannot} ${fault}.`);
   } catch (error) {
     if (!isProblem(error) || !error.temporary) throw error;

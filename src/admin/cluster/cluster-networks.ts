@@ -8,13 +8,16 @@ import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { changeNetworks, type NetworkChange } from '../../cluster/networks/network-changes.ts';
 import { describesCluster, networksToLearn, setNetworks } from '../../cluster/register/description.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { letLearn, spreadDescription, tellHosts } from '../cluster-nodes.ts';
+import { notifyHosts, spreadDescription, syncDescription } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods } from '../host-methods.ts';
 
 /** Returns whether every host knows it already. Problem('NetworksUnfit' | 'HostsSilent' | 'NoQuorum') */
 export async function setNetwork(context: AdminContext, change: NetworkChange): Promise<boolean> {
-  if (!describesCluster(await context.register()) || !(await letLearn(context, context.hostName)).listsNetworks) {
+  if (
+    !describesCluster(await context.register()) ||
+    !(await syncDescription(context, context.hostName)).listsNetworks
+  ) {
     await applyToNetworks(context, change);
     return true;
   }
@@ -49,7 +52,7 @@ export async function applyToNetworks(context: AdminContext, change: NetworkChan
     );
   const rank = (name: string): number => (name === first ? 0 : name === context.hostName ? 2 : 1);
   const names = context.configuration.hosts.map(({ name }) => name);
-  await tellHosts(
+  await notifyHosts(
     context,
     names.toSorted((left, right) => rank(left) - rank(right)),
     descriptionMethods.changeNetworks,

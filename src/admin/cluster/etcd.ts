@@ -85,8 +85,8 @@ export async function mustReachEtcd(context: AdminContext, settings: EtcdSetting
  */
 export async function restoreEtcd(context: AdminContext, acceptsLoss: boolean): Promise<void> {
   const hosts = context.configuration.hosts;
-  const answers = await Promise.all(hosts.map(({ name }) => keptOn(context, name)));
-  const using = hosts.find((_, index) => answers[index]?.isInUse === true);
+  const responses = await Promise.all(hosts.map(({ name }) => keptOn(context, name)));
+  const using = hosts.find((_, index) => responses[index]?.isInUse === true);
   if (using !== undefined) {
     throw new Problem(
       'VoteCounts',
@@ -94,7 +94,7 @@ export async function restoreEtcd(context: AdminContext, acceptsLoss: boolean): 
     );
   }
   const unknown = hosts.filter(
-    ({ roles }, index) => roles.includes('mailbox') && answers[index]?.document === undefined,
+    ({ roles }, index) => roles.includes('mailbox') && responses[index]?.document === undefined,
   );
   const names = unknown.map(({ name }) => name).join(', ');
   if (names !== '' && !acceptsLoss) {
@@ -104,7 +104,7 @@ export async function restoreEtcd(context: AdminContext, acceptsLoss: boolean): 
     );
   }
   if (names !== '') context.reportProgress(`Warning: a decision that only ${names} knows is lost`);
-  const kept = newestKept(answers.flatMap((answer) => answer?.document ?? []));
+  const kept = newestKept(responses.flatMap((response) => response?.document ?? []));
   await context.restoreEtcd(kept);
   context.reportProgress(`etcd has the register again, as of version ${kept?.version}`);
 }

@@ -3,7 +3,7 @@ import type { PastTakeOver } from '../../cluster/register/past-takeovers.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { lossCauses } from '../storage/loss.ts';
 
-export interface TakeOverStory {
+export interface FailoverSummary {
   readonly storageGroup: string;
   readonly epoch: number;
   readonly atMs: number;
@@ -17,11 +17,11 @@ export interface TakeOverStory {
 }
 
 /** The newest first. */
-export function takeOverStories({ takeOvers = [] }: RegisterDocument): readonly TakeOverStory[] {
+export function failoverSummaries({ takeOvers = [] }: RegisterDocument): readonly FailoverSummary[] {
   return takeOvers.map(storyOf).toReversed();
 }
 
-function storyOf(takeOver: PastTakeOver): TakeOverStory {
+function storyOf(takeOver: PastTakeOver): FailoverSummary {
   const { storageGroup, epoch, atMs, from, to, unservedMs = null } = takeOver;
   return {
     storageGroup,

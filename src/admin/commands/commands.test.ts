@@ -163,8 +163,8 @@ test('update: a seed: the target is asked, its progress is passed on', async () 
 test('what if: nothing is asked of any host, and what would be done is said', async () => {
   const cluster = new FakeCluster();
   const parameters = { Identity: IDENTITY, WhatIf: true };
-  const answer = await execute(cluster, { command: 'Update-StorageGroupCopy', parameters }, 'Server Administrator');
-  assert.equal(answer.whatIf, 'Seed the passive copy of mbx01\\First Storage Group');
+  const response = await execute(cluster, { command: 'Update-StorageGroupCopy', parameters }, 'Server Administrator');
+  assert.equal(response.whatIf, 'Seed the passive copy of mbx01\\First Storage Group');
   assert.deepEqual(cluster.asked, []);
 });
 

@@ -14,7 +14,7 @@ import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { reviewMethods } from '../../copy-api/review-methods.ts';
@@ -42,13 +42,13 @@ import { auditMethods } from '../security/audit-methods.ts';
 import { mustRespectLock } from './operator-lock.ts';
 
 /** Asks the copy or the host that the command meant, unconfined. */
-type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
 /** `to`: the storage group or host that is asked. */
-type Way<Q, A> = (question: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
-type Rule = readonly [Method, Way<unknown, unknown>];
+type ConfinedCall<Q, A> = (request: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
+type Rule = readonly [Method, ConfinedCall<unknown, unknown>];
 
-function rule<Q, A>(method: Method<Q, A>, way: Way<Q, NoInfer<A>>): Rule {
-  return [method, way as Way<unknown, unknown>];
+function rule<Q, A>(method: Method<Q, A>, way: ConfinedCall<Q, NoInfer<A>>): Rule {
+  return [method, way as ConfinedCall<unknown, unknown>];
 }
 
 /** Null stands for a whole storage group, or the organisation. Problem('PermissionDenied') */
@@ -59,37 +59,37 @@ function mustBeOwn({ domains }: DomainView, ...addresses: readonly (string | nul
 
 /** About the one mailbox or group at `address`, and nothing else. */
 function ofOwn<Q extends { readonly address: string | null }, A>(method: Method<Q, A>): Rule {
-  return rule(method, (question, ask, view) => {
-    mustBeOwn(view, question.address);
-    return ask(method, question);
+  return rule(method, (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    return ask(method, request);
   });
 }
 
 function ofOwner<Q extends { readonly owner: string | null }, A>(method: Method<Q, A>): Rule {
-  return rule(method, (question, ask, view) => {
-    mustBeOwn(view, question.owner);
-    return ask(method, question);
+  return rule(method, (request, ask, view) => {
+    mustBeOwn(view, request.owner);
+    return ask(method, request);
   });
 }
 
 /** Whoever answers keeps to the `domains` of the question. */
 function withDomains<Q extends { readonly domains?: readonly string[] | undefined }, A>(method: Method<Q, A>): Rule {
-  return rule(method, (question, ask, view) => {
-    if ('address' in question) mustBeOwn(view, String(question.address));
-    return ask(method, { ...question, domains: view.domains });
+  return rule(method, (request, ask, view) => {
+    if ('address' in request) mustBeOwn(view, String(request.address));
+    return ask(method, { ...request, domains: view.domains });
   });
 }
 
 /** Commands decide by the answer, and show nothing of it. */
 function unshown<Q, A>(method: Method<Q, A>): Rule {
-  return rule(method, (question, ask) => ask(method, question));
+  return rule(method, (request, ask) => ask(method, request));
 }
 
-const people = peopleMethods;
+const people = recipientMethods;
 
 const listRules: readonly Rule[] = [
-  rule(people.mailboxPage, async (question, ask, view) => {
-    const page = await ask(people.mailboxPage, { ...question, domains: view.domains });
+  rule(people.mailboxPage, async (request, ask, view) => {
+    const page = await ask(people.mailboxPage, { ...request, domains: view.domains });
     return { ...page, mailboxes: ownAmong(view, page.mailboxes) };
   }),
   rule(people.namedMailboxes, async (names, ask, view) => ownAmong(view, await ask(people.namedMailboxes, names))),
@@ -98,13 +98,13 @@ const listRules: readonly Rule[] = [
   ),
   rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
   // Only for his own references. He sees where that mail goes, as he does within one storage group.
-  rule(referenceMethods.find, async (question, ask, { domains }) =>
-    (await ask(referenceMethods.find, question)).map((each) =>
+  rule(referenceMethods.find, async (request, ask, { domains }) =>
+    (await ask(referenceMethods.find, request)).map((each) =>
       each === null || isInDomains(domains, each.address) ? each : { ...each, displayName: '', isGroup: false },
     ),
   ),
-  rule(referenceMethods.page, async (question, ask, view) => {
-    const page = await ask(referenceMethods.page, question);
+  rule(referenceMethods.page, async (request, ask, view) => {
+    const page = await ask(referenceMethods.page, request);
     return { ...page, owners: ownAmong(view, page.owners) };
   }),
   // A loop may lead through another customer's mailbox.
@@ -112,9 +112,9 @@ const listRules: readonly Rule[] = [
   // Only GUIDs, by which his own groups are picked.
   withDomains(people.groupsWith),
   // He sees where the mail of his group goes, as he does of any external member.
-  rule(people.groupMembers, async (question, ask, view) => {
-    mustBeOwn(view, question.address);
-    return (await ask(people.groupMembers, question)).map((member) =>
+  rule(people.groupMembers, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    return (await ask(people.groupMembers, request)).map((member) =>
       isInDomains(view.domains, member.address) ? member : { address: member.address, isElsewhere: true as const },
     );
   }),
@@ -129,39 +129,39 @@ const listRules: readonly Rule[] = [
 
 /** What the cluster's administrator has granted to others, or given in other domains, is not shown, and stays. */
 const sharedRules: readonly Rule[] = [
-  rule(people.renameMailbox, async (question, ask, view) => {
-    const { address, change } = question;
+  rule(people.renameMailbox, async (request, ask, view) => {
+    const { address, change } = request;
     const { address: next = address, others, added = [], removed = [] } = change;
     const unknown = removed.find((each) => !isInDomains(view.domains, each));
     if (unknown !== undefined)
       throw new Problem('AddressUnknown', `Cannot take ${unknown} away: the mailbox does not have it.`);
     mustBeOwn(view, address, next, ...added, ...(others ?? []));
-    if (others === undefined) return await ask(people.renameMailbox, question);
+    if (others === undefined) return await ask(people.renameMailbox, request);
     const all = [...(await ask(people.namedMailboxes, { names: [address] })), ...(await ask(people.groups, undefined))];
     const { otherAddresses = [] } = all.find((each) => each.address === address) ?? {};
     const hidden = otherAddresses.filter((each) => !isInDomains(view.domains, each));
-    await ask(people.renameMailbox, { ...question, change: { ...change, others: [...others, ...hidden] } });
+    await ask(people.renameMailbox, { ...request, change: { ...change, others: [...others, ...hidden] } });
   }),
-  rule(people.connectMailbox, async (question, ask, view, storageGroup) => {
+  rule(people.connectMailbox, async (request, ask, view, storageGroup) => {
     const document = await view.whole.register();
     const removed = (await ask(people.removedMailboxes, undefined)).find(
-      (each) => each.guid === question.guid && isOfPresentOwner(document, each),
+      (each) => each.guid === request.guid && isOfPresentOwner(document, each),
     );
-    mustBeOwn(view, removed?.address ?? null, question.address ?? removed?.address ?? null);
+    mustBeOwn(view, removed?.address ?? null, request.address ?? removed?.address ?? null);
     const hasHidden = removed?.otherAddresses?.some((each) => !isInDomains(view.domains, each)) === true;
-    if (removed === undefined || !hasHidden) return await ask(people.connectMailbox, question);
+    if (removed === undefined || !hasHidden) return await ask(people.connectMailbox, request);
     // The command has not seen the aliases in other domains, so it has not claimed them.
     const group = findStorageGroup(document, storageGroup);
-    await connectRemoved(view.whole, { group, mailbox: removed }, question);
-    return { address: question.address ?? removed.address };
+    await connectRemoved(view.whole, { group, mailbox: removed }, request);
+    return { address: request.address ?? removed.address };
   }),
-  rule(people.removeMailbox, async (question, ask, view) => {
-    mustBeOwn(view, question.address);
-    await ask(people.removeMailbox, { ...question, ...(await currentDomainIds(view.whole)) });
+  rule(people.removeMailbox, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    await ask(people.removeMailbox, { ...request, ...(await currentDomainIds(view.whole)) });
   }),
-  rule(people.senders, async (question, ask, view) => {
-    mustBeOwn(view, question.address);
-    const { found } = await ask(people.senders, question);
+  rule(people.senders, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    const { found } = await ask(people.senders, request);
     return { found: found && { ...found, senders: await ownGuids(view, found.senders) } };
   }),
   rule(people.setSenders, async ({ address, senders }, ask, view) => {
@@ -171,14 +171,14 @@ const sharedRules: readonly Rule[] = [
     const next = [...before.filter((guid) => !own.includes(guid)), ...senders.filter((guid) => own.includes(guid))];
     await ask(people.setSenders, { address, senders: next });
   }),
-  rule(reviewMethods.access, async (question, ask, view) => {
-    const found = await ask(reviewMethods.access, { ...question, domains: view.domains });
+  rule(reviewMethods.access, async (request, ask, view) => {
+    const found = await ask(reviewMethods.access, { ...request, domains: view.domains });
     const own = await ownGuids(view, [...new Set(found.entries.flatMap(({ guid }) => guid ?? []))]);
     return { ...found, entries: found.entries.filter(({ guid }) => guid === undefined || own.includes(guid)) };
   }),
-  rule(accessMethods.delegates, async (question, ask, view) => {
-    mustBeOwn(view, question.address);
-    return await ownGuids(view, await ask(accessMethods.delegates, question));
+  rule(accessMethods.delegates, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    return await ownGuids(view, await ask(accessMethods.delegates, request));
   }),
 ];
 
@@ -213,10 +213,10 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ofOwn(people.createSharedMailbox),
   ofOwn(people.setCredential),
   ofOwn(people.importCredential),
-  rule(people.lockAccount, async (question, ask, view) => {
-    mustBeOwn(view, question.address);
+  rule(people.lockAccount, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
     const hasOwners = formatLevelOf(await view.whole.register()) >= neededLevel.lockOwners;
-    await ask(people.lockAccount, { ...question, ...(hasOwners && { isByCustomer: true }) });
+    await ask(people.lockAccount, { ...request, ...(hasOwners && { isByCustomer: true }) });
   }),
   ofOwn(people.unbindMailbox),
   ofOwn(people.setLimits),
@@ -247,10 +247,10 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
     const own = await ownMail(view);
     return await ask(queuesOfSenders, own.addedMs === undefined ? own.senders : own);
   }),
-  rule(messages, async (question, ask, view) => ask(messages, { ...question, ...(await ownMail(view)) })),
+  rule(messages, async (request, ask, view) => ask(messages, { ...request, ...(await ownMail(view)) })),
   // Get-Message asks about the GUIDs in the response above, and the response names no address.
-  rule(senderMethods.states, (question, ask) => ask(senderMethods.states, question)),
-  rule(change, async (question, ask, view) => ask(change, { ...question, ...(await ownMail(view)) })),
+  rule(senderMethods.states, (request, ask) => ask(senderMethods.states, request)),
+  rule(change, async (request, ask, view) => ask(change, { ...request, ...(await ownMail(view)) })),
   rule(placementMethods.claimPlaces, (wishes, ask, view) => {
     mustBeOwn(view, ...wishes.map(({ address }) => address));
     return ask(placementMethods.claimPlaces, wishes);
@@ -269,18 +269,18 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
 ]);
 
 const hostRules = new Map<Method, Rule[1]>([
-  rule(auditMethods.search, async (question, ask, { whole, domains }) =>
-    ask(auditMethods.search, { ...question, domains: domainsWithIds(await whole.register(), domains) }),
+  rule(auditMethods.search, async (request, ask, { whole, domains }) =>
+    ask(auditMethods.search, { ...request, domains: domainsWithIds(await whole.register(), domains) }),
   ),
-  rule(trackingMethods.search, async (question, ask, { whole, domains }) =>
-    ask(trackingMethods.search, { ...question, domains, ...addedTimes(await whole.register(), domains) }),
+  rule(trackingMethods.search, async (request, ask, { whole, domains }) =>
+    ask(trackingMethods.search, { ...request, domains, ...addedTimes(await whole.register(), domains) }),
   ),
-  rule(hostMethods.cachedAddresses, (question, ask, view) => {
-    mustBeOwn(view, ...question.addresses);
-    return ask(hostMethods.cachedAddresses, question);
+  rule(hostMethods.cachedAddresses, (request, ask, view) => {
+    mustBeOwn(view, ...request.addresses);
+    return ask(hostMethods.cachedAddresses, request);
   }),
-  rule(openSessionsMethod, async (question, ask, { domains }) =>
-    (await ask(openSessionsMethod, question)).filter(({ user, mailbox }) =>
+  rule(openSessionsMethod, async (request, ask, { domains }) =>
+    (await ask(openSessionsMethod, request)).filter(({ user, mailbox }) =>
       [user, mailbox].every((address) => isInDomains(domains, address)),
     ),
   ),
@@ -299,30 +299,30 @@ export function askCopyWithin<Q, A>(
   view: DomainView,
   storageGroup: string,
   method: Method<Q, A>,
-  question: Q,
+  request: Q,
 ): Promise<A> {
   const send: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
   const ask: Ask = async (asked, body) => {
     await mustRespectLock(view, asked, body, send);
     return await send(asked, body);
   };
-  return follow(copyRules.get(method), question, ask, view, storageGroup) as Promise<A>;
+  return follow(copyRules.get(method), request, ask, view, storageGroup) as Promise<A>;
 }
 
 /** As AdminContext.askHost. Problem('PermissionDenied') */
-export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, question: Q): Promise<A> {
+export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, request: Q): Promise<A> {
   const ask: Ask = (asked, body) => view.whole.askHost(host, asked, body);
-  return follow(hostRules.get(method), question, ask, view, host) as Promise<A>;
+  return follow(hostRules.get(method), request, ask, view, host) as Promise<A>;
 }
 
 /** A copy that refuses an address says who has it, and that may be somebody of another domain. */
-async function follow(way: Rule[1] | undefined, question: unknown, ask: Ask, view: DomainView, to: string) {
+async function follow(way: Rule[1] | undefined, request: unknown, ask: Ask, view: DomainView, to: string) {
   if (way === undefined) throw notForDomains('Cannot go on with the command');
   try {
-    return await way(question, ask, view, to);
+    return await way(request, ask, view, to);
   } catch (error) {
     if (!isProblem(error)) throw error;
-    const message = withoutOthers(view.domains, error.message, JSON.stringify(question));
+    const message = withoutOthers(view.domains, error.message, JSON.stringify(request));
     throw new Problem(error.code, message, { temporary: error.temporary, cause: error });
   }
 }

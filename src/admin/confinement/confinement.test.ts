@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { registry } from '../registry.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
@@ -20,12 +20,12 @@ test('confinement: a command that is opened without thought: the rest of the con
   cluster.caller = { name: 'carla', domains: ['own.test'] };
   const context = contextFor(cluster, registry.find('Get-Mailbox'), []);
   assert.throws(() => context.hostConditions(), DENIED);
-  await assert.rejects(context.askActiveCopy(GROUP, peopleMethods.limitedAccounts, undefined), DENIED);
+  await assert.rejects(context.askActiveCopy(GROUP, recipientMethods.limitedAccounts, undefined), DENIED);
   await assert.rejects(
-    context.askActiveCopy(GROUP, peopleMethods.removeMailbox, { address: 'boss@rival.test' }),
+    context.askActiveCopy(GROUP, recipientMethods.removeMailbox, { address: 'boss@rival.test' }),
     DENIED,
   );
-  await assert.rejects(context.askActiveCopy(GROUP, peopleMethods.setLimits, { address: null, limits: {} }), DENIED);
+  await assert.rejects(context.askActiveCopy(GROUP, recipientMethods.setLimits, { address: null, limits: {} }), DENIED);
 });
 
 test('confinement: what is closed of a command is an optional parameter of it', () => {

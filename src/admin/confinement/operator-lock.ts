@@ -7,13 +7,13 @@ import { Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import type { DomainView } from '../hosting/domain-view.ts';
 
-type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
 /** Returns the address of the mailbox if the request would bypass a lock on it. */
-type Detour<Q> = (question: Q, ask: Ask) => string | null | false | Promise<string | false>;
+type Detour<Q> = (request: Q, ask: Ask) => string | null | false | Promise<string | false>;
 
 function detour<Q, A>(method: Method<Q, A>, addressOf: Detour<Q>): readonly [Method, Detour<unknown>] {
   return [method, addressOf as Detour<unknown>];
@@ -21,26 +21,26 @@ function detour<Q, A>(method: Method<Q, A>, addressOf: Detour<Q>): readonly [Met
 
 /** The copy itself refuses an unlock, in the same step as it reads the lock. */
 const detours = new Map([
-  detour(peopleMethods.removeMailbox, ({ address }) => address),
+  detour(recipientMethods.removeMailbox, ({ address }) => address),
   detour(
-    peopleMethods.renameMailbox,
+    recipientMethods.renameMailbox,
     ({ address, change: { address: next = address, others, removed = [] } }) =>
       (next !== address || others !== undefined || removed.length > 0) && address,
   ),
-  detour(peopleMethods.forwardMailbox, ({ address, to }) => to !== null && address),
+  detour(recipientMethods.forwardMailbox, ({ address, to }) => to !== null && address),
   detour(accessMethods.setDelegate, ({ address, isGranted }) => isGranted && address),
-  detour(peopleMethods.setSenders, async ({ address, senders }, ask) => {
-    const before = (await ask(peopleMethods.senders, { address })).found?.senders ?? [];
+  detour(recipientMethods.setSenders, async ({ address, senders }, ask) => {
+    const before = (await ask(recipientMethods.senders, { address })).found?.senders ?? [];
     return senders.some((guid) => !before.includes(guid)) && address;
   }),
   detour(ruleMethods.setScript, ({ owner, text, isActive }) => (text !== undefined || isActive === true) && owner),
 ]);
 
 /** `ask`: the copy that would get the request. Problem('PermissionDenied') */
-export async function mustRespectLock(view: DomainView, method: Method, question: unknown, ask: Ask): Promise<void> {
-  const address = await detours.get(method)?.(question, ask);
+export async function mustRespectLock(view: DomainView, method: Method, request: unknown, ask: Ask): Promise<void> {
+  const address = await detours.get(method)?.(request, ask);
   if (!address || formatLevelOf(await view.whole.register()) < neededLevel.lockOwners) return;
-  const mailboxes = await ask(peopleMethods.namedMailboxes, { names: [address] });
+  const mailboxes = await ask(recipientMethods.namedMailboxes, { names: [address] });
   if (!mailboxes.some((each) => each.address === address && each.isLockedByOperator)) return;
   throw new Problem(
     'PermissionDenied',

@@ -5,21 +5,21 @@
 
 import { randomBytes } from 'node:crypto';
 import { isProblem, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
 import { describesCluster, domainsFit, setDomains } from '../../cluster/register/description.ts';
 import { withNewOwner } from '../../cluster/register/domain-ids.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { letLearn, spreadDescription, tellHosts } from '../cluster-nodes.ts';
+import { notifyHosts, spreadDescription, syncDescription } from '../cluster-nodes.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods } from '../host-methods.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
 import { isDomain, lineOfText } from '../schemas.ts';
 
-export type DomainChange = QuestionOf<typeof descriptionMethods.changeDomains>;
+export type DomainChange = RequestOf<typeof descriptionMethods.changeDomains>;
 
 /**
  * As the register has them, or is to begin with: all that some host accepts, for the files of an earlier version may
@@ -31,7 +31,7 @@ export async function describedDomains(context: AdminContext): Promise<readonly 
   if (document.acceptedDomains !== undefined) return document.acceptedDomains;
   const listed = [...context.acceptedDomains];
   for (const { host, reachable } of await context.hostReports())
-    if (reachable) listed.push(...(await letLearn(context, host)).acceptedDomains);
+    if (reachable) listed.push(...(await syncDescription(context, host)).acceptedDomains);
   const domains = [...new Map(listed.map((domain) => [canonicalDomain(domain), domain])).values()];
   return domainsFit(domains) ? domains : undefined;
 }
@@ -55,7 +55,7 @@ export async function changeDomains(
   change: DomainChange,
 ): Promise<void> {
   const hosts = context.configuration.hosts.map(({ name }) => name);
-  if (described === undefined) return await tellHosts(context, hosts, descriptionMethods.changeDomains, change);
+  if (described === undefined) return await notifyHosts(context, hosts, descriptionMethods.changeDomains, change);
   let fault: string | undefined;
   const domain = canonicalDomain(change.domain);
   const identity = change.what === 'add' ? { id: randomBytes(6).toString('hex'), addedMs: Date.now() } : undefined;

@@ -3,13 +3,13 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { setDomainLimits } from '../../cluster/register/description.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { type DomainUse, totalUse } from '../../copy-api/domain-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type DomainLimits, limitsOfDomain } from '../../settings/domain-limits.ts';
 import { type ChangeOf, type Settings, UNLIMITED } from '../../settings/setting.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { unlessSilent } from '../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../each-storage-group.ts';
 import { useOfDomains } from '../hosting/domain-use.ts';
 import { storageGroupsOf } from '../objects.ts';
 import { printSize } from '../quantities.ts';
@@ -55,11 +55,11 @@ export async function changeLimits(context: AdminContext, written: string, chang
   await context.changeRegister((current) => setDomainLimits(current, domain, limits));
   for (const { group, mailbox, storageBytes } of quotas) {
     const { address } = mailbox;
-    const before = await context.askActiveCopy(group.name, peopleMethods.limits, { address });
+    const before = await context.askActiveCopy(group.name, recipientMethods.limits, { address });
     if ((before.storageBytes ?? UNLIMITED) === UNLIMITED)
-      await context.askActiveCopy(group.name, peopleMethods.setLimits, { address, limits: { storageBytes } });
+      await context.askActiveCopy(group.name, recipientMethods.setLimits, { address, limits: { storageBytes } });
   }
-  if (isBeyond(limits, totalUse((await unlessSilent(useOfDomains(context, groups, [domain]))) ?? [])))
+  if (isBeyond(limits, totalUse((await orUndefinedOnProblem(useOfDomains(context, groups, [domain]))) ?? [])))
     context.reportProgress(`Warning: ${written} has more than its limits allow. It keeps that, and cannot grow`);
 }
 
@@ -96,7 +96,7 @@ export const limitColumns: readonly Column[] = [
 export async function limitCells(context: AdminContext, written: readonly string[]): Promise<readonly Row[]> {
   const [document, domains] = [await context.register(), written.map(canonicalDomain)];
   const limited = domains.filter((domain) => limitsOfDomain(document.domainLimits, domain) !== undefined);
-  const uses = await unlessSilent(useOfDomains(context, storageGroupsOf(document), limited));
+  const uses = await orUndefinedOnProblem(useOfDomains(context, storageGroupsOf(document), limited));
   if (uses === undefined)
     context.reportProgress('Not shown: what the domains use, because a storage group does not answer.');
   return domains.map((domain) => {

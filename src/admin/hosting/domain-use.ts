@@ -1,5 +1,11 @@
 /** What the domains with limits have, as commands ask for it before they let one grow (copy-api/domain-methods.ts). */
-import { type DomainRoom, type DomainUse, domainUseMethod, mustFit, totalUse } from '../../copy-api/domain-methods.ts';
+import {
+  type DomainCapacity,
+  type DomainUse,
+  domainUseMethod,
+  mustFit,
+  totalUse,
+} from '../../copy-api/domain-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { limitsOfDomain } from '../../settings/domain-limits.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
@@ -14,8 +20,8 @@ export async function useOfDomains(
   domains: readonly string[],
 ): Promise<readonly DomainUse[]> {
   if (domains.length === 0) return [];
-  const answers = await askAll(context, groups, domains);
-  return domains.map((_, index) => totalUse(answers.map((answer) => answer[index])));
+  const responses = await askAll(context, groups, domains);
+  return domains.map((_, index) => totalUse(responses.map((response) => response[index])));
 }
 
 /** In the order of `groups`. */
@@ -29,7 +35,7 @@ async function askAll(context: AdminContext, groups: readonly StorageGroup[], do
 
 /** To be added to a question for a storage group about a mailbox. Empty without limits. */
 export interface Within {
-  readonly room?: DomainRoom;
+  readonly room?: DomainCapacity;
 }
 
 /** For the mailbox that will have `address` in `group`. */
@@ -56,7 +62,7 @@ export async function mustAllFit(
 ): Promise<(group: StorageGroup, address: string) => Within> {
   const document = await context.register();
   const groups = storageGroupsOf(document);
-  const rooms = new Map<string, (group: StorageGroup) => DomainRoom>();
+  const rooms = new Map<string, (group: StorageGroup) => DomainCapacity>();
   for (const [domain, people] of Map.groupBy(newcomers, ({ address }) => domainOf(address))) {
     const limits = limitsOfDomain(document.domainLimits, domain);
     if (limits === undefined) continue;

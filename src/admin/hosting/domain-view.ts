@@ -1,7 +1,7 @@
 /** What of mailboxes and of sentences an administrator sees who is bound to domains (admin/confinement). */
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { AdminContext } from '../context.ts';
@@ -48,13 +48,13 @@ export async function ownGuids(view: DomainView, guids: readonly string[]): Prom
   const { whole } = view;
   const document = await whole.register();
   const { answers, silent } = await askEach(storageGroupsOf(document), async ({ name }) => {
-    const removed = await whole.askActiveCopy(name, peopleMethods.removedMailboxes, undefined);
+    const removed = await whole.askActiveCopy(name, recipientMethods.removedMailboxes, undefined);
     const found: (Addressed & { guid: string })[] = removed.map((each) =>
       isOfPresentOwner(document, each) ? each : { ...each, address: '' },
     );
     for (let from = 0; from < guids.length; from += directoryLimits.describedATurn) {
       const names = guids.slice(from, from + directoryLimits.describedATurn);
-      found.push(...(await whole.askActiveCopy(name, peopleMethods.namedMailboxes, { names })));
+      found.push(...(await whole.askActiveCopy(name, recipientMethods.namedMailboxes, { names })));
     }
     return found;
   });

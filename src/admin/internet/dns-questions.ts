@@ -4,13 +4,13 @@ import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup, RecordType } from './internet-probes.ts';
 
 /** Its message is the name that was asked for. */
-export class NoAnswer extends Error {}
+export class NoResponse extends Error {}
 
-/** Rejects with `NoAnswer`. */
+/** Rejects with `NoResponse`. */
 export type Ask = (name: string, type: RecordType) => Promise<readonly string[]>;
 
 export function askBy(lookUp: DnsLookup): Ask {
-  return async (name, type) => (await lookUp(name, type)) ?? Promise.reject(new NoAnswer(name));
+  return async (name, type) => (await lookUp(name, type)) ?? Promise.reject(new NoResponse(name));
 }
 
 /** Asks the servers in order until one answers. One that does not is asked last from then on. */
@@ -18,8 +18,8 @@ export function firstAnswering(lookUps: readonly DnsLookup[]): DnsLookup {
   let order = lookUps;
   return async (name, type) => {
     for (const lookUp of order) {
-      const answer = await lookUp(name, type);
-      if (answer !== undefined) return answer;
+      const response = await lookUp(name, type);
+      if (response !== undefined) return response;
       order = [...order.filter((each) => each !== lookUp), lookUp];
     }
     return undefined;

@@ -5,7 +5,7 @@ import { firstAnswering, serversToAsk } from './dns-questions.ts';
 import { type DnsRecord, recordsOf, zoneLine } from './dns-records.ts';
 import type { DnsView, Finding } from './finding.ts';
 import type { InternetFacts } from './internet-facts.ts';
-import type { DnsLookup, PortQuestion } from './internet-probes.ts';
+import type { DnsLookup, PortProbe } from './internet-probes.ts';
 import { type ProposedRecord, proposedRecords } from './proposed-records.ts';
 import { checkRecord } from './record-checks.ts';
 
@@ -60,7 +60,7 @@ class DomainTest {
   readonly #facts: InternetFacts;
   readonly #servers: readonly { readonly server: string | undefined; readonly lookUp: DnsLookup }[];
   readonly #lookUp: DnsLookup;
-  readonly #portFault: (question: PortQuestion) => Promise<string | undefined>;
+  readonly #portFault: (request: PortProbe) => Promise<string | undefined>;
 
   constructor(context: AdminContext, facts: InternetFacts) {
     this.#context = context;
@@ -69,7 +69,7 @@ class DomainTest {
       return { server, lookUp: askedOnce(context.internet.dnsAt(server)) };
     });
     this.#lookUp = firstAnswering(this.#servers.map(({ lookUp }) => lookUp));
-    this.#portFault = askedOnce((question: PortQuestion) => context.internet.portFault(question));
+    this.#portFault = askedOnce((request: PortProbe) => context.internet.portFault(request));
   }
 
   async of(domain: string): Promise<readonly DomainResult[]> {
@@ -91,18 +91,18 @@ class DomainTest {
       const spfResults: DnsView['spfResults'] = (all, name) => this.#context.internet.spfResults(name, all, server);
       return { server, finding: await checkRecord(wanted, { facts: this.#facts, domain, lookUp, spfResults }) };
     };
-    const answers = await Promise.all(this.#servers.map(ask));
-    const content = answers.find(({ finding }) => finding === undefined);
-    const { server, finding } = answers.find((each) => each.finding && each.finding.kind !== 'unknown') ?? {};
-    if (finding === undefined) return content === undefined ? answers[0]?.finding : undefined;
+    const responses = await Promise.all(this.#servers.map(ask));
+    const content = responses.find(({ finding }) => finding === undefined);
+    const { server, finding } = responses.find((each) => each.finding && each.finding.kind !== 'unknown') ?? {};
+    if (finding === undefined) return content === undefined ? responses[0]?.finding : undefined;
     if (content === undefined) return finding;
     return { ...finding, state: `DNS servers disagree. ${content.server} is right; at ${server}, ${finding.state}` };
   }
 
-  async #port({ label, isRequired, name, ...question }: WantedPort): Promise<Omit<DomainResult, 'domain'>> {
-    const { address, port } = question;
+  async #port({ label, isRequired, name, ...request }: WantedPort): Promise<Omit<DomainResult, 'domain'>> {
+    const { address, port } = request;
     const wanted = { purpose: label, name, type: 'Port', value: `${address} port ${port}`, isRequired } as const;
-    const fault = await this.#portFault(question);
+    const fault = await this.#portFault(request);
     if (fault === undefined) return { ...wanted, result: 'Passed' };
     const isCertificate = fault.includes('certificate');
     // Many routers do not lead a connection to their public address back inside.
@@ -114,12 +114,12 @@ class DomainTest {
   }
 }
 
-function askedOnce<Q extends unknown[], A>(ask: (...question: Q) => A): (...question: Q) => A {
-  const answers = new Map<string, A>();
-  return (...question) => {
-    const key = JSON.stringify(question);
-    if (!answers.has(key)) answers.set(key, ask(...question));
-    return answers.get(key) as A;
+function askedOnce<Q extends unknown[], A>(ask: (...request: Q) => A): (...request: Q) => A {
+  const responses = new Map<string, A>();
+  return (...request) => {
+    const key = JSON.stringify(request);
+    if (!responses.has(key)) responses.set(key, ask(...request));
+    return responses.get(key) as A;
   };
 }
 
@@ -138,7 +138,7 @@ function missingKey({ keys }: InternetFacts, domain: string): readonly Omit<Doma
   return [{ ...wanted, result: '*FAILED*', error: `the domain has no DKIM key. Run New-DkimKey ${domain}` }];
 }
 
-interface WantedPort extends PortQuestion {
+interface WantedPort extends PortProbe {
   readonly label: string;
   readonly name: string;
   readonly isRequired: boolean;

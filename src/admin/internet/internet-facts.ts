@@ -10,7 +10,7 @@ import { defaultInternetSettings, type InternetSettings } from '../../settings/i
 import { withOpenPorts } from '../../settings/switched-protocols.ts';
 import type { AdminContext, ConfiguredHost } from '../context.ts';
 import { domainRefused, knownDomain } from '../domains/accepted-domains.ts';
-import { unlessSilent } from '../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../each-storage-group.ts';
 import { listKeys } from '../mailflow/dkim-keys.ts';
 import { listConnectors } from '../mailflow/send-connectors.ts';
 import { internetMethods } from './internet-methods.ts';
@@ -107,7 +107,7 @@ async function sendersOf(
   const hubs = context.configuration.hosts.filter(({ roles }) => roles.includes('hub'));
   const each = hubs.map(async (hub): Promise<readonly Sender[]> => {
     const name = (greeting ?? `${hub.name}.${asciiDomain(context.acceptedDomains[0] ?? '')}`).toLowerCase();
-    const told = await unlessSilent(context.askHost(hub.name, internetMethods.sourceAddresses, undefined));
+    const told = await orUndefinedOnProblem(context.askHost(hub.name, internetMethods.sourceAddresses, undefined));
     const addresses = told?.length ? told : await addressesOf(context, [hub]);
     return addresses.map((address) => ({ name, address, isGuessed: told === undefined }));
   });

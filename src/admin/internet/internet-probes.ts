@@ -6,7 +6,7 @@ export type RecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'TXT' | 'SRV' | 'PTR';
 /** The values as a zone file has them, but texts whole and without quotes. Undefined: DNS does not answer. */
 export type DnsLookup = (name: string, type: RecordType) => Promise<readonly string[] | undefined>;
 
-export interface PortQuestion {
+export interface PortProbe {
   readonly protocol: 'smtp' | 'imap' | 'http';
   readonly address: string;
   readonly port: number;
@@ -22,5 +22,5 @@ export interface InternetProbes {
   /** For each address the result of RFC 7208, such as `pass`, and behind it the reason. */
   spfResults(domain: string, addresses: readonly string[], server: string | undefined): Promise<readonly string[]>;
   /** What is wrong; undefined: it answers as it should. */
-  portFault(question: PortQuestion): Promise<string | undefined>;
+  portFault(request: PortProbe): Promise<string | undefined>;
 }

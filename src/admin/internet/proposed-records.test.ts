@@ -89,12 +89,12 @@ test('proposed records: another server has the mail: nothing that is proposed ha
 
 test('proposed records: a silent DNS costs one timeout for any number of domains, and a slow one is still asked', async () => {
   const domains = Array.from({ length: 40 }, (_, index) => `d${index}.test`);
-  const outcome = async (answer: readonly string[] | undefined, delayMs: number) => {
+  const outcome = async (response: readonly string[] | undefined, delayMs: number) => {
     const clock = new ManualClock();
     const [startMs, times] = [clock.monotonicMs(), new Set<number>()];
     const lookUp = () => {
       times.add(clock.monotonicMs() - startMs);
-      return new Promise<typeof answer>((resolve) => clock.after(delayMs, () => resolve(answer)));
+      return new Promise<typeof response>((resolve) => clock.after(delayMs, () => resolve(response)));
     };
     const proposals = proposalsFor(facts, domains, lookUp, () => clock.monotonicMs());
     await nextTurn();

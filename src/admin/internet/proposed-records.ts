@@ -3,9 +3,9 @@
  * this one, and publishing what the commands propose must not harm its mail.
  */
 import { isIP } from 'node:net';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import { dmarcFault, findDmarc, inheritedPolicy } from './dmarc-policy.ts';
-import { type Ask, askBy, foreignAddresses, hasForeignPolicy, hostOfExchanger, NoAnswer } from './dns-questions.ts';
+import { type Ask, askBy, foreignAddresses, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-questions.ts';
 import { type DnsRecord, recordsOf } from './dns-records.ts';
 import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup } from './internet-probes.ts';
@@ -48,11 +48,11 @@ export async function proposalsFor(
   const startMs = nowMs();
   let limitMs = SILENT_LIMIT_MS;
   const inTime: DnsLookup = async (name, type) => {
-    const answer = nowMs() - startMs < limitMs ? await lookUp(name, type) : undefined;
-    if (answer !== undefined) limitMs = LIMIT_MS;
-    return answer;
+    const response = nowMs() - startMs < limitMs ? await lookUp(name, type) : undefined;
+    if (response !== undefined) limitMs = LIMIT_MS;
+    return response;
   };
-  const turnstile = new Turnstile({ maxInside: DOMAINS_AT_ONCE, maxInsideBytes: 0 });
+  const turnstile = new Semaphore({ maxInside: DOMAINS_AT_ONCE, maxInsideBytes: 0 });
   const propose = async (domain: string) => ({ domain, proposed: await proposedRecords(facts, domain, inTime) });
   return await Promise.all(domains.map((domain) => turnstile.pass(0, () => propose(domain))));
 }
@@ -74,7 +74,7 @@ export async function proposedRecords(
     try {
       return { ...record, ...(await adapt(record, await site)) };
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error;
+      if (!(error instanceof NoResponse)) throw error;
       return { ...record, ...unknown };
     }
   };

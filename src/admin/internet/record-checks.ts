@@ -5,7 +5,7 @@
 import { AddressSet } from '../../base/wire/address-set.ts';
 import { dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
 import { checkDmarc, checkSpf } from './authentication-checks.ts';
-import { addressesAt, askBy, hasForeignPolicy, hostOfExchanger, NoAnswer } from './dns-questions.ts';
+import { addressesAt, askBy, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-questions.ts';
 import type { DnsRecord } from './dns-records.ts';
 import {
   type DnsView,
@@ -27,7 +27,7 @@ export async function checkRecord(wanted: DnsRecord, view: DnsView): Promise<Fin
   try {
     return await checks[wanted.type](wanted, { ...view, ask: askBy(view.lookUp) });
   } catch (error) {
-    if (!(error instanceof NoAnswer)) throw error;
+    if (!(error instanceof NoResponse)) throw error;
     const next = 'Check the name servers of the domain and the resolver of this host, then test again';
     return { kind: 'unknown', state: `DNS does not answer for ${error.message}`, next };
   }

@@ -1,5 +1,5 @@
 /** Why queued messages are held (mailbox/outbox/held-mail.ts), for Get-Message. */
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { type HoldReason, senderMethods } from '../../copy-api/sender-methods.ts';
@@ -7,7 +7,7 @@ import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { storageGroupsOf } from '../objects.ts';
 
-type Message = AnswerOf<typeof outgoingMethods.messages>[number];
+type Message = ResponseOf<typeof outgoingMethods.messages>[number];
 
 export const holdTexts: Readonly<Record<HoldReason, string>> = {
   locked: 'The account that sent it is locked.',

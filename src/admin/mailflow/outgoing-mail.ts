@@ -1,6 +1,6 @@
 /** Mail for other domains that waits, as administrators see it, and the questions about it to the active copies. */
 import { Problem } from '../../base/problem.ts';
-import type { AnswerOf, Method } from '../../base/wire/method.ts';
+import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
@@ -11,8 +11,8 @@ import { printSize } from '../quantities.ts';
 import { isDomain, name } from '../schemas.ts';
 import { holdTexts, withHolds } from './held-messages.ts';
 
-type Queue = AnswerOf<typeof outgoingMethods.queues>[number];
-type Message = AnswerOf<typeof outgoingMethods.messages>[number];
+type Queue = ResponseOf<typeof outgoingMethods.queues>[number];
+type Message = ResponseOf<typeof outgoingMethods.messages>[number];
 
 export const queueIdentity = name('The destination domain.');
 /** Of a queue that may be empty yet: mail for people here has queues too, and nobody holds those. */
@@ -20,8 +20,8 @@ export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is exp
 export const messageIdentity = name('The id of the message, as in Get-Message and the logs.');
 
 /** As one storage group is asked. */
-function asking<Q, A>(context: AdminContext, method: Method<Q, A>, question: NoInfer<Q>) {
-  return ({ name: storageGroup }: StorageGroup): Promise<A> => context.askActiveCopy(storageGroup, method, question);
+function asking<Q, A>(context: AdminContext, method: Method<Q, A>, request: NoInfer<Q>) {
+  return ({ name: storageGroup }: StorageGroup): Promise<A> => context.askActiveCopy(storageGroup, method, request);
 }
 
 /** Messages for other domains; one to two domains counts twice. Problem('NotActive') */
@@ -67,8 +67,8 @@ export async function listMessages(
 
 /** The storage group whose outbox has it. Problem('MessageNotFound') */
 export async function placeOfMessage(context: AdminContext, messageId: string): Promise<StorageGroup> {
-  const question = { domain: null, messageId, limit: 1 };
-  const ask = asking(context, outgoingMethods.messages, question);
+  const request = { domain: null, messageId, limit: 1 };
+  const ask = asking(context, outgoingMethods.messages, request);
   const { answers, silent } = await askEach(storageGroupsOf(await context.register()), async (group) => {
     return { group, messages: await ask(group) };
   });

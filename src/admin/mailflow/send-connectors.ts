@@ -1,7 +1,7 @@
 /** Send connectors as administrators write and see them. They are among the organisation's settings. */
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import {
   isAddressSpace,
@@ -24,7 +24,7 @@ import {
   withOptions,
 } from './connector-options.ts';
 
-export type ShownConnector = AnswerOf<typeof settingsMethods.sendConnectors>[number];
+export type ShownConnector = ResponseOf<typeof settingsMethods.sendConnectors>[number];
 
 /** Without a password or client secret, the one that is there stays. */
 export type GivenConnector = ShownConnector & { readonly password?: string | null; readonly clientSecret?: string };

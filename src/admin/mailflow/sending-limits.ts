@@ -1,9 +1,9 @@
 /** The check that accounts have limits of recipients in other domains, and that none has reached its own. */
 
 import { neededLevel } from '../../base/format-levels.ts';
-import { isProblem, someOf } from '../../base/problem.ts';
+import { abbreviatedList, isProblem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterFacts, isServing } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
@@ -31,13 +31,13 @@ async function limitedFault(context: AdminContext, facts: ClusterFacts): Promise
   for (const group of storageGroupsOf(facts.document))
     if (isServing(facts, group)) addresses.push(...(await limitedIn(context, group)));
   if (addresses.length === 0) return undefined;
-  return `the limit of recipients in other domains was reached by ${someOf(addresses.sort(), MOST_NAMED)}: if an account is compromised, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
+  return `the limit of recipients in other domains was reached by ${abbreviatedList(addresses.sort(), MOST_NAMED)}: if an account is compromised, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
 }
 
 /** What cannot be asked now is no fault of this check. */
 async function limitedIn(context: AdminContext, group: StorageGroup): Promise<readonly string[]> {
   try {
-    return (await context.askActiveCopy(group.name, peopleMethods.limitedAccounts, undefined)).addresses;
+    return (await context.askActiveCopy(group.name, recipientMethods.limitedAccounts, undefined)).addresses;
   } catch (error) {
     if (!isProblem(error)) throw error;
     return [];

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { pictureOf } from '../testing/picture-of.ts';
-import { alertLimits, alertText, decideAlerts, isSender, type KnownTrouble } from './alerts.ts';
+import { overviewOf } from '../testing/picture-of.ts';
+import { alertLimits, alertText, decideAlerts, isSender, type KnownIssue } from './alerts.ts';
 
 /** What a host says that looks at `cluster` every ten seconds, from the change on. */
 async function toldAfter(steps: readonly [seconds: number, change: (cluster: FakeCluster) => void][]) {
   const cluster = new FakeCluster();
-  let known: readonly KnownTrouble[] = [];
+  let known: readonly KnownIssue[] = [];
   const told: string[] = [];
   for (let nowMs = 0; nowMs <= 600_000; nowMs += alertLimits.intervalMs) {
     for (const [seconds, change] of steps) if (seconds * 1000 === nowMs) change(cluster);
-    const decision = decideAlerts(known, await pictureOf(cluster), nowMs);
+    const decision = decideAlerts(known, await overviewOf(cluster), nowMs);
     known = decision.known;
     told.push(...decision.alerts.map(({ kind, trouble }) => `${nowMs / 1000} ${kind}: ${trouble.title}`));
   }
@@ -55,7 +55,7 @@ test('alerts: nobody is served: that first, then why; the text says what to do',
   ]);
   const cluster = new FakeCluster();
   lost(cluster);
-  const picture = await pictureOf(cluster);
+  const picture = await overviewOf(cluster);
   const trouble = picture.troubles[0];
   assert.ok(trouble !== undefined);
   const { subject, text } = alertText({ kind: 'began', trouble, sinceMs: 0 }, picture);
@@ -69,7 +69,7 @@ test('alerts: who sends: the first host that answers and has somewhere to send',
   cluster.conditions['mbx01-node2'] = { doors: frontEnds };
   cluster.conditions['hub1'] = { doors: frontEnds };
   const senders = async () => {
-    const picture = await pictureOf(cluster);
+    const picture = await overviewOf(cluster);
     return picture.hosts.map(({ name }) => name).filter((name) => isSender(name, picture));
   };
   assert.deepEqual(await senders(), ['mbx01-node2']);

@@ -6,7 +6,7 @@
  * dies, the next goes on where it was, and nobody is told twice of what he knows. Hosts that do not see each other both
  * send: twice is better than never.
  */
-import type { ClusterPicture, Trouble } from './cluster-picture.ts';
+import type { ClusterOverview, HealthIssue } from './cluster-picture.ts';
 
 export const alertLimits = {
   /** What is over sooner needs nobody: a takeover, a restart. */
@@ -18,13 +18,13 @@ export const alertLimits = {
 
 export interface Alert {
   readonly kind: 'began' | 'ended';
-  readonly trouble: Trouble;
+  readonly trouble: HealthIssue;
   /** Milliseconds since 1970. */
   readonly sinceMs: number;
 }
 
-export interface KnownTrouble {
-  readonly trouble: Trouble;
+export interface KnownIssue {
+  readonly trouble: HealthIssue;
   readonly sinceMs: number;
   /** On the clock that only grows. */
   readonly firstMs: number;
@@ -33,27 +33,27 @@ export interface KnownTrouble {
 }
 
 export interface AlertDecision {
-  readonly known: readonly KnownTrouble[];
+  readonly known: readonly KnownIssue[];
   readonly alerts: readonly Alert[];
 }
 
 /** `nowMs`: on the clock that only grows. */
-export function decideAlerts(known: readonly KnownTrouble[], picture: ClusterPicture, nowMs: number): AlertDecision {
+export function decideAlerts(known: readonly KnownIssue[], picture: ClusterOverview, nowMs: number): AlertDecision {
   const present = worthTelling(picture);
   const stillKnown = known.map((each) => {
     const trouble = present.find(({ title }) => title === each.trouble.title);
     return trouble === undefined ? each : { ...each, trouble, lastMs: nowMs };
   });
-  const isNew = ({ title }: Trouble): boolean => !known.some((each) => each.trouble.title === title);
+  const isNew = ({ title }: HealthIssue): boolean => !known.some((each) => each.trouble.title === title);
   const all = [
     ...stillKnown,
     ...present
       .filter(isNew)
       .map((trouble) => ({ trouble, sinceMs: picture.atMs, firstMs: nowMs, lastMs: nowMs, isTold: false })),
   ];
-  const isDue = ({ isTold, firstMs, lastMs }: KnownTrouble): boolean =>
+  const isDue = ({ isTold, firstMs, lastMs }: KnownIssue): boolean =>
     !isTold && lastMs === nowMs && nowMs - firstMs >= alertLimits.lastsMs;
-  const isOver = ({ lastMs }: KnownTrouble): boolean => nowMs - lastMs >= alertLimits.overMs;
+  const isOver = ({ lastMs }: KnownIssue): boolean => nowMs - lastMs >= alertLimits.overMs;
   return {
     known: all.filter((each) => !isOver(each)).map((each) => (isDue(each) ? { ...each, isTold: true } : each)),
     alerts: [
@@ -66,14 +66,14 @@ export function decideAlerts(known: readonly KnownTrouble[], picture: ClusterPic
 }
 
 /** That people are not served is told beside its cause. */
-function worthTelling({ headline, troubles }: ClusterPicture): readonly Trouble[] {
+function worthTelling({ headline, troubles }: ClusterOverview): readonly HealthIssue[] {
   if (headline.level !== 'bad') return troubles;
   const page = 'docs/failures/README.md';
   return [{ title: 'Users cannot reach their mail', next: headline.text, page, details: [], places: [] }, ...troubles];
 }
 
 /** Whether `host` is the one that sends. */
-export function isSender(host: string, { hosts }: Pick<ClusterPicture, 'hosts'>): boolean {
+export function isSender(host: string, { hosts }: Pick<ClusterOverview, 'hosts'>): boolean {
   return hosts.find(({ isReachable, sendsAlerts }) => isReachable && sendsAlerts)?.name === host;
 }
 
@@ -83,7 +83,10 @@ export interface AlertText {
   readonly text: string;
 }
 
-export function alertText({ kind, trouble, sinceMs }: Alert, { headline, servers, seenBy }: ClusterPicture): AlertText {
+export function alertText(
+  { kind, trouble, sinceMs }: Alert,
+  { headline, servers, seenBy }: ClusterOverview,
+): AlertText {
   const { title, next, page, details } = trouble;
   const name = ['Holdfast', ...servers.map((server) => server.name)].join(' ');
   const since = new Date(sinceMs)

@@ -2,7 +2,7 @@
  * How far a copy is with what it works off by itself, as after a repair: log to fetch and replay, messages to index.
  * Where a copy knows only what is left, the pace is taken from one look to the next.
  */
-import type { BacklogPicture } from './cluster-picture.ts';
+import type { BacklogOverview } from './cluster-picture.ts';
 
 export const backlogLimits = {
   /** Less is everyday work, and is not shown: log files, and messages. */
@@ -11,7 +11,7 @@ export const backlogLimits = {
   forgottenMs: 90_000,
 };
 
-export interface Backlog extends Pick<BacklogPicture, 'kind' | 'left'> {
+export interface Backlog extends Pick<BacklogOverview, 'kind' | 'left'> {
   /** As the copy reckons it. */
   readonly secondsLeft?: number | null | undefined;
 }
@@ -26,7 +26,7 @@ export class Backlogs {
   readonly #peaks = new Map<string, Peak>();
 
   /** `copy`: a name that no other one has. Undefined while there is nothing worth showing. */
-  seen(copy: string, backlog: Backlog, nowMs: number): BacklogPicture | undefined {
+  seen(copy: string, backlog: Backlog, nowMs: number): BacklogOverview | undefined {
     const { kind, left } = backlog;
     for (const [key, { seenMs }] of this.#peaks)
       if (nowMs - seenMs > backlogLimits.forgottenMs) this.#peaks.delete(key);

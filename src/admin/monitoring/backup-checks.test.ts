@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import { BackedUpCluster, DAY_MS, workingArchive } from '../testing/backed-up-cluster.ts';
 import { FakeCluster, IDENTITY, NOW_MS } from '../testing/fake-cluster.ts';
-import { pictureOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/picture-of.ts';
 import { alertLimits, alertText, decideAlerts } from './alerts.ts';
 import { metricsPage } from './metrics.ts';
 import { runChecks } from './run-checks.ts';
@@ -156,7 +156,7 @@ test('archive checks: no drill for more than 9 days: fails, unless one is under 
 });
 
 test('backup check: it fails: the headline says that mail is served, and an alert says what to do', async () => {
-  const picture = await pictureOf(new BackedUpCluster());
+  const picture = await overviewOf(new BackedUpCluster());
   assert.deepEqual(picture.headline, { level: 'weak', text: 'Mail is served. One problem needs attention.' });
   const { known } = decideAlerts([], picture, 0);
   const [alert] = decideAlerts(known, picture, alertLimits.lastsMs).alerts;
@@ -168,7 +168,7 @@ test('backup check: it fails: the headline says that mail is served, and an aler
 
 test('metrics: archive and backups: by storage group, and no line for what has never happened', async () => {
   const linesOf = async (cluster: FakeCluster) =>
-    metricsPage(await pictureOf(cluster))
+    metricsPage(await overviewOf(cluster))
       .replaceAll('{storage_group="First Storage Group"}', '')
       .match(/^holdfast_(archive|last_backup).*/gm);
   const cluster = new BackedUpCluster();

@@ -7,7 +7,7 @@
  * unused for a year makes longer.
  */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import { type DescriptionReport, descriptionStanding, successorWarning } from '../archive/description-standing.ts';
+import { type DescriptionReport, descriptionStatus, successorWarning } from '../archive/description-standing.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { HostCondition } from '../context.ts';
 import { adminLimits } from '../limits.ts';
@@ -39,7 +39,7 @@ export function backupChecks(
   nowMs: number,
 ): readonly CheckResult[] {
   const { archive, clusteredMailboxServers } = facts.document;
-  const described = descriptionStanding(archive, conditions);
+  const described = descriptionStatus(archive, conditions);
   const successor = described?.successor ? successorWarning(described.successor) : undefined;
   const judged = (known: BackupFacts): Judged => ({
     ...known,

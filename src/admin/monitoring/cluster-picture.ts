@@ -2,15 +2,15 @@
  * The cluster at one moment, for whoever watches it: the console, and `GET /metrics`. Plain JSON; times in milliseconds
  * since 1970. Everything that it says is computed once, here beside it, so that page and metrics cannot disagree.
  */
-import type { LessonCounts } from '../../access/spam-teacher.ts';
+import type { TrainingCounts } from '../../access/spam-teacher.ts';
 import type { TurnTimes } from '../../base/turns.ts';
 import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import type { TakeOverStory } from '../cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../cluster/past-takeovers.ts';
 import type { AcceptorReport, CertificateReport, FrontEndReport } from '../context.ts';
 
-export interface ClusterPicture {
+export interface ClusterOverview {
   readonly atMs: number;
   /** The host that looked. */
   readonly seenBy: string;
@@ -18,19 +18,19 @@ export interface ClusterPicture {
   /** Why the register cannot be read. Then nothing is known of servers and storage groups. */
   readonly registerFault: string | null;
   readonly servers: readonly { readonly name: string; readonly state: string }[];
-  readonly groups: readonly GroupPicture[];
-  readonly hosts: readonly HostPicture[];
+  readonly groups: readonly GroupOverview[];
+  readonly hosts: readonly HostOverview[];
   readonly votes: readonly Pick<AcceptorReport, 'name' | 'kind' | 'failure'>[];
-  readonly networks: readonly NetworkPicture[];
+  readonly networks: readonly NetworkOverview[];
   /** Of Test-ReplicationHealth. */
-  readonly checks: readonly CheckPicture[];
+  readonly checks: readonly CheckOverview[];
   /** The same for people: what is wrong, once each, the cause before what follows from it. */
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly HealthIssue[];
   /** The last ones, the newest first. */
-  readonly takeOvers: readonly TakeOverStory[];
+  readonly takeOvers: readonly FailoverSummary[];
 }
 
-export interface Trouble {
+export interface HealthIssue {
   readonly title: string;
   readonly next: string;
   /** Of docs/. */
@@ -54,7 +54,7 @@ export interface Headline {
   readonly text: string;
 }
 
-export interface GroupPicture {
+export interface GroupOverview {
   readonly name: string;
   /** Another one when it was renamed. */
   readonly shownName: string;
@@ -69,7 +69,7 @@ export interface GroupPicture {
   readonly commitTimes: CommitTimeFacts | null;
   /** For other domains, as they wait. */
   readonly outgoingMessages: number | null;
-  readonly copies: readonly CopyPicture[];
+  readonly copies: readonly CopyOverview[];
   /** Null without one, and while no active copy tells of it. */
   readonly archive: Pick<ArchiveFacts, 'behindSeconds' | 'base' | 'drill'> | null;
   /** Of Backup-StorageGroup, full or incremental. */
@@ -77,7 +77,7 @@ export interface GroupPicture {
 }
 
 /** Long work that a copy does by itself. */
-export interface BacklogPicture {
+export interface BacklogOverview {
   readonly kind: 'log' | 'index';
   /** Log files, or messages. */
   readonly left: number;
@@ -86,7 +86,7 @@ export interface BacklogPicture {
   readonly secondsLeft: number | null;
 }
 
-export interface CopyPicture {
+export interface CopyOverview {
   /** A host's first copy is called like the host, a further one has its place behind it. */
   readonly name: string;
   readonly host: string;
@@ -102,17 +102,17 @@ export interface CopyPicture {
   /** Of a seed that runs. */
   readonly seedPercent: number | null;
   readonly seedSecondsLeft: number | null;
-  readonly backlogs: readonly BacklogPicture[];
+  readonly backlogs: readonly BacklogOverview[];
   /** How far one that runs is, in words. */
   readonly defragmentation: string | null;
   /** Why it is as it is, where that is known. */
   readonly reason: string | null;
   readonly turns: TurnTimes | null;
   /** What its process was to teach the spam filter. */
-  readonly lessons?: LessonCounts | undefined;
+  readonly lessons?: TrainingCounts | undefined;
 }
 
-export interface HostPicture {
+export interface HostOverview {
   readonly name: string;
   readonly roles: readonly string[];
   readonly isReachable: boolean;
@@ -132,14 +132,14 @@ export interface HostPicture {
   readonly turns: TurnTimes | null;
 }
 
-export interface NetworkPicture {
+export interface NetworkOverview {
   readonly name: string;
   readonly role: string;
   readonly state: string;
   readonly faults: readonly string[];
 }
 
-export interface CheckPicture {
+export interface CheckOverview {
   readonly server: string;
   readonly check: string;
   /** Null: it has passed. */

@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
-import { pictureOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/picture-of.ts';
 import { adviceFor } from './check-advice.ts';
 import { ClusterWatch, watchLimits } from './cluster-watch.ts';
 
@@ -59,7 +59,7 @@ test('picture: the first sentence: what matters most', async () => {
 test('picture: troubles: a clock that is an hour apart: which one, and what to do; mail is served', async () => {
   const cluster = new FakeCluster();
   cluster.clocksAheadMs = { 'mbx01-node2': 60 * 60_000 };
-  const { troubles, headline } = await pictureOf(cluster);
+  const { troubles, headline } = await overviewOf(cluster);
   assert.equal(headline.text, 'Mail is served. One problem needs attention.');
   assert.deepEqual(
     troubles.map(({ title, page }) => [title, page]),
@@ -71,7 +71,7 @@ test('picture: troubles: a clock that is an hour apart: which one, and what to d
 test('picture: troubles: a copy that is suspended: where, so that the page can lead to the command for it', async () => {
   const cluster = new FakeCluster();
   cluster.group = { ...cluster.group, suspended: { 'mbx01-node2': 'a new disk' } };
-  const [trouble] = (await pictureOf(cluster)).troubles;
+  const [trouble] = (await overviewOf(cluster)).troubles;
   assert.deepEqual(trouble?.places, [{ server: 'mbx01-node2', storageGroup: IDENTITY }]);
 });
 

@@ -10,8 +10,8 @@ import { gatherServiceFacts, type ServiceFacts } from '../cluster/service-state.
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { Backlogs } from './backlogs.ts';
-import type { ClusterPicture } from './cluster-picture.ts';
-import { drawPicture } from './draw-picture.ts';
+import type { ClusterOverview } from './cluster-picture.ts';
+import { buildOverview } from './draw-picture.ts';
 import { OutgoingCounts } from './outgoing-counts.ts';
 import type { CheckResult } from './replication-checks.ts';
 import { type Looked, lookAround, runChecks } from './run-checks.ts';
@@ -45,7 +45,7 @@ export class ClusterWatch {
   readonly #options: ClusterWatchOptions;
   readonly #outgoing: OutgoingCounts;
   readonly #backlogs = new Backlogs();
-  #latest: { readonly picture: Promise<ClusterPicture>; readonly atMs: number } | undefined;
+  #latest: { readonly picture: Promise<ClusterOverview>; readonly atMs: number } | undefined;
   #checked: Checked | undefined;
   #checking: Promise<Checked> | undefined;
   #lastStates = '';
@@ -55,7 +55,7 @@ export class ClusterWatch {
     this.#outgoing = new OutgoingCounts(options);
   }
 
-  picture(): Promise<ClusterPicture> {
+  picture(): Promise<ClusterOverview> {
     const nowMs = this.#options.clock.monotonicMs();
     if (this.#latest === undefined || nowMs - this.#latest.atMs >= watchLimits.freshMs) {
       const picture = this.#look();
@@ -68,13 +68,13 @@ export class ClusterWatch {
     return this.#latest.picture;
   }
 
-  async #look(): Promise<ClusterPicture> {
+  async #look(): Promise<ClusterOverview> {
     const { clock } = this.#options;
     const context = this.#options.context();
     const register = await readCluster(context);
     const hosts = register.cluster?.hosts ?? (await context.hostReports());
     const { checks, acceptors, conditions } = await this.#checks(context, statesOf(register.cluster, hosts));
-    return drawPicture({
+    return buildOverview({
       atMs: clock.wallMs(),
       seenBy: context.hostName,
       ...register,

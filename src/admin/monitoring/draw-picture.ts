@@ -5,7 +5,7 @@ import { networkStatus } from '../../cluster/networks/network-status.ts';
 import { softwareOf } from '../../cluster/register/format-level.ts';
 import { maintenanceOf } from '../../cluster/register/node-maintenance.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
-import { takeOverStories } from '../cluster/past-takeovers.ts';
+import { failoverSummaries } from '../cluster/past-takeovers.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '../cluster-facts.ts';
 import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
@@ -14,12 +14,12 @@ import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { Backlog } from './backlogs.ts';
 import { backupFactsOf } from './backup-facts.ts';
 import type {
-  BacklogPicture,
-  CheckPicture,
-  ClusterPicture,
-  CopyPicture,
-  GroupPicture,
-  HostPicture,
+  BacklogOverview,
+  CheckOverview,
+  ClusterOverview,
+  CopyOverview,
+  GroupOverview,
+  HostOverview,
 } from './cluster-picture.ts';
 import { headlineOf } from './headline.ts';
 import type { CheckResult } from './replication-checks.ts';
@@ -30,7 +30,7 @@ const CLOCK_STEP_MS = 100;
 const ROOM_STEP_BYTES = 16 * 1024 ** 2;
 const MEMORY_STEP_BYTES = 256 * 1024 ** 2;
 
-export interface PictureFacts {
+export interface OverviewFacts {
   readonly atMs: number;
   readonly seenBy: string;
   /** Undefined when the register cannot be read; `registerFault` says why. */
@@ -42,10 +42,10 @@ export interface PictureFacts {
   readonly votes: readonly AcceptorReport[];
   readonly checks: readonly CheckResult[];
   readonly outgoingMessages: (storageGroup: string) => number | null;
-  readonly backlog: (copy: string, seen: Backlog) => BacklogPicture | undefined;
+  readonly backlog: (copy: string, seen: Backlog) => BacklogOverview | undefined;
 }
 
-export function drawPicture(facts: PictureFacts): ClusterPicture {
+export function buildOverview(facts: OverviewFacts): ClusterOverview {
   const { atMs, seenBy, cluster, registerFault } = facts;
   const groups =
     cluster === undefined
@@ -78,17 +78,17 @@ export function drawPicture(facts: PictureFacts): ClusterPicture {
     })),
     checks,
     troubles,
-    takeOvers: cluster === undefined ? [] : takeOverStories(cluster.document),
+    takeOvers: cluster === undefined ? [] : failoverSummaries(cluster.document),
   };
 }
 
-function drawServers(cluster: ServiceFacts): ClusterPicture['servers'] {
+function drawServers(cluster: ServiceFacts): ClusterOverview['servers'] {
   return Object.keys(cluster.document.clusteredMailboxServers).map((name) => {
     return { name, state: serverStatusOf(cluster, name)?.state ?? '' };
   });
 }
 
-function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages' | 'copies'> {
+function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupOverview, 'outgoingMessages' | 'copies'> {
   const { record, name, shownName, identity } = group;
   const state = serviceStateOf(cluster, group);
   // That people do not reach a copy which serves is told of the front ends.
@@ -110,13 +110,13 @@ function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPictur
   };
 }
 
-function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | null): GroupPicture['state'] {
+function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | null): GroupOverview['state'] {
   if (isServing(cluster, group)) return 'served';
   if (!group.record.mounted) return 'offline';
   return blocked === null ? 'waiting' : 'blocked';
 }
 
-function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omit<CopyPicture, 'backlogs'> {
+function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omit<CopyOverview, 'backlogs'> {
   const report = reportOf(cluster, group.name, name);
   const view = viewOf(cluster, group.name, name);
   const seed = report?.upkeep?.seed ?? null;
@@ -160,7 +160,7 @@ function lastLogOf(report: CopyReport | undefined): number | null {
   return report?.logs?.inspected.timeMs ?? null;
 }
 
-function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): HostPicture {
+function drawHost({ conditions, cluster }: OverviewFacts, report: HostReport): HostOverview {
   const { host: name, roles, reachable, clockAheadMs } = report;
   const condition = conditions.find((each) => each.host === name);
   const mark = cluster && maintenanceOf(cluster.document, name);
@@ -181,6 +181,6 @@ function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): Ho
   };
 }
 
-function drawCheck({ server, check, error, storageGroups = [] }: CheckResult): CheckPicture {
+function drawCheck({ server, check, error, storageGroups = [] }: CheckResult): CheckOverview {
   return { server, check, error: error ?? null, storageGroups };
 }

@@ -2,8 +2,8 @@
  * The sentence that an administrator who was woken reads first: can people get at their mail? Only then: what else is
  * wrong?
  */
-import { someOf } from '../../base/problem.ts';
-import type { ClusterPicture, Headline } from './cluster-picture.ts';
+import { abbreviatedList } from '../../base/problem.ts';
+import type { ClusterOverview, Headline } from './cluster-picture.ts';
 
 const MOST_NAMED = 3;
 
@@ -12,7 +12,7 @@ export function headlineOf({
   checks,
   troubles,
   registerFault,
-}: Pick<ClusterPicture, 'groups' | 'checks' | 'troubles' | 'registerFault'>): Headline {
+}: Pick<ClusterOverview, 'groups' | 'checks' | 'troubles' | 'registerFault'>): Headline {
   if (registerFault !== null) return { level: 'bad', text: 'No mail is served, as this host sees it: quorum is lost.' };
   const blocked = groups.filter(({ state }) => state === 'blocked');
   if (blocked.length > 0)
@@ -39,5 +39,5 @@ function promise(frontEnds: number): string {
 
 function listed(groups: readonly { readonly shownName: string }[]): string {
   const names = groups.map(({ shownName }) => shownName);
-  return someOf(names, MOST_NAMED);
+  return abbreviatedList(names, MOST_NAMED);
 }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { pictureOf } from '../testing/picture-of.ts';
-import type { ClusterPicture } from './cluster-picture.ts';
+import { overviewOf } from '../testing/picture-of.ts';
+import type { ClusterOverview } from './cluster-picture.ts';
 import {
   historySchema,
   historyUntil,
   joinedTakeOvers,
   noHistory,
-  PictureReader,
+  OverviewSampler,
   periods,
   type Reading,
   withReading,
@@ -54,8 +54,8 @@ test('history: a clock that was an hour ahead is set right: what lies in the fut
 });
 
 test('history: readings: what hubs counted since the last picture, also when one of them began again', async () => {
-  const picture = await pictureOf(new FakeCluster());
-  const seen = (minute: number, counts: Readonly<Record<string, number>>): ClusterPicture => ({
+  const picture = await overviewOf(new FakeCluster());
+  const seen = (minute: number, counts: Readonly<Record<string, number>>): ClusterOverview => ({
     ...picture,
     atMs: START_MS + minute * MINUTE_MS,
     hosts: Object.entries(counts).map(([name, accepted]) => ({
@@ -64,7 +64,7 @@ test('history: readings: what hubs counted since the last picture, also when one
       doors: [{ role: 'hub', faults: [], lost: [], traffic: trafficOf(accepted) }],
     })),
   });
-  const reader = new PictureReader();
+  const reader = new OverviewSampler();
   assert.equal(reader.read(seen(0, { hub1: 100, hub2: 50 })).messages, null);
   const { messages, replyMs, waiting } = reader.read(seen(2, { hub1: 110, hub2: 4 }));
   assert.deepEqual([messages, waiting], [7, 4]);
@@ -84,8 +84,8 @@ function trafficOf(accepted: number) {
 }
 
 test('history: readings: how long commits took since the last picture, also when another copy leads now', async () => {
-  const picture = await pictureOf(new FakeCluster());
-  const reader = new PictureReader();
+  const picture = await overviewOf(new FakeCluster());
+  const reader = new OverviewSampler();
   const read = (count: number, sumMs: number) => {
     const groups = picture.groups.map((group) => ({ ...group, commitTimes: { count, sumMs } }));
     return reader.read({ ...picture, groups }).commitMs;

@@ -6,8 +6,8 @@
  */
 import { z } from 'zod';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
-import type { TakeOverStory } from '../cluster/past-takeovers.ts';
-import type { ClusterPicture } from './cluster-picture.ts';
+import type { FailoverSummary } from '../cluster/past-takeovers.ts';
+import type { ClusterOverview } from './cluster-picture.ts';
 
 /** What is plotted, and how the readings of one point become one number. */
 const measures = {
@@ -84,17 +84,17 @@ export const historySchema = z.object({
 });
 
 export type History = Readonly<Record<Period, readonly HistoryPoint[]>> & {
-  readonly takeOvers: readonly TakeOverStory[];
+  readonly takeOvers: readonly FailoverSummary[];
 };
 
 export const noHistory: History = { hour: [], day: [], month: [], takeOvers: [] };
 
 /** `known`, and what a picture tells of them now. The order is the register's: clocks may disagree about it. */
 export function joinedTakeOvers(
-  known: readonly TakeOverStory[],
-  told: readonly TakeOverStory[],
-): readonly TakeOverStory[] {
-  const isTold = ({ storageGroup, epoch }: TakeOverStory): boolean =>
+  known: readonly FailoverSummary[],
+  told: readonly FailoverSummary[],
+): readonly FailoverSummary[] {
+  const isTold = ({ storageGroup, epoch }: FailoverSummary): boolean =>
     told.some((each) => each.storageGroup === storageGroup && each.epoch === epoch);
   return [...told, ...known.filter((each) => !isTold(each))].slice(0, MAX_TAKEOVERS);
 }
@@ -137,12 +137,12 @@ interface Counted {
 }
 
 /** Makes readings of pictures: what front ends count is compared with the picture before. */
-export class PictureReader {
+export class OverviewSampler {
   #atMs: number | undefined;
   #counted: ReadonlyMap<string, Counted> = new Map();
   #committed: ReadonlyMap<string, CommitTimeFacts> = new Map();
 
-  read(picture: ClusterPicture): Reading {
+  read(picture: ClusterOverview): Reading {
     const { atMs } = picture;
     const counted = countedIn(picture);
     const grown = [...counted].flatMap(([host, now]) => {
@@ -181,7 +181,7 @@ export class PictureReader {
   }
 
   /** Of the changes that were timed since the picture before. */
-  #readCommits({ groups }: ClusterPicture): number | null {
+  #readCommits({ groups }: ClusterOverview): number | null {
     const before = this.#committed;
     this.#committed = new Map(groups.flatMap(({ name, commitTimes }) => (commitTimes ? [[name, commitTimes]] : [])));
     const grown = [...this.#committed].flatMap(([name, now]) => {
@@ -194,7 +194,7 @@ export class PictureReader {
   }
 }
 
-function countedIn({ hosts }: ClusterPicture): ReadonlyMap<string, Counted> {
+function countedIn({ hosts }: ClusterOverview): ReadonlyMap<string, Counted> {
   return new Map(
     hosts.flatMap(({ name, doors: frontEnds }) => {
       const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
@@ -220,7 +220,7 @@ function increase(before: Counted, now: Counted): Counted {
   };
 }
 
-function lag({ copyQueueLength, replayQueueLength }: ClusterPicture['groups'][number]['copies'][number]) {
+function lag({ copyQueueLength, replayQueueLength }: ClusterOverview['groups'][number]['copies'][number]) {
   return copyQueueLength === null ? null : copyQueueLength + (replayQueueLength ?? 0);
 }
 

@@ -4,7 +4,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { ClusterWatch } from './cluster-watch.ts';
-import { LivePictures, liveLimits } from './live-pictures.ts';
+import { LiveOverviews, liveLimits } from './live-pictures.ts';
 
 const PAGES = 3;
 const SIGN_MS = 5_000;
@@ -24,7 +24,7 @@ async function openPages(prepare: (cluster: FakeCluster) => void = () => undefin
     looksMs.push(clock.monotonicMs());
     return watch.picture();
   };
-  const live = new LivePictures({ picture, clock });
+  const live = new LiveOverviews({ picture, clock });
   let isOpen = true;
   const shown: string[] = [];
   const pages = Array.from({ length: PAGES }, async (_, page) => {

@@ -5,7 +5,7 @@
  * many pages are open, they share the looks.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
-import type { ClusterPicture, CopyPicture } from './cluster-picture.ts';
+import type { ClusterOverview, CopyOverview } from './cluster-picture.ts';
 
 export const liveLimits = {
   /** Between the beginnings of two looks while something happens, also right after news. */
@@ -18,22 +18,22 @@ export const liveLimits = {
   watchfulMs: 15_000,
 };
 
-export interface LivePicturesOptions {
-  readonly picture: () => Promise<ClusterPicture>;
+export interface LiveOverviewsOptions {
+  readonly picture: () => Promise<ClusterOverview>;
   readonly clock: Clock;
 }
 
-export class LivePictures {
-  readonly #options: LivePicturesOptions;
+export class LiveOverviews {
+  readonly #options: LiveOverviewsOptions;
   readonly #resting = new Set<() => void>();
-  #latest: Promise<ClusterPicture> | undefined;
+  #latest: Promise<ClusterOverview> | undefined;
   #isLooking = false;
   #lookedMs = Number.NEGATIVE_INFINITY;
   #restMs = 0;
   #watchfulUntilMs = Number.NEGATIVE_INFINITY;
   #lastStates = '';
 
-  constructor(options: LivePicturesOptions) {
+  constructor(options: LiveOverviewsOptions) {
     this.#options = options;
   }
 
@@ -44,7 +44,7 @@ export class LivePictures {
   }
 
   /** The host has looked for a reason of its own. */
-  saw(picture: ClusterPicture): void {
+  saw(picture: ClusterOverview): void {
     if (this.#isLooking) return;
     this.#lookedMs = this.#options.clock.monotonicMs();
     this.#latest = Promise.resolve(picture);
@@ -53,7 +53,7 @@ export class LivePictures {
   }
 
   /** The last one, or a new one when its time has come. */
-  latest(): Promise<ClusterPicture> {
+  latest(): Promise<ClusterOverview> {
     const nowMs = this.#options.clock.monotonicMs();
     if (this.#latest !== undefined && (this.#isLooking || nowMs < this.#dueMs)) return this.#latest;
     this.#lookedMs = nowMs;
@@ -95,14 +95,14 @@ export class LivePictures {
     this.#restMs = liveLimits.busyMs;
   }
 
-  async #look(): Promise<ClusterPicture> {
+  async #look(): Promise<ClusterOverview> {
     const picture = await this.#options.picture();
     this.#plan(picture);
     return picture;
   }
 
   /** When to look next. */
-  #plan(picture: ClusterPicture): void {
+  #plan(picture: ClusterOverview): void {
     const states = statesIn(picture);
     if (states !== this.#lastStates) this.#beWatchful();
     this.#lastStates = states;
@@ -111,23 +111,23 @@ export class LivePictures {
   }
 }
 
-function restAfter({ headline }: ClusterPicture): number {
+function restAfter({ headline }: ClusterOverview): number {
   return headline.level === 'good' ? liveLimits.quietMs : liveLimits.troubledMs;
 }
 
 /** What moves by itself, and is shown with how far it is. */
-function isAtWork({ groups }: ClusterPicture): boolean {
+function isAtWork({ groups }: ClusterOverview): boolean {
   return groups.some(({ state, copies }) => state === 'waiting' || copies.some(isBusy));
 }
 
-function isBusy({ status, seedPercent, backlogs, defragmentation }: CopyPicture): boolean {
+function isBusy({ status, seedPercent, backlogs, defragmentation }: CopyOverview): boolean {
   return seedPercent !== null || moving.has(status) || backlogs.length > 0 || defragmentation !== null;
 }
 
 const moving: ReadonlySet<string> = new Set(['Seeding', 'Resynchronizing', 'Initializing', 'Copying']);
 
 /** What is so, without the numbers, which are always others. */
-function statesIn({ headline, groups, hosts, troubles, networks, takeOvers }: ClusterPicture): string {
+function statesIn({ headline, groups, hosts, troubles, networks, takeOvers }: ClusterOverview): string {
   return JSON.stringify([
     headline,
     groups.map(({ name, epoch, state, copies }) => [

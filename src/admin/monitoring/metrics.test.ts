@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import type { FrontEndTraffic } from '../context.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { pictureOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/picture-of.ts';
 import { metricNames, metricsPage } from './metrics.ts';
 
 const root = new URL('../../../', import.meta.url);
@@ -19,7 +19,7 @@ const traffic: FrontEndTraffic = {
 };
 
 async function pageOf(cluster: FakeCluster): Promise<string> {
-  return metricsPage(await pictureOf(cluster));
+  return metricsPage(await overviewOf(cluster));
 }
 
 test('metrics: the page: each line and each name as Prometheus has it', async () => {

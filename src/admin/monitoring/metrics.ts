@@ -8,7 +8,7 @@
  */
 import type { TurnTimes } from '../../base/turns.ts';
 import type { FrontEndReport, QueueTraffic } from '../context.ts';
-import type { ClusterPicture, CopyPicture } from './cluster-picture.ts';
+import type { ClusterOverview, CopyOverview } from './cluster-picture.ts';
 
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
@@ -19,23 +19,23 @@ interface Metric {
   readonly name: string;
   readonly type: 'gauge' | 'counter' | 'untyped';
   readonly help: string;
-  readonly samples: (picture: ClusterPicture) => readonly Sample[];
+  readonly samples: (picture: ClusterOverview) => readonly Sample[];
 }
 
 const ofGroups =
-  (numberOf: (group: ClusterPicture['groups'][number]) => number | null): Metric['samples'] =>
+  (numberOf: (group: ClusterOverview['groups'][number]) => number | null): Metric['samples'] =>
   ({ groups }) =>
     groups.map((group) => [{ storage_group: group.name }, numberOf(group)]);
 
 const ofCopies =
-  (numberOf: (copy: CopyPicture) => number | null): Metric['samples'] =>
+  (numberOf: (copy: CopyOverview) => number | null): Metric['samples'] =>
   ({ groups }) =>
     groups.flatMap(({ name, copies }) =>
       copies.map((copy) => [{ storage_group: name, host: copy.host, copy: copy.name }, numberOf(copy)] as const),
     );
 
 const ofHosts =
-  (numberOf: (host: ClusterPicture['hosts'][number]) => number | null): Metric['samples'] =>
+  (numberOf: (host: ClusterOverview['hosts'][number]) => number | null): Metric['samples'] =>
   ({ hosts }) =>
     hosts.map((host) => [{ host: host.name }, numberOf(host)]);
 
@@ -351,7 +351,7 @@ export const metricNames: readonly string[] = [
   ...['_bucket', '_sum', '_count'].map((end) => `${REPLY_TIMES}${end}`),
 ];
 
-export function metricsPage(picture: ClusterPicture): string {
+export function metricsPage(picture: ClusterOverview): string {
   const pages = metrics.map(
     ({ name, type, help, samples }) => headOf(name, type, help) + printed(name, samples(picture)),
   );
@@ -379,7 +379,7 @@ function escaped(value: string): string {
 }
 
 /** The commit on every disk that counts is most of this time. */
-function replyTimes({ hosts }: ClusterPicture): string {
+function replyTimes({ hosts }: ClusterOverview): string {
   const lines = hosts.flatMap(({ name: host, doors: frontEnds }) =>
     frontEnds.flatMap(({ role, traffic }) => {
       if (role !== 'hub' || traffic === undefined) return [];

@@ -7,14 +7,14 @@ import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import type { HostReport } from '../context.ts';
 import { adviceFor } from './check-advice.ts';
-import type { CheckPicture, Place, Trouble } from './cluster-picture.ts';
+import type { CheckOverview, HealthIssue, Place } from './cluster-picture.ts';
 
-export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckPicture[]): readonly Trouble[] {
+export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckOverview[]): readonly HealthIssue[] {
   let open = checks.filter(({ error }) => error !== null);
   const marks = open.filter(({ check }) => check === 'NodeMaintenance');
   open = open.filter((check) => !marks.includes(check));
   const dead = hosts.filter(({ host, reachable }) => !reachable && !marks.some(({ server }) => server === host));
-  const troubles: Trouble[] = dead.map((host) => {
+  const troubles: HealthIssue[] = dead.map((host) => {
     const caused = open.filter((check) => followsFrom(host, check));
     open = open.filter((check) => !caused.includes(check));
     return {
@@ -59,7 +59,7 @@ const afterNode: ReadonlySet<string> = new Set([
 const unserved: ReadonlySet<string> = new Set(['CmsGroup', 'DBMountedFailover']);
 
 /** A vote that is lost beside it is told apart: then the next failure stops everything. */
-function followsFrom({ host, roles }: HostReport, { server, check, error }: CheckPicture): boolean {
+function followsFrom({ host, roles }: HostReport, { server, check, error }: CheckOverview): boolean {
   if (check === 'QuorumGroup') return false;
   if (afterNode.has(check)) return roles.includes('mailbox');
   return hostOf(server) === host || (error ?? '').split(/[^\w-]+/).includes(host);
@@ -70,12 +70,12 @@ function pageOf(host: HostReport): string {
   return isFrontEnd(host) ? 'hub-dead' : 'witness-gone';
 }
 
-function placesOf({ server, storageGroups }: CheckPicture): readonly Place[] {
+function placesOf({ server, storageGroups }: CheckOverview): readonly Place[] {
   return storageGroups.length === 0
     ? [{ server, storageGroup: null }]
     : storageGroups.map((storageGroup) => ({ server, storageGroup }));
 }
 
-function detailOf({ server, check, error }: CheckPicture): string {
+function detailOf({ server, check, error }: CheckOverview): string {
   return `${check}, ${server}: ${error ?? ''}`;
 }

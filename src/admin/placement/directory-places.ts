@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import { isOpenToMailboxes } from '../../cluster/placement/choose-storage-groups.ts';
 import type { Measures } from '../../cluster/placement/measures.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
@@ -24,7 +24,7 @@ export class DirectoryPlaces {
   /** What was logged last: senders and clients come again and again. */
   #fault = '';
   /** Each takes a turn at the register, where renewals of leases must not wait behind hundreds. */
-  readonly #turns = new Turnstile({ maxInside: limits.peopleAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
+  readonly #turns = new Semaphore({ maxInside: limits.peopleAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
   #shared: { readonly untilMs: number; readonly measured: Promise<{ measures: Measures }> } | undefined;
 
   constructor(options: { readonly context: () => AdminContext; readonly clock: Clock; readonly logger: Logger }) {

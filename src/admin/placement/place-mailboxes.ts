@@ -14,7 +14,7 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
-import { unlessSilent } from '../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../each-storage-group.ts';
 import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { type Measured, measureGroups } from './measure.ts';
 
@@ -89,7 +89,7 @@ export async function claimIfPossible<P extends Place>(
   context: AdminContext,
   places: readonly P[],
 ): Promise<readonly P[]> {
-  return (await unlessSilent(claimPlaces(context, places))) ?? places;
+  return (await orUndefinedOnProblem(claimPlaces(context, places))) ?? places;
 }
 
 /**

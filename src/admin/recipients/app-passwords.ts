@@ -1,6 +1,6 @@
 /** The passwords of a user's single devices, as administration shows them. */
 import { neededLevel } from '../../base/format-levels.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import type { Column, Row } from '../command.ts';
@@ -9,7 +9,7 @@ import { isoTime } from '../objects.ts';
 import { name } from '../schemas.ts';
 import type { FoundMailbox } from './mailboxes.ts';
 
-type Listed = AnswerOf<typeof accessMethods.appPasswords>;
+type Listed = ResponseOf<typeof accessMethods.appPasswords>;
 
 export const appPasswordOwner = name('The mailbox: its mail address, local part, display name or GUID.');
 

@@ -3,7 +3,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
@@ -114,7 +114,7 @@ function setDelegate(context: AdminContext, { group, mailbox }: FoundMailbox, us
 }
 
 function setSenders(context: AdminContext, { group, mailbox }: FoundMailbox, senders: readonly string[]) {
-  return context.askActiveCopy(group.name, peopleMethods.setSenders, { address: mailbox.address, senders });
+  return context.askActiveCopy(group.name, recipientMethods.setSenders, { address: mailbox.address, senders });
 }
 
 /** `user`: a GUID where no mailbox has it. */

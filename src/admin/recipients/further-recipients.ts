@@ -8,7 +8,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { aliasOf, foldedName, isUniqueName } from '../../copy-api/mailbox-names.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../mail/transit/recipient-reference.ts';
 import { connectorFor } from '../../mail/transit/send-connector.ts';
 import type { AdminContext } from '../context.ts';
-import { askEach, unlessSilent } from '../each-storage-group.ts';
+import { askEach, orUndefinedOnProblem } from '../each-storage-group.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
 import { listConnectors } from '../mailflow/send-connectors.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
@@ -115,11 +115,11 @@ export async function changeMembers(
   const { address } = mailbox;
   const { addresses: added, ...places } = await recipientsNamed(context, { group, address }, change.added);
   const removed = await membersNamed(context, found, change.removed);
-  await context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added, removed, ...places });
+  await context.askActiveCopy(group.name, recipientMethods.changeMembers, { address, added, removed, ...places });
   const references = new Map(places.elsewhere?.map((reference) => [addressIn(reference), reference]));
   const undone = added.map((each) => references.get(each) ?? each);
   await undoIfCircle(context, found, added, () =>
-    context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added: [], removed: undone }),
+    context.askActiveCopy(group.name, recipientMethods.changeMembers, { address, added: [], removed: undone }),
   );
 }
 
@@ -248,7 +248,7 @@ class PeopleOfAll {
     for (const group of isAddress(identity) ? this.#groups : []) {
       // Thousands of members are each looked for: by their addresses that needs no search. A storage group that does
       // not answer counts below, for whom no other one has.
-      const own = (await unlessSilent(this.#indexOf(group)))?.get(canonicalAddress(identity));
+      const own = (await orUndefinedOnProblem(this.#indexOf(group)))?.get(canonicalAddress(identity));
       if (own !== undefined) return own;
     }
     if (isOutside(this.#context, identity)) return undefined;
@@ -277,7 +277,7 @@ class PeopleOfAll {
   }
 
   membersOf(group: StorageGroup, address: string) {
-    return this.#context.askActiveCopy(group.name, peopleMethods.groupMembers, { address });
+    return this.#context.askActiveCopy(group.name, recipientMethods.groupMembers, { address });
   }
 
   #indexOf(group: StorageGroup): Promise<ReadonlyMap<string, FoundMailbox>> {

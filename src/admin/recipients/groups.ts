@@ -2,7 +2,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
@@ -21,8 +21,8 @@ export async function groupsIn(
 ): Promise<readonly FoundGroup[]> {
   const lists = await Promise.all(
     storageGroups.map(async (group) => {
-      const answer = await context.askActiveCopy(group.name, peopleMethods.groups, undefined);
-      return answer.map((mailbox) => ({ group, mailbox }));
+      const response = await context.askActiveCopy(group.name, recipientMethods.groups, undefined);
+      return response.map((mailbox) => ({ group, mailbox }));
     }),
   );
   return lists.flat();
@@ -34,7 +34,7 @@ export async function groupsWith(
   group: StorageGroup,
   members: readonly string[],
 ): Promise<readonly FoundGroup[]> {
-  const guids = new Set(await context.askActiveCopy(group.name, peopleMethods.groupsWith, { members }));
+  const guids = new Set(await context.askActiveCopy(group.name, recipientMethods.groupsWith, { members }));
   return guids.size === 0 ? [] : (await groupsIn(context, [group])).filter(({ mailbox }) => guids.has(mailbox.guid));
 }
 

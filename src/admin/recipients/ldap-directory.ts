@@ -5,9 +5,9 @@
 import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
-import { type PeopleSettings, settingsMethods } from '../../copy-api/settings-methods.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { type DirectorySettings, settingsMethods } from '../../copy-api/settings-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { hostMethods } from '../host-methods.ts';
@@ -15,7 +15,7 @@ import { quoted } from '../objects.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { fileText, lineOfText, password } from '../schemas.ts';
 
-export type DirectoryAnswer = AnswerOf<typeof hostMethods.askDirectory>;
+export type DirectoryResponse = ResponseOf<typeof hostMethods.askDirectory>;
 
 /** The word that takes a setting away. */
 const NONE = 'none';
@@ -59,10 +59,10 @@ export interface DirectoryWords {
 }
 
 /** Null: there is none. A storage group whose copy is of an earlier version has none. */
-export async function directorySettings(context: AdminContext): Promise<PeopleSettings | null> {
+export async function directorySettings(context: AdminContext): Promise<DirectorySettings | null> {
   try {
-    const answers = await askOrganisation(context, settingsMethods.peopleSettings);
-    return answers.find(({ settings }) => settings !== null)?.settings ?? null;
+    const responses = await askOrganisation(context, settingsMethods.peopleSettings);
+    return responses.find(({ settings }) => settings !== null)?.settings ?? null;
   } catch (error) {
     if (!isProblem(error, 'UnknownMethod')) throw error;
     return null;
@@ -70,7 +70,7 @@ export async function directorySettings(context: AdminContext): Promise<PeopleSe
 }
 
 /** Null takes it away. */
-export async function setDirectory(context: AdminContext, settings: PeopleSettings | null): Promise<void> {
+export async function setDirectory(context: AdminContext, settings: DirectorySettings | null): Promise<void> {
   await changeOrganisation(context, settingsMethods.setPeopleSettings, { settings });
 }
 
@@ -78,14 +78,14 @@ export async function setDirectory(context: AdminContext, settings: PeopleSettin
 export async function askDirectoryFrom(
   context: AdminContext,
   host: string,
-  settings: PeopleSettings,
+  settings: DirectorySettings,
   address: string | null,
-): Promise<DirectoryAnswer> {
+): Promise<DirectoryResponse> {
   return await context.askHost(host, hostMethods.askDirectory, { settings, address });
 }
 
 /** `before` with what was given. Problem('ParameterInvalid') */
-export function changedDirectory(before: PeopleSettings | null, given: DirectoryWords): PeopleSettings {
+export function changedDirectory(before: DirectorySettings | null, given: DirectoryWords): DirectorySettings {
   const { Servers: servers = before?.servers, BaseDN: baseDn = before?.baseDn } = given;
   if (servers === undefined || baseDn === undefined)
     throw new Problem('ParameterInvalid', 'Cannot set the directory: give -Servers and -BaseDN, there is none yet.');
@@ -153,7 +153,7 @@ export const directoryColumns: readonly Column[] = [
   },
 ];
 
-export function directoryRow({ authority, ...settings }: PeopleSettings): Row {
+export function directoryRow({ authority, ...settings }: DirectorySettings): Row {
   return {
     Servers: settings.servers,
     BaseDN: settings.baseDn,
@@ -171,7 +171,7 @@ export async function unbindMailbox(
   address: string | null,
 ): Promise<void> {
   try {
-    await context.askActiveCopy(storageGroup, peopleMethods.unbindMailbox, { address });
+    await context.askActiveCopy(storageGroup, recipientMethods.unbindMailbox, { address });
   } catch (error) {
     if (!isProblem(error, 'UnknownMethod')) throw error;
   }

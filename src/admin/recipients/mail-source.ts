@@ -1,7 +1,7 @@
 /** Where old mail comes from, as Import-Mailbox is told: a path of a host, or the address of an IMAP server. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
 import type { AdminContext } from '../context.ts';
@@ -22,7 +22,7 @@ export function mailSource(
   from: string,
   mailbox: string,
   login: GivenLogin,
-): QuestionOf<typeof transferMethods.importMailbox>['from'] {
+): RequestOf<typeof transferMethods.importMailbox>['from'] {
   if (from.startsWith('/')) return { path: from };
   const url = URL.canParse(from) ? new URL(from) : undefined;
   const port = url && PORTS[url.protocol];
@@ -46,7 +46,7 @@ export function mailSource(
   };
 }
 
-export type IdWishes = QuestionOf<typeof transferMethods.importMailbox>['ids'];
+export type IdWishes = RequestOf<typeof transferMethods.importMailbox>['ids'];
 
 interface GivenIds {
   readonly Mirror: boolean;

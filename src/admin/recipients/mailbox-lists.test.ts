@@ -17,14 +17,14 @@ class Crowded extends FakeCluster {
   /** How many mailboxes each answer of a listing had. */
   told: number[] = [];
 
-  override askActiveCopy<Q, A>(_storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
+  override askActiveCopy<Q, A>(_storageGroup: string, method: Method<Q, A>, request: Q): Promise<A> {
     const ask = async (name: string, body: Uint8Array): Promise<Buffer> => {
       if (this.isOfLastRelease && method.level > 6) throw new Problem('UnknownMethod', `There is no ${name}`);
-      const answer = Buffer.from((await this.#handlers[name]?.(Buffer.from(body), 'hub')) ?? '');
-      if (name !== 'redirect-targets') this.told.push(String(answer).split('"guid"').length - 1);
-      return answer;
+      const response = Buffer.from((await this.#handlers[name]?.(Buffer.from(body), 'hub')) ?? '');
+      if (name !== 'redirect-targets') this.told.push(String(response).split('"guid"').length - 1);
+      return response;
     };
-    return call({ ask }, method, question);
+    return call({ ask }, method, request);
   }
 
   async rows(command: string, parameters: Record<string, unknown>) {

@@ -3,13 +3,13 @@
  * version knows neither question, and tells all of them at once.
  */
 import { isProblem } from '../../base/problem.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import type { AdminContext } from '../context.ts';
 import type { StorageGroup } from '../objects.ts';
 
-type Listed = AnswerOf<typeof peopleMethods.mailboxes>;
+type Listed = ResponseOf<typeof recipientMethods.mailboxes>;
 
 interface Wanted {
   /** Absent: all. */
@@ -34,8 +34,8 @@ export async function firstMailboxes(
   const byGuid = new Map<string, Listed[number]>();
   try {
     for (let after = ''; ; ) {
-      const question = { after, limit: Math.min(limit - byGuid.size, limits.mailboxesAPage), isBrief };
-      const { mailboxes, next, total } = await context.askActiveCopy(group.name, peopleMethods.mailboxPage, question);
+      const request = { after, limit: Math.min(limit - byGuid.size, limits.mailboxesAPage), isBrief };
+      const { mailboxes, next, total } = await context.askActiveCopy(group.name, recipientMethods.mailboxPage, request);
       for (const mailbox of mailboxes) byGuid.set(mailbox.guid, mailbox);
       if (next === null || byGuid.size >= limit) return first([...byGuid.values()], limit, next === null ? 0 : total);
       after = next;
@@ -54,8 +54,8 @@ export async function mailboxesAmong(
   const byGuid = new Map<string, Listed[number]>();
   try {
     for (let from = 0; from < names.length; from += limits.describedATurn) {
-      const question = { names: names.slice(from, from + limits.describedATurn) };
-      for (const mailbox of await context.askActiveCopy(group.name, peopleMethods.namedMailboxes, question))
+      const request = { names: names.slice(from, from + limits.describedATurn) };
+      for (const mailbox of await context.askActiveCopy(group.name, recipientMethods.namedMailboxes, request))
         byGuid.set(mailbox.guid, mailbox);
     }
   } catch (error) {
@@ -70,5 +70,5 @@ function first(known: Listed, limit: number, total: number): FirstMailboxes {
 
 async function allAtOnce(context: AdminContext, group: StorageGroup, refusal: unknown): Promise<Listed> {
   if (!isProblem(refusal, 'UnknownMethod')) throw refusal;
-  return await context.askActiveCopy(group.name, peopleMethods.mailboxes, undefined);
+  return await context.askActiveCopy(group.name, recipientMethods.mailboxes, undefined);
 }

@@ -2,12 +2,12 @@
 
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { aliasOf, foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { limitSettings, mailboxSettings } from '../../settings/mailbox-settings.ts';
 import type { ChangeOf } from '../../settings/setting.ts';
@@ -22,7 +22,7 @@ import { firstMailboxes, mailboxesAmong } from './mailbox-lists.ts';
 
 type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
 
-export type ListedMailbox = AnswerOf<typeof peopleMethods.createMailbox> & {
+export type ListedMailbox = ResponseOf<typeof recipientMethods.createMailbox> & {
   /** Of one that was removed. */
   readonly removedMs?: number;
 };
@@ -37,7 +37,7 @@ export async function createMailbox(
   const { room } = listed ?? (await roomFor(context, group, mailbox.address));
   const quotaBytes = listed?.quotaBytes;
   const within = room && { room, ...(typeof quotaBytes === 'number' && { quotaBytes }) };
-  return await context.askActiveCopy(group.name, peopleMethods.createMailbox, { ...mailbox, ...within });
+  return await context.askActiveCopy(group.name, recipientMethods.createMailbox, { ...mailbox, ...within });
 }
 
 export async function createSharedMailbox(
@@ -47,7 +47,7 @@ export async function createSharedMailbox(
 ): Promise<ListedMailbox> {
   mustWriteLevel(await context.register(), neededLevel.mailboxAccess, `Cannot create ${names.address} as shared`);
   const within = await roomFor(context, group, names.address);
-  return await context.askActiveCopy(group.name, peopleMethods.createSharedMailbox, { ...names, ...within });
+  return await context.askActiveCopy(group.name, recipientMethods.createSharedMailbox, { ...names, ...within });
 }
 
 /** Whether the mailbox of this address has a password; undefined when there is no such mailbox here. */
@@ -62,7 +62,7 @@ export async function mayLogIn(
 
 /** As set for the storage group as a whole. */
 export async function defaultLimits(context: AdminContext, group: StorageGroup) {
-  return await context.askActiveCopy(group.name, peopleMethods.limits, { address: null });
+  return await context.askActiveCopy(group.name, recipientMethods.limits, { address: null });
 }
 
 /** `address` null: the storage group's defaults. */
@@ -78,18 +78,18 @@ export async function setLimits(
   const { address, limits } = request;
   const takesRoom = address !== null && limits.storageBytes !== undefined;
   const within = takesRoom ? (measured ?? (await roomFor(context, group, address))) : {};
-  await context.askActiveCopy(group.name, peopleMethods.setLimits, { ...request, ...within });
+  await context.askActiveCopy(group.name, recipientMethods.setLimits, { ...request, ...within });
 }
 
-export type ListedItem = AnswerOf<typeof messageMethods.deletedItems>[number];
+export type ListedItem = ResponseOf<typeof messageMethods.deletedItems>[number];
 
 export async function listDeletedItems(
   context: AdminContext,
   { group, mailbox }: FoundMailbox,
   limit: number,
 ): Promise<readonly ListedItem[]> {
-  const question = { address: mailbox.address, limit };
-  return await context.askActiveCopy(group.name, messageMethods.deletedItems, question);
+  const request = { address: mailbox.address, limit };
+  return await context.askActiveCopy(group.name, messageMethods.deletedItems, request);
 }
 
 /** `items` null: all of them. Returns how many came back. */

@@ -4,10 +4,10 @@
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
-import { isProblem, Problem, someOf } from '../../base/problem.ts';
+import { abbreviatedList, isProblem, Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -30,14 +30,14 @@ import {
   setLimits,
 } from './mailboxes.ts';
 import { updatePasswords, warnOfOpenAccounts, withoutHashes } from './passwords/import-passwords.ts';
-import { type ListedPerson, type PeopleList, refusePeople } from './people-list.ts';
+import { type ListedUser, refusePeople, type UserList } from './people-list.ts';
 import { addressTaken, cachedIn } from './silent-addresses.ts';
 
 /** Hashes of passwords take a processor each. */
 const AT_ONCE = 4;
 
 interface Plan extends Place {
-  readonly person: ListedPerson;
+  readonly person: ListedUser;
   /** Who is there already. */
   readonly known: ListedMailbox | undefined;
   /** Further addresses that are missing. */
@@ -47,7 +47,7 @@ interface Plan extends Place {
 /** Those that were made or changed. Problem('ListInvalid'), or what stopped it, with how far it came. */
 export async function makeMailboxes(
   context: AdminContext,
-  list: PeopleList,
+  list: UserList,
   { storageGroup, updatesPasswords }: { storageGroup: string | undefined; updatesPasswords: boolean },
 ): Promise<readonly FoundMailbox[]> {
   const takesHashes = formatLevelOf(await context.register()) >= neededLevel.importedHashes;
@@ -65,7 +65,9 @@ export async function makeMailboxes(
   warnOfOpenAccounts(context, plans);
   const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
   if (kept.length > 0)
-    context.reportProgress(`Not used: the quota of ${someOf(kept, 1)}, who was there already. Set-Mailbox changes it`);
+    context.reportProgress(
+      `Not used: the quota of ${abbreviatedList(kept, 1)}, who was there already. Set-Mailbox changes it`,
+    );
   const made: FoundMailbox[] = [];
   const make = (plan: Plan) => carryOut(context, plan, roomOf(plan.group, plan.person.address));
   try {
@@ -97,7 +99,7 @@ function newAddressesOf({ known, address, added }: Plan): readonly string[] {
 /** Problem('ListInvalid') */
 async function planOf(
   context: AdminContext,
-  people: readonly ListedPerson[],
+  people: readonly ListedUser[],
   storageGroup: string | undefined,
 ): Promise<readonly Plan[]> {
   const document = await context.register();
@@ -193,14 +195,14 @@ async function carryOut(
   const mailbox = known ?? (await makeOne(context, group, person, within));
   const { address, otherAddresses = [] } = mailbox;
   if (added.length > 0)
-    await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address, change: { added } });
+    await context.askActiveCopy(group.name, recipientMethods.renameMailbox, { address, change: { added } });
   return { group, mailbox: { ...mailbox, otherAddresses: [...otherAddresses, ...added] } };
 }
 
 async function makeOne(
   context: AdminContext,
   group: StorageGroup,
-  { address, displayName, password, isLocked, limits }: ListedPerson,
+  { address, displayName, password, isLocked, limits }: ListedUser,
   within: Within,
 ): Promise<ListedMailbox> {
   const credential = password === undefined ? null : await context.loginCredential(password);

@@ -1,12 +1,12 @@
 /** The passkeys by which a user opens the self-service page, as administration sees them. */
 import { neededLevel } from '../../base/format-levels.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import type { AdminContext } from '../context.ts';
 import type { FoundMailbox } from './mailboxes.ts';
 
-type Listed = AnswerOf<typeof accessMethods.passkeys>;
+type Listed = ResponseOf<typeof accessMethods.passkeys>;
 
 export async function passkeysOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<Listed> {
   if (formatLevelOf(await context.register()) < neededLevel.selfService) return [];

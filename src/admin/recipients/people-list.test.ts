@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readPeopleList } from './people-list.ts';
+import { readUserList } from './people-list.ts';
 
 const told = (text: string) => {
   try {
-    readPeopleList(text);
+    readUserList(text);
   } catch (error) {
     return (error as Error).message;
   }
@@ -21,7 +21,7 @@ test('people list: as spreadsheets save it: titles, any order, empty lines, quot
     '"Bo\nO.";"van ""der"" Lind";mailto:Bo@example.test;;;',
     '',
   ];
-  const { people, unused } = readPeopleList(text.join('\r\n'));
+  const { people, unused } = readUserList(text.join('\r\n'));
   const base = { storageGroup: undefined };
   assert.deepEqual(people, [
     {
@@ -42,11 +42,11 @@ test('people list: as spreadsheets save it: titles, any order, empty lines, quot
     },
   ]);
   assert.deepEqual(unused, ['Phone']);
-  assert.equal(readPeopleList('sep=|\r\nEmail|Name\r\na@b.test|A, B; C').people[0]?.displayName, 'A, B; C');
-  assert.equal(readPeopleList('Identity\ra@b.test\r').people[0]?.address, 'a@b.test');
+  assert.equal(readUserList('sep=|\r\nEmail|Name\r\na@b.test|A, B; C').people[0]?.displayName, 'A, B; C');
+  assert.equal(readUserList('Identity\ra@b.test\r').people[0]?.address, 'a@b.test');
 });
 
-const first = (text: string) => readPeopleList(text).people[0];
+const first = (text: string) => readUserList(text).people[0];
 
 test('people list: as systems export them: each person with name and addresses, and nothing that is no address', () => {
   const x500 = 'X500:/o=Firm/ou=Exchange Administrative Group (FYD)/cn=Recipients/cn=a@b.test';
@@ -58,7 +58,7 @@ test('people list: as systems export them: each person with name and addresses, 
     'Email (all staff)\nVorname;Nachname;E-Mail-Adresse;Kennwort;Aliase\nJo;Berg;a@b.test;{SSHA}abc;a@b.test; i+x@b.test',
   ];
   for (const text of lists) {
-    const { people, notes } = readPeopleList(text);
+    const { people, notes } = readUserList(text);
     assert.deepEqual(
       people.map(({ address, displayName, others, password }) => [address, displayName, others, password]),
       [['a@b.test', 'Jo Berg', ['i+x@b.test'], undefined]],
@@ -93,7 +93,7 @@ test('people list: quotas as systems write them: the same size; one that may mea
 });
 
 test('people list: passwords: every blank counts that somebody can have meant', () => {
-  const passwords = (text: string) => readPeopleList(`Email,Password\n${text}`).people.map(({ password }) => password);
+  const passwords = (text: string) => readUserList(`Email,Password\n${text}`).people.map(({ password }) => password);
   assert.deepEqual(
     passwords('a@b.test,two  blanks\nb@b.test," around "\nc@b.test, typed behind a comma \nd@b.test,  '),
     ['two  blanks', ' around ', 'typed behind a comma', undefined],

@@ -12,7 +12,7 @@ import { addressesIn } from './listed-addresses.ts';
 import { type ListedLimits, limitsIn } from './listed-quota.ts';
 import { type ListedPassword, listedPassword } from './passwords/listed-password.ts';
 
-export interface ListedPerson extends ListedPassword {
+export interface ListedUser extends ListedPassword {
   readonly line: number;
   readonly address: string;
   readonly displayName: string;
@@ -22,8 +22,8 @@ export interface ListedPerson extends ListedPassword {
   readonly limits?: ListedLimits;
 }
 
-export interface PeopleList {
-  readonly people: readonly ListedPerson[];
+export interface UserList {
+  readonly people: readonly ListedUser[];
   /** Columns that mean nothing here, as they are called. */
   readonly unused: readonly string[];
   /** What else was left out, or read in one of two ways. */
@@ -109,11 +109,7 @@ const names = lineOfText(adminLimits.nameCharacters);
 const passwords = lineOfText(adminLimits.passwordCharacters);
 
 /** `defaultScheme` applies to passwords that name no scheme. Problem('ListInvalid') */
-export function readPeopleList(
-  text: string,
-  acceptedDomains: readonly string[] = [],
-  defaultScheme?: string,
-): PeopleList {
+export function readUserList(text: string, acceptedDomains: readonly string[] = [], defaultScheme?: string): UserList {
   const { rows, unused, titles } = readTable(text, COLUMNS, 'EmailAddress;DisplayName;Password', ['others']);
   const isOfDirectory = /^"?#TYPE /.test(text) || titles.some((title) => DIRECTORY_COLUMNS.has(columnName(title)));
   const endsWithAddresses = (COLUMNS.others as readonly string[]).includes(columnName(titles.at(-1) ?? ''));
@@ -160,7 +156,7 @@ function addressesOf(
   more: readonly string[],
   accepted: ReadonlySet<string>,
   note: Note,
-): Pick<ListedPerson, 'address' | 'others'> {
+): Pick<ListedUser, 'address' | 'others'> {
   const isLogin = ({ title }: TitledCell): boolean => LOGIN_NAMES.includes(columnName(title));
   const own = row.every('address').filter((cell) => !isLogin(cell));
   const listed = addressesIn([...row.every('others'), ...more.map((text) => ({ title: '', text }))], note);
@@ -190,7 +186,7 @@ function passwordOf(row: Row, address: string, { holds, defaultScheme }: FieldSo
   );
 }
 
-function detailsOf({ cell }: Row): Pick<ListedPerson, 'displayName' | 'storageGroup'> {
+function detailsOf({ cell }: Row): Pick<ListedUser, 'displayName' | 'storageGroup'> {
   return {
     displayName: cell('displayName') || `${cell('firstName')} ${cell('lastName')}`.trim(),
     storageGroup: cell('storageGroup') || undefined,
@@ -203,12 +199,7 @@ function limitsOf({ cell, every }: Row, note: Note): ReturnType<typeof limitsIn>
   return limitsIn({ storageBytes: every('storage')[0], warningBytes: every('warning')[0] }, note);
 }
 
-export function faultOf({
-  address,
-  displayName,
-  password = '',
-  others,
-}: Omit<ListedPerson, 'line'>): string | undefined {
+export function faultOf({ address, displayName, password = '', others }: Omit<ListedUser, 'line'>): string | undefined {
   const wrong = [address, ...others].map(addressFault).find((fault) => fault !== undefined);
   if (wrong !== undefined) return wrong;
   if (displayName.includes('\ufffd')) return 'letters of the name were lost: save the list as CSV UTF-8';
@@ -223,7 +214,7 @@ export function addressFault(address: string): string | undefined {
   return mailAddress.safeParse(address).success ? undefined : `${quoted(address)} is not a mail address`;
 }
 
-function namedTwice(people: readonly ListedPerson[]): readonly string[] {
+function namedTwice(people: readonly ListedUser[]): readonly string[] {
   const lines = new Map<string, number>();
   return people.flatMap(({ line, address, others }) =>
     [address, ...others].flatMap((each) => {

@@ -3,7 +3,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../copy-api/mailbox-change.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import type { AdminContext } from '../context.ts';
 import { roomFor } from '../hosting/domain-use.ts';
 import type { StorageGroup } from '../objects.ts';
@@ -49,7 +49,7 @@ export async function forwardMail(
   { group, mailbox }: FoundMailbox,
   forwarding: Forwarding,
 ): Promise<void> {
-  await context.askActiveCopy(group.name, peopleMethods.forwardMailbox, { address: mailbox.address, ...forwarding });
+  await context.askActiveCopy(group.name, recipientMethods.forwardMailbox, { address: mailbox.address, ...forwarding });
 }
 
 export interface FoundRemoved {
@@ -63,8 +63,8 @@ export async function removedMailboxesIn(
 ): Promise<readonly FoundRemoved[]> {
   const lists = await Promise.all(
     groups.map(async (group) => {
-      const answer = await context.askActiveCopy(group.name, peopleMethods.removedMailboxes, undefined);
-      return answer.map((mailbox) => ({ group, mailbox }));
+      const response = await context.askActiveCopy(group.name, recipientMethods.removedMailboxes, undefined);
+      return response.map((mailbox) => ({ group, mailbox }));
     }),
   );
   return lists.flat();

@@ -17,17 +17,17 @@ async function changingHands(isPreviousRelease = false) {
   const id = first.mailboxByAddress(ANNA)?.id ?? 0;
   const run = (command: string, parameters: object, free?: () => Promise<void>) => {
     let meanwhile = free;
-    cluster.askActiveCopy = pinningRecipients(async (group, method, question) => {
+    cluster.askActiveCopy = pinningRecipients(async (group, method, request) => {
       if (isPreviousRelease && method.name === pinnedRequest.name) throw new Problem('UnknownMethod', 'Unknown.');
       const handlers = handlersOver(group === GROUP ? first : second);
       const ask = async (name: string, body: Uint8Array) =>
         Buffer.from((await handlers[name]?.(Buffer.from(body), 'node1')) ?? []);
-      const answer = await call({ ask }, method, question);
-      if (meanwhile === undefined || group !== GROUP || method.name !== 'named-mailboxes') return answer;
+      const response = await call({ ask }, method, request);
+      if (meanwhile === undefined || group !== GROUP || method.name !== 'named-mailboxes') return response;
       await meanwhile();
       meanwhile = undefined;
       await first.createMailbox({ address: ANNA, displayName: '', credential: null });
-      return answer;
+      return response;
     });
     return hoster(command, { ...parameters });
   };

@@ -6,20 +6,20 @@
 import { isProblem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { addressFieldOf, PINNED_METHODS, pinnedRequest } from '../../copy-api/mailbox-change.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import type { AdminContext } from '../context.ts';
 
 type Ask = AdminContext['askActiveCopy'];
 
 /** The responses by which findMailbox and findGroup resolve a name. */
-const LOOKUPS: readonly Method[] = [peopleMethods.namedMailboxes, peopleMethods.groups];
+const LOOKUPS: readonly Method[] = [recipientMethods.namedMailboxes, recipientMethods.groups];
 
 /** For one command. */
 export function pinningRecipients(ask: Ask): Ask {
   const guids = new Map<string, string>();
-  return async <Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> => {
+  return async <Q, A>(storageGroup: string, method: Method<Q, A>, request: Q): Promise<A> => {
     const keyOf = (address: unknown): string => JSON.stringify([storageGroup, address]);
-    const fields = PINNED_METHODS.includes(method) ? (question as Record<string, unknown>) : undefined;
+    const fields = PINNED_METHODS.includes(method) ? (request as Record<string, unknown>) : undefined;
     const guid = fields && guids.get(keyOf(fields[addressFieldOf(fields)]));
     try {
       if (fields !== undefined && guid !== undefined) {
@@ -30,9 +30,9 @@ export function pinningRecipients(ask: Ask): Ask {
       // A copy of the previous release gets the plain request.
       if (!isProblem(error, 'UnknownMethod')) throw error;
     }
-    const answer = await ask(storageGroup, method, question);
-    const found = LOOKUPS.includes(method) ? (answer as readonly { address: string; guid: string }[]) : [];
+    const response = await ask(storageGroup, method, request);
+    const found = LOOKUPS.includes(method) ? (response as readonly { address: string; guid: string }[]) : [];
     for (const each of found) if (!guids.has(keyOf(each.address))) guids.set(keyOf(each.address), each.guid);
-    return answer;
+    return response;
   };
 }

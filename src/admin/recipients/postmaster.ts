@@ -107,9 +107,9 @@ async function readers(
   const found = new Map<string, boolean>();
   // One after the other: each question looks at the register, which must stay free for leases.
   for (const name of names) {
-    const answers = await Promise.all(groups.map((group) => mayLogIn(context, group, name)));
-    const group = groups[answers.findIndex((each) => each !== undefined)];
-    if (group !== undefined) found.set(name, answers.includes(true) || (await hasDelegate(context, group, name)));
+    const responses = await Promise.all(groups.map((group) => mayLogIn(context, group, name)));
+    const group = groups[responses.findIndex((each) => each !== undefined)];
+    if (group !== undefined) found.set(name, responses.includes(true) || (await hasDelegate(context, group, name)));
   }
   return found;
 }

@@ -3,7 +3,7 @@
  * (mail/transit/recipient-reference.ts). Commands show who that is now.
  */
 import { neededLevel } from '../../base/format-levels.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
@@ -15,8 +15,8 @@ import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { FoundGroup } from './groups.ts';
 import type { FoundMailbox } from './mailboxes.ts';
 
-export type Referenced = NonNullable<AnswerOf<typeof referenceMethods.find>[number]>;
-export type ReferenceOwner = AnswerOf<typeof referenceMethods.page>['owners'][number];
+export type Referenced = NonNullable<ResponseOf<typeof referenceMethods.find>[number]>;
+export type ReferenceOwner = ResponseOf<typeof referenceMethods.page>['owners'][number];
 
 interface Stored {
   readonly address: string;
@@ -34,10 +34,10 @@ export async function currentRecipients(context: AdminContext, stored: readonly 
   const groups = guids.length === 0 ? [] : storageGroupsOf(await context.register());
   const { silent } = await askEach(groups, async ({ name }) => {
     for (const some of inRequests(guids)) {
-      const answers = await context.askActiveCopy(name, referenceMethods.find, { guids: some });
+      const responses = await context.askActiveCopy(name, referenceMethods.find, { guids: some });
       for (const [index, guid] of some.entries()) {
-        const answer = answers[index];
-        if (answer && (found.get(guid)?.state ?? 'moving') === 'moving') found.set(guid, answer);
+        const response = responses[index];
+        if (response && (found.get(guid)?.state ?? 'moving') === 'moving') found.set(guid, response);
       }
     }
   });
@@ -96,7 +96,7 @@ export async function withCurrentCounts(
 export async function referenceOwners(context: AdminContext, { name }: StorageGroup): Promise<ReferenceOwner[]> {
   const pages: (readonly ReferenceOwner[])[] = [];
   for (let after: number | null = 0; after !== null; ) {
-    const page: AnswerOf<typeof referenceMethods.page> = await context.askActiveCopy(name, referenceMethods.page, {
+    const page: ResponseOf<typeof referenceMethods.page> = await context.askActiveCopy(name, referenceMethods.page, {
       after,
     });
     pages.push(page.owners);

@@ -3,9 +3,9 @@
  * latter is an outdated copy of a mailbox that lives on elsewhere, under the same GUID.
  */
 import { isProblem, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
-import { movingMethods } from '../../copy-api/moving-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
+import { moveMethods } from '../../copy-api/moving-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach, listAll } from '../each-storage-group.ts';
 import { isOfPresentOwner, mustBeOfPresentOwner } from '../hosting/domain-owners.ts';
@@ -16,8 +16,8 @@ import { type FoundRemoved, removedMailboxesIn } from './people.ts';
 
 export async function moveSourcesIn(context: AdminContext, groups: readonly StorageGroup[]) {
   const lists = groups.map(async (group) => {
-    const answer = await noneIfUnknown(context.askActiveCopy(group.name, movingMethods.departedMailboxes, undefined));
-    return answer.map((mailbox) => ({ group, mailbox }));
+    const response = await noneIfUnknown(context.askActiveCopy(group.name, moveMethods.departedMailboxes, undefined));
+    return response.map((mailbox) => ({ group, mailbox }));
   });
   return (await Promise.all(lists)).flat();
 }
@@ -29,19 +29,19 @@ export async function unfinishedMovesTo(context: AdminContext, target: StorageGr
   for (const { from, guid, address, displayName = '' } of await arrivingIn(context, target)) {
     const group = groups.find(({ name }) => name === from);
     if (group === undefined) continue;
-    const { leftFor } = await context.askActiveCopy(from, movingMethods.departure, { guid });
+    const { leftFor } = await context.askActiveCopy(from, moveMethods.departure, { guid });
     if (leftFor === target.name) found.push({ group, mailbox: { guid, address, displayName, createdMs: 0 } });
   }
   return found;
 }
 
 function arrivingIn(context: AdminContext, { name }: StorageGroup) {
-  return noneIfUnknown(context.askActiveCopy(name, movingMethods.arrivingMailboxes, undefined));
+  return noneIfUnknown(context.askActiveCopy(name, moveMethods.arrivingMailboxes, undefined));
 }
 
-async function noneIfUnknown<T>(answer: Promise<readonly T[]>): Promise<readonly T[]> {
+async function noneIfUnknown<T>(response: Promise<readonly T[]>): Promise<readonly T[]> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (isProblem(error, 'UnknownMethod')) return [];
     throw error;
@@ -77,23 +77,23 @@ export async function refuseUnlessLost(context: AdminContext, source: FoundRemov
 export async function connectRemoved(
   context: AdminContext,
   { group, mailbox }: FoundRemoved,
-  question: QuestionOf<typeof peopleMethods.connectMailbox>,
+  request: RequestOf<typeof recipientMethods.connectMailbox>,
   isMoveSource = false,
 ): Promise<readonly string[]> {
-  const address = question.address ?? mailbox.address;
-  const optional = question.address === null ? (mailbox.otherAddresses ?? []) : [];
+  const address = request.address ?? mailbox.address;
+  const optional = request.address === null ? (mailbox.otherAddresses ?? []) : [];
   const document = await context.register();
-  if (question.address === null && !isMoveSource) mustBeOfPresentOwner(document, mailbox);
+  if (request.address === null && !isMoveSource) mustBeOfPresentOwner(document, mailbox);
   const own = optional.filter((alias) => isMoveSource || isOfPresentOwner(document, mailbox, alias));
   return await withAddresses(context, { group, needed: [address], optional: own }, async (free) => {
     const isWhole = free.length === optional.length;
     await context.askActiveCopy(
       group.name,
-      peopleMethods.connectMailbox,
-      isWhole ? question : { ...question, address },
+      recipientMethods.connectMailbox,
+      isWhole ? request : { ...request, address },
     );
     if (!isWhole && free.length > 0)
-      await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address, change: { added: free } });
+      await context.askActiveCopy(group.name, recipientMethods.renameMailbox, { address, change: { added: free } });
     return optional.filter((each) => !free.includes(each));
   });
 }

@@ -1,6 +1,6 @@
 /** Who may send as a mailbox or a group, beside its owner: Exchange's extended right Send As. */
 import { Problem } from '../../base/problem.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
@@ -29,8 +29,8 @@ export function findSender(context: AdminContext, identity: string): Promise<Fou
 
 /** GUIDs. */
 export async function sendersOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<readonly string[]> {
-  const answer = await context.askActiveCopy(group.name, peopleMethods.senders, { address: mailbox.address });
-  return answer.found?.senders ?? [];
+  const response = await context.askActiveCopy(group.name, recipientMethods.senders, { address: mailbox.address });
+  return response.found?.senders ?? [];
 }
 
 /** Problem('PermissionExists' | 'PermissionNotFound') */
@@ -50,7 +50,10 @@ export async function changeSenders(
     );
   }
   const next = isAllowed ? [...senders, guid] : senders.filter((each) => each !== guid);
-  await context.askActiveCopy(of.group.name, peopleMethods.setSenders, { address: of.mailbox.address, senders: next });
+  await context.askActiveCopy(of.group.name, recipientMethods.setSenders, {
+    address: of.mailbox.address,
+    senders: next,
+  });
 }
 
 export const permissionColumns: readonly Column[] = [
@@ -77,7 +80,7 @@ export async function permissionRows(context: AdminContext, identity: string): P
 export async function endSendAs(context: AdminContext, found: FoundMailbox): Promise<void> {
   if ((await sendersOf(context, found)).length === 0) return;
   const { address } = found.mailbox;
-  await context.askActiveCopy(found.group.name, peopleMethods.setSenders, { address, senders: [] });
+  await context.askActiveCopy(found.group.name, recipientMethods.setSenders, { address, senders: [] });
   context.reportProgress(
     `Warning: Send As for ${address} has ended, because it is no longer shared. A ServerAdmin can grant it with Add-ADPermission`,
   );

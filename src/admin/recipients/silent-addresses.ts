@@ -4,7 +4,7 @@
  */
 import { Problem } from '../../base/problem.ts';
 import type { AdminContext } from '../context.ts';
-import { unlessSilent } from '../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../each-storage-group.ts';
 import { hostMethods } from '../host-methods.ts';
 import type { StorageGroup } from '../objects.ts';
 
@@ -17,7 +17,7 @@ interface Silent {
 export async function cachedIn(context: AdminContext, silent: Silent, addresses: readonly string[]): Promise<string[]> {
   const { group } = silent;
   const ask = (hub: string) =>
-    unlessSilent(context.askHost(hub, hostMethods.cachedAddresses, { storageGroup: group.name, addresses }));
+    orUndefinedOnProblem(context.askHost(hub, hostMethods.cachedAddresses, { storageGroup: group.name, addresses }));
   const hubs = context.configuration.hosts.filter(({ roles }) => roles.includes('hub'));
   const lists = (await Promise.all(hubs.map(({ name }) => ask(name)))).filter(
     (list) => list !== null && list !== undefined,

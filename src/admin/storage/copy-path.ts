@@ -9,7 +9,7 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf, placeOf } from '../../cluster/copy-name.ts';
 import { setTraits } from '../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
-import { type CopyTraits, hasHeir, traitsOf } from '../../cluster/register/register-document.ts';
+import { type CopyTraits, hasFailoverTarget, traitsOf } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { storageMethods } from '../host-methods.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../objects.ts';
@@ -61,9 +61,9 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
     if (isThere && wasUnfinished) return;
   }
   if (isThere) throw refused(group, copy, 'they are there already');
-  const question = { storageGroup: group.name, copy };
+  const request = { storageGroup: group.name, copy };
   const others = localFolders(document, hostOf(copy)).filter((folder) => folder !== movingTo);
-  const place = wanted === null ? question : { ...question, folder: wanted, others };
+  const place = wanted === null ? request : { ...request, folder: wanted, others };
   const isGoingOn = movingTo !== undefined && movingTo === (wanted ?? USUAL_FOLDER);
   if (movingTo !== undefined && !isGoingOn)
     throw refused(
@@ -71,8 +71,10 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
       copy,
       `its move to ${movingTo} was interrupted or is under way. Try again when its host has ended it`,
     );
-  const answer = isGoingOn ? { folder: movingTo } : await context.askHost(hostOf(copy), storageMethods.prepare, place);
-  const to = wanted === null ? null : answer.folder;
+  const response = isGoingOn
+    ? { folder: movingTo }
+    : await context.askHost(hostOf(copy), storageMethods.prepare, place);
+  const to = wanted === null ? null : response.folder;
   if (to === (present.folder ?? null)) throw refused(group, copy, 'they are there already');
   await carryOut(context, { group, copy, traits: present }, to);
 }
@@ -157,7 +159,7 @@ function chooseCopy(group: StorageGroup, server: string | undefined): string {
     throw refused(group, only, `there are several copies (${copies.join(', ')}). Say which with -Server`);
   const copy = server === undefined ? only : sameName(copies, server);
   if (copy === undefined) throw refused(group, server ?? '', `it has no copy. Copies: ${copies.join(', ')}`);
-  if (copy === active && hasHeir(group.record, copy))
+  if (copy === active && hasFailoverTarget(group.record, copy))
     throw refused(group, copy, 'it is active. Switch over with Move-ClusteredMailboxServer first');
   return copy;
 }

@@ -9,7 +9,7 @@ import { copyName, isOn, LOCAL_PLACE } from '../../cluster/copy-name.ts';
 import { placeNode } from '../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { CopyTraits, RegisterDocument } from '../../cluster/register/register-document.ts';
-import { tellThoseThatAnswer } from '../cluster-nodes.ts';
+import { notifyReachableHosts } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods, storageMethods } from '../host-methods.ts';
 import type { StorageGroup } from '../objects.ts';
@@ -39,8 +39,8 @@ export async function prepareLocalCopy(context: AdminContext, order: LocalCopyOr
   if (group.record.copies.includes(copy)) {
     throw new Problem('CopyRefused', `${cannot}: it has one, ${copy}. Update-StorageGroupCopy reseeds it.`);
   }
-  const question = { storageGroup: group.name, copy, folder: order.folder, others: localFolders(document, host) };
-  const { folder, port, isSameDisk } = await context.askHost(host, storageMethods.prepare, question);
+  const request = { storageGroup: group.name, copy, folder: order.folder, others: localFolders(document, host) };
+  const { folder, port, isSameDisk } = await context.askHost(host, storageMethods.prepare, request);
   if (isSameDisk) {
     context.reportProgress(
       `Warning: ${folder} is on the same disk as the first copy: a disk failure would destroy both. Use another disk`,
@@ -71,7 +71,7 @@ async function tellPort(context: AdminContext, host: string, name: string, port:
   );
   const { version } = await context.register();
   const names = hosts.map((each) => each.name);
-  const told = await tellThoseThatAnswer(context, names, descriptionMethods.addHost, { entry, addresses, version });
+  const told = await notifyReachableHosts(context, names, descriptionMethods.addHost, { entry, addresses, version });
   if (told.length === names.length) return;
   const { name: _name, ...place } = { ...entry, addresses };
   await context.changeRegister((document) => placeNode(document, host, place));

@@ -6,12 +6,12 @@
  */
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { addressOn, type ClusterNetwork, mayCarry, replicationName } from '../../cluster/networks/cluster-network.ts';
-import { isWayLost } from '../../cluster/networks/network-status.ts';
+import { isLinkLost } from '../../cluster/networks/network-status.ts';
 import type { AdminContext, ClusterNetworks } from '../context.ts';
-import { heardBy } from '../network-facts.ts';
+import { heartbeatReports } from '../network-facts.ts';
 import { quoted } from '../objects.ts';
 
-export interface SeedWay {
+export interface SeedRoute {
   readonly target: string;
   /** The host that gives; null while nobody is active, which the target's host refuses by itself. */
   readonly source: string | null;
@@ -21,7 +21,7 @@ export interface SeedWay {
 export async function seedNetwork(
   context: AdminContext,
   names: readonly string[],
-  way: SeedWay,
+  way: SeedRoute,
 ): Promise<string | null> {
   const [first, ...others] = names.map((name) => networkCalled(context.networks, name, way));
   if (first === undefined) return null;
@@ -31,7 +31,7 @@ export async function seedNetwork(
   return first.name;
 }
 
-function networkCalled(networks: ClusterNetworks, name: string, { target, source }: SeedWay): ClusterNetwork {
+function networkCalled(networks: ClusterNetworks, name: string, { target, source }: SeedRoute): ClusterNetwork {
   const wanted = name.toLowerCase();
   const known = networks.networks.flatMap((network) =>
     Object.entries(network.addresses).map(([host, address]) => ({ network, host, address })),
@@ -66,7 +66,7 @@ async function mustWork(context: AdminContext, network: ClusterNetwork, target: 
         : `${without} has no address on ${network.name}`,
     );
   }
-  if (isWayLost(network.name, target, source, heardBy(await context.hostReports())) !== true) return;
+  if (isLinkLost(network.name, target, source, heartbeatReports(await context.hostReports())) !== true) return;
   throw temporaryProblem(
     'DataHostUnreachable',
     `Cannot seed over ${network.name}: ${target} and ${source} cannot reach each other there. Get-ClusterNetwork says which network works; without -DataHostNames the best one is used.`,

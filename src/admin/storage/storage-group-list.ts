@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { compose } from '../../cluster/register/changes.ts';
 import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../../cluster/register/configuration-changes.ts';
@@ -16,7 +16,7 @@ import {
   type ReplicationMode,
   traitsOf,
 } from '../../cluster/register/register-document.ts';
-import { spreadDescription, tellHosts } from '../cluster-nodes.ts';
+import { notifyHosts, spreadDescription } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods, storageMethods, transferMethods } from '../host-methods.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
@@ -26,12 +26,12 @@ import { untilServed } from '../until-obeyed.ts';
 import { localFolders } from './local-copy.ts';
 import { mustKeepLocks } from './storage-locks.ts';
 
-export type StorageGroupList = QuestionOf<typeof descriptionMethods.changeStorageGroups>;
+export type StorageGroupList = RequestOf<typeof descriptionMethods.changeStorageGroups>;
 
 /** Problem('HostsSilent') when somebody does not answer, before any is told. */
 async function tellStorageGroups(context: AdminContext, list: StorageGroupList): Promise<void> {
   const names = context.configuration.hosts.map(({ name }) => name);
-  await tellHosts(context, names, descriptionMethods.changeStorageGroups, list);
+  await notifyHosts(context, names, descriptionMethods.changeStorageGroups, list);
 }
 
 /**

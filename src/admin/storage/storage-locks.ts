@@ -91,8 +91,8 @@ async function whoTakesHeldLock(
   others: readonly string[],
 ): Promise<string | undefined> {
   const ask = async (host: string, step: 'hold' | 'try' | 'release'): Promise<boolean> => {
-    const answer = await context.askHost(host, storageMethods.lockStorage, { folder, step });
-    return answer.isHeld;
+    const response = await context.askHost(host, storageMethods.lockStorage, { folder, step });
+    return response.isHeld;
   };
   try {
     await ask(holder, 'hold');

@@ -56,13 +56,13 @@ const marks = (generation: number): LogMarks => {
 };
 
 /** Question and answer are held against the method's schemas, which drop no field of the question. */
-function asOnTheWire<Q, A>(method: Method<Q, A>, question: Q, answer: (body: object) => Promise<unknown>): Promise<A> {
+function asOnTheWire<Q, A>(method: Method<Q, A>, request: Q, answer: (body: object) => Promise<unknown>): Promise<A> {
   const ask = async (_name: string, body: Uint8Array): Promise<Buffer> => {
     const sent = JSON.parse(String(body));
     assert.deepEqual(method.question.decode(Buffer.from(body)) ?? {}, sent, method.name);
-    return encodeBody(await answer(question ?? {}));
+    return encodeBody(await answer(request ?? {}));
   };
-  return call({ ask }, method, question);
+  return call({ ask }, method, request);
 }
 
 const anyPlace = { folder: '/data', port: 1, isSameDisk: false, isShared: false };
@@ -389,8 +389,8 @@ export class FakeCluster implements AdminContext {
     };
   }
 
-  askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
-    return asOnTheWire(method, question, async (body) => {
+  askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, request: Q): Promise<A> {
+    return asOnTheWire(method, request, async (body) => {
       const { name } = method;
       if (!/^(named-mailboxes|mailbox-page)$/.test(name)) return this.answerCopy(storageGroup, name, body);
       // A story tells all mailboxes. They fit on one page, and whoever asks picks those that he has named.
@@ -399,10 +399,10 @@ export class FakeCluster implements AdminContext {
     });
   }
 
-  askHost<Q, A>(host: string, method: Method<Q, A>, question: Q, onProgress?: (line: string) => void): Promise<A> {
-    return asOnTheWire(method, question, async (body) => {
-      const answer = await this.answerHost(host, method.name, body, onProgress);
-      return method.name === 'prepare-copy' ? { ...anyPlace, ...(answer as object) } : answer;
+  askHost<Q, A>(host: string, method: Method<Q, A>, request: Q, onProgress?: (line: string) => void): Promise<A> {
+    return asOnTheWire(method, request, async (body) => {
+      const response = await this.answerHost(host, method.name, body, onProgress);
+      return method.name === 'prepare-copy' ? { ...anyPlace, ...(response as object) } : response;
     });
   }
 

@@ -1,5 +1,5 @@
 /** DNS and ports as facts that a story sets, for the commands' tests. */
-import type { DnsLookup, InternetProbes, PortQuestion } from '../internet/internet-probes.ts';
+import type { DnsLookup, InternetProbes, PortProbe } from '../internet/internet-probes.ts';
 
 export class FakeInternet implements InternetProbes {
   readonly ports = { smtp: 25, submission: 587, submissions: 465, imap: 143, imaps: 993, api: 80, apiTls: 443 };
@@ -20,7 +20,7 @@ export class FakeInternet implements InternetProbes {
     return addresses.map(() => this.spfResult);
   }
 
-  async portFault({ port }: PortQuestion): Promise<string | undefined> {
+  async portFault({ port }: PortProbe): Promise<string | undefined> {
     return this.portFaults[port];
   }
 }

@@ -6,7 +6,7 @@
  * Ages are saved from time to time and survive a restart. Downtime, and the time since the last save, are not counted,
  * and a lost file restarts all ages at zero. Every error therefore keeps data longer, and none keeps it for ever.
  */
-import { decodeNote, encodeNote } from '../checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../checked-note.ts';
 import type { Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 import { messageOf } from '../problem.ts';
@@ -77,7 +77,7 @@ export class AgeLedger {
     this.#savedMs = clock.monotonicMs();
     this.#isSaving = true;
     try {
-      await file.write(encodeNote({ ages: this.keys.map((key) => [key, Math.floor(this.ageMs(key))]) }));
+      await file.write(encodeCheckedJson({ ages: this.keys.map((key) => [key, Math.floor(this.ageMs(key))]) }));
       this.#isFailing = false;
     } catch (error) {
       this.#warn(error);
@@ -87,7 +87,7 @@ export class AgeLedger {
 
   async #read(): Promise<void> {
     const bytes = await this.#options.file?.read();
-    const ages = (bytes && decodeNote(bytes)?.['ages']) as readonly (readonly [string, number])[] | undefined;
+    const ages = (bytes && decodeCheckedJson(bytes)?.['ages']) as readonly (readonly [string, number])[] | undefined;
     const nowMs = this.#options.clock.monotonicMs();
     this.#sinceMs = new Map(ages?.map(([key, ageMs]) => [key, nowMs - ageMs]));
   }

@@ -1,7 +1,7 @@
 /** A file of no name in memory. */
-import type { NamelessFile } from '../nameless-file.ts';
+import type { TempFile } from '../nameless-file.ts';
 
-export async function openMemoryFile(): Promise<NamelessFile> {
+export async function openMemoryFile(): Promise<TempFile> {
   const all: Buffer[] = [];
   return {
     append: async (chunks) => void all.push(Buffer.concat(chunks)),

@@ -8,7 +8,7 @@ export interface ConnectionLimits {
   readonly trustedAddresses: readonly string[];
 }
 
-export class ConnectionRoom {
+export class ConnectionLimiter {
   readonly #limits: () => ConnectionLimits;
   #trusted: { readonly entries: readonly string[]; readonly addresses: AddressSet } | undefined;
 

@@ -13,10 +13,10 @@ export interface PostRequest {
   readonly maxAnswerBytes: number;
 }
 
-export interface PostAnswer {
+export interface PostResponse {
   readonly status: number;
   readonly text: string;
 }
 
 /** Follows no redirection. Rejects, with the reason in words, when no whole answer comes within the bounds. */
-export type HttpPost = (request: PostRequest) => Promise<PostAnswer>;
+export type HttpPost = (request: PostRequest) => Promise<PostResponse>;

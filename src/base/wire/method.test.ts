@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as v from 'valibot';
 import { Problem } from '../problem.ts';
 import { gateOf } from './callers.ts';
-import { answering, BYTES, call, defineMethod, handlersOf, type Peer } from './method.ts';
+import { BYTES, call, defineMethod, handler, handlersOf, type Peer } from './method.ts';
 import { count } from './schemas.ts';
 
 const about = { callers: ['hub'], timeoutMs: 700 } as const;
@@ -16,12 +16,12 @@ function peerFor(caller: string, waits: number[] = []): Peer {
     { name: 'hub1', roles: ['hub'] },
     { name: 'node1', roles: ['mailbox'] },
   ]);
-  const answers = [
-    answering(double, (question) => question.count * 2),
-    answering(reverse, (bytes, host: string) => Buffer.concat([bytes.reverse(), Buffer.from(host)])),
-    answering(nudge, () => undefined),
+  const responses = [
+    handler(double, (request) => request.count * 2),
+    handler(reverse, (bytes, host: string) => Buffer.concat([bytes.reverse(), Buffer.from(host)])),
+    handler(nudge, () => undefined),
   ];
-  const handlers = handlersOf(answers, gate, (host) => host);
+  const handlers = handlersOf(responses, gate, (host) => host);
   return {
     ask: async (name, body, timeoutMs) => {
       waits.push(timeoutMs);

@@ -33,8 +33,8 @@ export interface Method<Q = unknown, A = unknown> {
 type Frozen<T> = T extends Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
 /** What a schema lets through. */
 export type Checked<S extends v.GenericSchema> = Frozen<v.InferOutput<S>>;
-export type QuestionOf<M> = M extends { readonly question: Codec<infer Q> } ? Q : never;
-export type AnswerOf<M> = M extends { readonly answer: Codec<infer A> } ? A : never;
+export type RequestOf<M> = M extends { readonly question: Codec<infer Q> } ? Q : never;
+export type ResponseOf<M> = M extends { readonly answer: Codec<infer A> } ? A : never;
 
 /** In the place of a schema: a body that is no JSON, and that its two ends write and read themselves. */
 export const BYTES = v.instance(Buffer) as v.GenericSchema<Buffer>;
@@ -89,13 +89,13 @@ export interface Peer {
 export async function call<Q, A>(
   peer: Peer,
   method: Method<Q, A>,
-  question: NoInfer<Q>,
+  request: NoInfer<Q>,
   timeoutMs = method.timeoutMs,
 ): Promise<A> {
   const { name, level } = method;
   let body: Buffer | undefined;
   try {
-    body = await peer.ask(name, method.question.encode(question), timeoutMs);
+    body = await peer.ask(name, method.question.encode(request), timeoutMs);
     return method.answer.decode(body);
   } catch (cause) {
     if (isProblem(cause, 'UnknownMethod')) {
@@ -109,31 +109,31 @@ export async function call<Q, A>(
 }
 
 /** A method with what carries it out. `P`: what that is given beside the question. */
-export interface Answering<P> {
+export interface MethodHandler<P> {
   readonly method: Method;
-  carryOut(this: void, question: unknown, parts: P): unknown;
+  carryOut(this: void, request: unknown, parts: P): unknown;
 }
 
-export function answering<Q, A, P>(
+export function handler<Q, A, P>(
   method: Method<Q, A>,
-  carryOut: (question: Q, parts: P) => NoInfer<A> | Promise<NoInfer<A>>,
-): Answering<P> {
+  carryOut: (request: Q, parts: P) => NoInfer<A> | Promise<NoInfer<A>>,
+): MethodHandler<P> {
   return { method, carryOut };
 }
 
 /** For an Rpc. Each question is answered only to those whose role needs it. */
 export function handlersOf<P>(
-  answers: readonly Answering<P>[],
+  responses: readonly MethodHandler<P>[],
   gate: Gate,
   partsFor: (caller: string) => P,
 ): Record<string, RpcHandler> {
   const handlerOf =
-    ({ method, carryOut }: Answering<P>): RpcHandler =>
+    ({ method, carryOut }: MethodHandler<P>): RpcHandler =>
     async (body, caller) => {
       const refusal = gate({ caller, service: method.name, roles: method.callers });
       if (refusal !== undefined) throw refusal;
       const parts = partsFor(caller);
       return method.answer.encode(await carryOut(method.question.decode(body), parts));
     };
-  return Object.fromEntries(answers.map((each) => [each.method.name, handlerOf(each)]));
+  return Object.fromEntries(responses.map((each) => [each.method.name, handlerOf(each)]));
 }

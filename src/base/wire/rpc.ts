@@ -11,14 +11,14 @@ import { type Deferred, deferred } from '../deferred.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../problem.ts';
 import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
 
-const KIND_QUESTION = 1;
-const KIND_ANSWER = 2;
+const KIND_REQUEST = 1;
+const KIND_RESPONSE = 2;
 const KIND_PROBLEM = 3;
 const KIND_NOTICE = 4;
-const ANSWER_HEAD_BYTES = 5;
+const RESPONSE_HEAD_BYTES = 5;
 
 /** Questions that one side may have open on one channel. */
-const MAX_OPEN_QUESTIONS = 10_000;
+const MAX_OPEN_REQUESTS = 10_000;
 
 export type RpcHandler = (body: Buffer, remoteHost: string) => Promise<Uint8Array> | Uint8Array;
 
@@ -35,7 +35,7 @@ export interface RpcOptions {
   readonly onInternalError?: (method: string, error: unknown) => void;
 }
 
-interface OpenQuestion {
+interface OpenRequest {
   readonly method: string;
   readonly answer: Deferred<Buffer>;
   readonly cancelTimeout: Cancel;
@@ -46,7 +46,7 @@ interface OpenQuestion {
 export class Rpc {
   readonly channel: Channel;
   readonly #options: RpcOptions;
-  readonly #open = new Map<number, OpenQuestion>();
+  readonly #open = new Map<number, OpenRequest>();
   #nextId = 1;
   #sentBytes = 0;
   #arrivedBytes = 0;
@@ -71,12 +71,12 @@ export class Rpc {
   /** Rejects with the other side's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
   ask(method: string, body: Frame, timeoutMs: number): Promise<Buffer> {
     if (this.#closed !== undefined) return Promise.reject(this.#channelClosed(method, this.#closed));
-    if (this.#open.size >= MAX_OPEN_QUESTIONS)
+    if (this.#open.size >= MAX_OPEN_REQUESTS)
       return Promise.reject(this.#cannotAsk('Busy', method, 'too many questions are open'));
     const id = this.#nextId;
     this.#nextId = id >= 0xffff_ffff ? 1 : id + 1;
     const answer = deferred<Buffer>();
-    const frame = encodeFrame(KIND_QUESTION, id, method, body);
+    const frame = encodeFrame(KIND_REQUEST, id, method, body);
     const cancelTimeout = this.#options.clock.after(timeoutMs, () => {
       this.#open.delete(id);
       answer.reject(this.#cannotAsk('TimedOut', method, `no answer within ${timeoutMs} ms`));
@@ -88,7 +88,7 @@ export class Rpc {
 
   /** Of an answer that nobody looks at any more. */
   giveBack({ buffer, byteOffset, length }: Buffer): void {
-    this.channel.giveBack?.(new Uint8Array(buffer, byteOffset - ANSWER_HEAD_BYTES, ANSWER_HEAD_BYTES + length));
+    this.channel.giveBack?.(new Uint8Array(buffer, byteOffset - RESPONSE_HEAD_BYTES, RESPONSE_HEAD_BYTES + length));
   }
 
   notify(method: string, body: Frame): void {
@@ -104,7 +104,7 @@ export class Rpc {
     const reader = new ByteReader(frame);
     const kind = reader.u8();
     const id = reader.u32();
-    if (kind === KIND_ANSWER || kind === KIND_PROBLEM) return this.#onAnswer(kind, id, reader.raw(reader.remaining));
+    if (kind === KIND_RESPONSE || kind === KIND_PROBLEM) return this.#onAnswer(kind, id, reader.raw(reader.remaining));
     const method = reader.raw(reader.u8()).toString('latin1');
     const body = reader.raw(reader.remaining);
     if (kind === KIND_NOTICE) {
@@ -116,13 +116,13 @@ export class Rpc {
   }
 
   #onAnswer(kind: number, id: number, body: Buffer): void {
-    const question = this.#open.get(id);
-    if (question === undefined) return; // it came after its timeout
+    const request = this.#open.get(id);
+    if (request === undefined) return; // it came after its timeout
     this.#open.delete(id);
-    question.cancelTimeout();
-    this.#arrivedBytes = Math.max(this.#arrivedBytes, question.sentBytes);
-    if (kind === KIND_ANSWER) question.answer.resolve(body);
-    else question.answer.reject(decodeProblem(body));
+    request.cancelTimeout();
+    this.#arrivedBytes = Math.max(this.#arrivedBytes, request.sentBytes);
+    if (kind === KIND_RESPONSE) request.answer.resolve(body);
+    else request.answer.reject(decodeProblem(body));
   }
 
   async #answer(id: number, method: string, body: Buffer, frame: Buffer): Promise<void> {
@@ -131,8 +131,8 @@ export class Rpc {
       const handler = handlers !== undefined && Object.hasOwn(handlers, method) ? handlers[method] : undefined;
       if (handler === undefined)
         throw new Problem('UnknownMethod', `Cannot answer ${method}: this endpoint does not know it`);
-      const answer = await handler(body, this.channel.remoteHost);
-      this.#send(encodeFrame(KIND_ANSWER, id, undefined, answer));
+      const response = await handler(body, this.channel.remoteHost);
+      this.#send(encodeFrame(KIND_RESPONSE, id, undefined, response));
       if (this.#options.keepNothing?.includes(method) === true) this.channel.giveBack?.(frame);
     } catch (error) {
       if (!isProblem(error)) this.#options.onInternalError?.(method, error);
@@ -144,9 +144,9 @@ export class Rpc {
     this.#closed = reason;
     const open = [...this.#open.values()];
     this.#open.clear();
-    for (const question of open) {
-      question.cancelTimeout();
-      question.answer.reject(this.#channelClosed(question.method, reason));
+    for (const request of open) {
+      request.cancelTimeout();
+      request.answer.reject(this.#channelClosed(request.method, reason));
     }
     this.#options.onClose?.(reason);
   }

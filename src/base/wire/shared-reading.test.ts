@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { READ_BYTES_A_TURN, SharedReading } from './shared-reading.ts';
+import { READ_BYTES_A_TURN, ReadScheduler } from './shared-reading.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const CHUNKS = 100;
@@ -13,7 +13,7 @@ function after(_delayMs: number, fire: () => void) {
 
 for (const senders of [1, 5, 64, 500])
   test(`shared reading: ${senders} send as quickly as they are read: a turn is bounded, and all come to their end`, async () => {
-    const turns = new SharedReading({ after });
+    const turns = new ReadScheduler({ after });
     let readBytes = 0;
     const read = (left: number): void => {
       readBytes += CHUNK_BYTES;

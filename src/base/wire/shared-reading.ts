@@ -9,7 +9,7 @@ import type { Clock } from '../clock.ts';
 export const READ_BYTES_A_TURN = 256 * 1024;
 
 /** One for all connections of a process, since they have one thread. */
-export class SharedReading {
+export class ReadScheduler {
   readonly #clock: Pick<Clock, 'after'>;
   /** At most one for each connection. */
   readonly #waiting: { readonly bytes: number; readonly readOn: () => void }[] = [];

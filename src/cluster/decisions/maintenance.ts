@@ -4,7 +4,7 @@
  * may accept. A pair always has one, so its scripts always accept: that must not let them switch off both nodes.
  */
 
-import { someOf } from '../../base/problem.ts';
+import { abbreviatedList } from '../../base/problem.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import type { SummaryCopyStatus } from '../copy-status.ts';
 import type { ServedGroup } from '../placement/active-spread.ts';
@@ -17,14 +17,14 @@ import {
   traitsOf,
 } from '../register/register-document.ts';
 
-export interface CopyStanding {
+export interface CopyAvailability {
   readonly document: RegisterDocument;
   /** Hosts that answer. */
   readonly reachable: ReadonlySet<string>;
   readonly statusOf: (storageGroup: string, copy: string) => SummaryCopyStatus;
 }
 
-export interface MaintenanceFacts extends CopyStanding {
+export interface MaintenanceFacts extends CopyAvailability {
   readonly host: string;
   /** `host`: the one whose machine has the vote; undefined for a share, a disk or etcd. */
   readonly votes: readonly { readonly host: string | undefined; readonly counts: boolean }[];
@@ -45,7 +45,7 @@ export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
   const fates = Map.groupBy(Object.entries(document.storageGroups), ([name, group]) => fateOf(facts, name, group));
   const told = (fate: Fate, words: (names: string) => string): readonly string[] => {
     const names = fates.get(fate)?.map(([name, { renamedTo }]) => renamedTo ?? name);
-    return names === undefined ? [] : [words(someOf(names, MOST_NAMED))];
+    return names === undefined ? [] : [words(abbreviatedList(names, MOST_NAMED))];
   };
   const queued = `its hub has queued mail that is on no other disk (messages: ${exposedMessages})`;
   return {
@@ -76,7 +76,7 @@ function fateOf(facts: MaintenanceFacts, name: string, group: StorageGroupRecord
 }
 
 /** Those that answer and get every change, the active one among them. */
-function goodCopies(facts: CopyStanding, name: string, group: StorageGroupRecord): readonly string[] {
+function goodCopies(facts: CopyAvailability, name: string, group: StorageGroupRecord): readonly string[] {
   return group.copies.filter((copy) => {
     if (!facts.reachable.has(hostOf(copy)) || traitsOf(group, copy).standby !== undefined) return false;
     return group.sharedStorage || copy === group.active || facts.statusOf(name, copy) === 'Healthy';
@@ -84,7 +84,7 @@ function goodCopies(facts: CopyStanding, name: string, group: StorageGroupRecord
 }
 
 /** The storage groups that are to be served and have an owner, each with the nodes that it could be moved to. */
-export function servedGroupsOf(facts: CopyStanding): readonly ServedGroup[] {
+export function servedGroupsOf(facts: CopyAvailability): readonly ServedGroup[] {
   const { document } = facts;
   return Object.entries(document.storageGroups).flatMap(([name, group]) => {
     if (group.active === null || !isWanted(document, name)) return [];

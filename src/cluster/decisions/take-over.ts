@@ -17,7 +17,7 @@ import { DETACH_PATIENCE_MS } from '../limits.ts';
 import { isInMaintenance, maintenanceLast } from '../register/node-maintenance.ts';
 import {
   activatesItself,
-  hasHeir,
+  hasFailoverTarget,
   type LossyTakeOver,
   member,
   openElsewhere,
@@ -159,7 +159,7 @@ function decideAsOwner(
 /** Whether another copy may lead by itself once `owner` has given up. In async that one looks at the dial. */
 export function mayBeInherited(group: StorageGroupRecord, owner: string): boolean {
   const isCandidate = (other: string): boolean => other !== owner && activatesItself(group, other);
-  return hasHeir(group, owner) || (group.mode === 'async' && group.copies.some(isCandidate));
+  return hasFailoverTarget(group, owner) || (group.mode === 'async' && group.copies.some(isCandidate));
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { AcceptorIdentity } from '../votes/acceptor.ts';
-import { withinTime } from '../within-time.ts';
+import { withDeadline } from '../within-time.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, Read, StoredKey, Transaction, TransactionResult } from './etcd.ts';
 import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS, scaledMs } from './limits.ts';
@@ -134,7 +134,7 @@ export class EtcdReader {
       .finally(() => {
         this.#checking = undefined;
       });
-    await withinTime(this.#options.clock, deadlineMs, 'ask etcd', this.#checking);
+    await withDeadline(this.#options.clock, deadlineMs, 'ask etcd', this.#checking);
   }
 
   /** Without the owner key no host's transaction passes, and the check says why (etcd-vote.ts). */

@@ -17,7 +17,7 @@
 import { assert } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { OneAtATime } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { CONFLICT_BACKOFF_FIRST_MS, CONFLICT_BACKOFF_MAX_MS, MAX_WAITING_CHANGES } from '../limits.ts';
@@ -29,7 +29,7 @@ import type {
   PeekOptions,
   Register,
 } from '../register/register.ts';
-import { withinTime } from '../within-time.ts';
+import { withDeadline } from '../within-time.ts';
 import { leaseWrites } from './cached-keys.ts';
 import type { KeyValue } from './etcd.ts';
 import { EtcdReader, type EtcdReaderOptions, leaseReads, valueIn } from './etcd-reader.ts';
@@ -77,8 +77,8 @@ export class EtcdRegister implements Register {
   readonly #run: string;
   readonly #writerKey: string;
   /** Changes go one after the other. A renewal goes between two attempts of them. */
-  readonly #changes = new OneAtATime('etcd', Number.POSITIVE_INFINITY);
-  readonly #attempts = new OneAtATime('etcd', Number.POSITIVE_INFINITY);
+  readonly #changes = new Mutex('etcd', Number.POSITIVE_INFINITY);
+  readonly #attempts = new Mutex('etcd', Number.POSITIVE_INFINITY);
   readonly #calls = new Set<Call>();
   #writeCounter = 0;
   /** What the writer key holds, and whether a write that expects that may still be on its way. */
@@ -243,7 +243,7 @@ export class EtcdRegister implements Register {
     if (document === undefined) return this.#kept.done;
     const kept = memory.keep(document);
     if (document.version !== this.#kept.version) {
-      const done = withinTime(clock, clock.monotonicMs() + KEEP_WAIT_MS, 'keep the register', kept).catch(() =>
+      const done = withDeadline(clock, clock.monotonicMs() + KEEP_WAIT_MS, 'keep the register', kept).catch(() =>
         logger.info({ version: document.version }, 'the register is not yet on the disk of this host'),
       );
       this.#kept = { version: document.version, done };

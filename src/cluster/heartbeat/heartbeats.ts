@@ -36,7 +36,7 @@ export interface HeartbeatsOptions {
  */
 const CHANGE_MS = 60_000;
 
-interface Way {
+interface HeartbeatRoute {
   readonly network: ClusterNetwork;
   readonly peer: string;
   readonly link: HeartbeatLink;
@@ -45,7 +45,7 @@ interface Way {
 export class Heartbeats {
   readonly #options: HeartbeatsOptions;
   readonly #run: string;
-  #ways: readonly Way[];
+  #ways: readonly HeartbeatRoute[];
   #cancels: Cancel[] = [];
   /** Those in use, by the networks on which heartbeats are sent. */
   readonly #settings = new Map<string, HeartbeatSettings>();
@@ -133,7 +133,7 @@ export class Heartbeats {
     return way !== undefined && (way.link.state === 'down' || way.link.state === 'one-way');
   }
 
-  #wayTo(peer: string, network: string): Way | undefined {
+  #wayTo(peer: string, network: string): HeartbeatRoute | undefined {
     return this.#ways.find((way) => way.peer === peer && way.network.name === network);
   }
 
@@ -155,13 +155,13 @@ export class Heartbeats {
     this.#cancels.push(cancel);
   }
 
-  #send({ network, peer, link }: Way, nowMs: number): void {
+  #send({ network, peer, link }: HeartbeatRoute, nowMs: number): void {
     const { host, secret, datagrams } = this.#options;
     const beat = { from: host, to: peer, network: network.name, run: this.#run, ...link.next(nowMs) };
     datagrams.send(network.name, peer, encodeBeat(beat, secret));
   }
 
-  #update({ network, peer, link }: Way, nowMs: number): void {
+  #update({ network, peer, link }: HeartbeatRoute, nowMs: number): void {
     const before = link.state;
     const state = link.update(nowMs);
     if (state === before) return;
@@ -191,7 +191,7 @@ function patientFor(one: HeartbeatSettings, other: HeartbeatSettings): Heartbeat
   return { intervalMs, toleratedMissed: Math.ceil(toleranceMs / intervalMs) };
 }
 
-function waysOf({ host, networks, clock }: HeartbeatsOptions, run: string): readonly Way[] {
+function waysOf({ host, networks, clock }: HeartbeatsOptions, run: string): readonly HeartbeatRoute[] {
   const nowMs = clock.monotonicMs();
   return networks()
     .filter((network) => network.role !== 'public' && addressOn(network, host) !== undefined)

@@ -9,7 +9,7 @@ import type { ClusterNetwork } from './cluster-network.ts';
 export type NetworkState = 'Up' | 'Partitioned' | 'Down' | 'Unknown';
 
 /** What one host says. */
-export interface HeardBy {
+export interface HeartbeatReport {
   readonly host: string;
   readonly links: readonly LinkStatus[];
 }
@@ -20,7 +20,7 @@ export interface NetworkStatus {
   readonly faults: readonly string[];
 }
 
-export function networkStatus(network: ClusterNetwork, heard: readonly HeardBy[]): NetworkStatus {
+export function networkStatus(network: ClusterNetwork, heard: readonly HeartbeatReport[]): NetworkStatus {
   const all = linksOn(network.name, heard).filter(({ link }) => link.state !== 'starting');
   const lost = all.filter(({ link }) => link.state !== 'up');
   return { state: stateOf(all.length, lost.length), faults: lost.map(faultOf) };
@@ -37,7 +37,7 @@ interface HeardLink {
   readonly link: LinkStatus;
 }
 
-function linksOn(network: string, heard: readonly HeardBy[]): readonly HeardLink[] {
+function linksOn(network: string, heard: readonly HeartbeatReport[]): readonly HeardLink[] {
   return heard.flatMap(({ host, links }) =>
     links.filter((link) => link.network === network).map((link) => ({ host, link })),
   );
@@ -50,7 +50,12 @@ function faultOf({ host, link }: HeardLink): string {
 }
 
 /** Whether any host calls the way between these two over this network lost; undefined when none knows. */
-export function isWayLost(network: string, one: string, other: string, heard: readonly HeardBy[]): boolean | undefined {
+export function isLinkLost(
+  network: string,
+  one: string,
+  other: string,
+  heard: readonly HeartbeatReport[],
+): boolean | undefined {
   const links = linksOn(network, heard).filter(
     ({ host, link }) => (host === one && link.peer === other) || (host === other && link.peer === one),
   );

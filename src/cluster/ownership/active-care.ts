@@ -81,10 +81,10 @@ export class ActiveCare {
       { storageGroup, target },
       isLeaving ? 'moving off this node, which is in maintenance' : 'moving back to the preferred node',
     );
-    const answer = await handOff(storageGroup, target);
+    const response = await handOff(storageGroup, target);
     const server = serverOf(document, storageGroup)?.name;
-    if (answer.kind !== 'moved' || server === undefined) {
-      logger.warn({ storageGroup, target, ...answer }, 'not moved back');
+    if (response.kind !== 'moved' || server === undefined) {
+      logger.warn({ storageGroup, target, ...response }, 'not moved back');
       this.#watches.delete(resource);
       return;
     }

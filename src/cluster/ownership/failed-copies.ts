@@ -4,10 +4,10 @@
  * the death of a process (case 18), and by an administrator's word where no copy may lead without one.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { RequestAnswer } from '../copy-control.ts';
+import type { RequestResult } from '../copy-control.ts';
 import { decideRestart } from '../decisions/restart.ts';
 import { mayBeInherited } from '../decisions/take-over.ts';
-import { hasHeir, type StorageGroupRecord } from '../register/register-document.ts';
+import { hasFailoverTarget, type StorageGroupRecord } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { SteppingDown } from './stepping-down.ts';
@@ -58,7 +58,7 @@ export class FailedCopies {
     this.#dead.set(key, { resource, deathsMs });
     const group = groupOf(resource);
     // A takeover in async may lose something. It is worth that only where a restart is unlikely to help.
-    const inherits = servedEpoch === undefined || hasHung ? mayBeInherited : hasHeir;
+    const inherits = servedEpoch === undefined || hasHung ? mayBeInherited : hasFailoverTarget;
     const isInherited = group !== undefined && inherits(group, resource.copy);
     const decision = decideRestart({ deathsMs, nowMs, hasHung, hasHeir: isInherited }, timing);
     const epoch = servedEpoch ?? this.#idleEpoch(resource);
@@ -68,7 +68,7 @@ export class FailedCopies {
   }
 
   /** For Restore-StorageGroupCopy. A copy that could serve is not overruled. */
-  async release(resource: CopyResource): Promise<RequestAnswer> {
+  async release(resource: CopyResource): Promise<RequestResult> {
     const { state, failedMessage } = resource.control.view();
     const epoch = resource.active?.epoch ?? (resource.isBusy ? undefined : this.#idleEpoch(resource));
     const hasFailed =

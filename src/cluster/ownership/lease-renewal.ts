@@ -5,7 +5,7 @@
  */
 import type { Logger } from '../../base/logger.ts';
 import type { AddressKeeper } from '../addresses/address-keeper.ts';
-import type { RequestAnswer } from '../copy-control.ts';
+import type { RequestResult } from '../copy-control.ts';
 import { type ClockReading, wallOffsetMs } from '../lease.ts';
 import { compose, giveUp, renewLease } from '../register/changes.ts';
 import { HintBoard } from '../register/hint-board.ts';
@@ -38,7 +38,7 @@ export class LeaseRenewal {
   }
 
   /** Rides on the next renewal. */
-  postHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
+  postHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
     return this.#hints.post(storageGroup, epoch, hint);
   }
 

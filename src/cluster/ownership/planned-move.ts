@@ -12,7 +12,7 @@ import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
-export type MoveAnswer =
+export type MoveResponse =
   | { readonly kind: 'moved' }
   | { readonly kind: 'not-moved' | 'unknown'; readonly reason: string };
 
@@ -32,7 +32,7 @@ export class PlannedMove {
     this.#options = options;
   }
 
-  async move(resource: CopyResource | undefined, target: string): Promise<MoveAnswer> {
+  async move(resource: CopyResource | undefined, target: string): Promise<MoveResponse> {
     if (resource?.active === undefined)
       return { kind: 'not-moved', reason: `it is not active on ${this.#options.host}` };
     if (resource.isBusy) return { kind: 'not-moved', reason: 'another change is in progress' };
@@ -40,7 +40,7 @@ export class PlannedMove {
     return resource.whileBusy(() => this.#drainAndMove(resource, epoch, target));
   }
 
-  async #drainAndMove(resource: CopyResource, epoch: number, target: string): Promise<MoveAnswer> {
+  async #drainAndMove(resource: CopyResource, epoch: number, target: string): Promise<MoveResponse> {
     const { host, clock, session, steppingDown } = this.#options;
     const { storageGroup, control, copy: from } = resource;
     const startedMs = clock.monotonicMs();

@@ -8,7 +8,7 @@ import type { FrontEndState } from '../addresses/front-end-state.ts';
 import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
-import { type Periodical, runPeriodically } from '../run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../run-periodically.ts';
 import { timeoutScale } from '../timing.ts';
 import { betterReached, heirsOf, isCloseBehind, reachOf } from './reach.ts';
 
@@ -44,7 +44,7 @@ export interface ReachWatchOptions {
 }
 
 /** Looks from now on. */
-export function watchReach(options: ReachWatchOptions): Periodical {
+export function watchReach(options: ReachWatchOptions): PeriodicTask {
   const { clock, logger } = options;
   const watch = new ReachWatch(options);
   return runPeriodically({ clock, logger, name: 'reach', intervalMs: LOOK_INTERVAL_MS }, () => watch.look());
@@ -83,8 +83,8 @@ export class ReachWatch {
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
     if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
     logger.warn({ storageGroup, target }, 'clients cannot reach this copy: handing over');
-    const answer = await cluster.handOff(storageGroup, target);
-    if (answer.kind !== 'moved') logger.warn({ storageGroup, target, ...answer }, 'not handed over');
+    const response = await cluster.handOff(storageGroup, target);
+    if (response.kind !== 'moved') logger.warn({ storageGroup, target, ...response }, 'not handed over');
   }
 
   /** Those that do not answer are left out. */

@@ -1,5 +1,5 @@
 /** The response to a copy that has asked for a change of its storage group in the register. */
-import type { RequestAnswer } from '../copy-control.ts';
+import type { RequestResult } from '../copy-control.ts';
 import { isOn } from '../copy-name.ts';
 import type { OwnerClaim } from '../register/changes.ts';
 import type { ChangeOutcome } from '../register/register.ts';
@@ -9,7 +9,7 @@ export function answerOf(
   outcome: ChangeOutcome,
   claim: OwnerClaim,
   isFulfilled: (group: StorageGroupRecord) => boolean,
-): RequestAnswer {
+): RequestResult {
   if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') return 'unknown';
   const group = outcome.document && member(outcome.document.storageGroups, claim.storageGroup);
   const isOwned = isOn(group?.active, claim.host) && group?.epoch === claim.epoch;

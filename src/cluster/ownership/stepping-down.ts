@@ -9,7 +9,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import type { RequestAnswer } from '../copy-control.ts';
+import type { RequestResult } from '../copy-control.ts';
 import { type GivenUp, giveUp, isOwner } from '../register/changes.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
@@ -82,7 +82,7 @@ export class SteppingDown {
    * For a copy that may hang, and so never come to an end with stepping down. It need not: from here on its lease is
    * not extended, and when that has run out it answers nobody, whatever it still does. Only then is the group given up.
    */
-  async giveUpFailed(resource: CopyResource, epoch: number, reason: string): Promise<RequestAnswer> {
+  async giveUpFailed(resource: CopyResource, epoch: number, reason: string): Promise<RequestResult> {
     const { clock, logger } = this.#options;
     return await resource.whileBusy(async () => {
       const leaseOver = sleep(clock, Math.max(0, resource.leasedUntilMs - clock.monotonicMs()) + LEASE_END_MS);
@@ -97,7 +97,7 @@ export class SteppingDown {
   }
 
   /** Nothing here answers under `epoch` any more. */
-  async giveUp(resource: CopyResource, epoch: number, reason: string): Promise<RequestAnswer> {
+  async giveUp(resource: CopyResource, epoch: number, reason: string): Promise<RequestResult> {
     const { host, logger, session } = this.#options;
     const { storageGroup } = resource;
     const view = resource.control.view();

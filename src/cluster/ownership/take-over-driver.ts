@@ -20,7 +20,7 @@ import { member, type RegisterDocument, type StorageGroupRecord } from '../regis
 import { withUnverifiedStart } from '../register/rollback-findings.ts';
 import { withSwitchPoint } from '../register/switch-points.ts';
 import type { ClusterTiming } from '../timing.ts';
-import { withinTime } from '../within-time.ts';
+import { withDeadline } from '../within-time.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
 
@@ -185,7 +185,7 @@ export class TakeOverDriver {
     const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
     let reason = 'the copy knows a higher epoch, or could not store this one';
     try {
-      if (await withinTime(this.#clock, deadlineMs, 'fence the copy', resource.control.fence(epoch))) return true;
+      if (await withDeadline(this.#clock, deadlineMs, 'fence the copy', resource.control.fence(epoch))) return true;
     } catch (error) {
       reason = messageOf(error);
       // It may yet be stored. But nothing was asked of the register, so it need not stay.
@@ -225,7 +225,7 @@ export class TakeOverDriver {
     // A copy that hangs must not keep its resource busy. It hears its orders in their order when it goes on.
     const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
     try {
-      await withinTime(this.#clock, deadlineMs, 'unfence the copy', resource.control.unfence(epoch));
+      await withDeadline(this.#clock, deadlineMs, 'unfence the copy', resource.control.unfence(epoch));
     } catch (error) {
       this.#logger.warn({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not unfenced');
     }

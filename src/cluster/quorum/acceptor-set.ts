@@ -49,13 +49,13 @@ import {
 } from '../votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
 import type { ComparisonRules } from '../votes/vote-comparison.ts';
-import { withinTime } from '../within-time.ts';
+import { withDeadline } from '../within-time.ts';
 import { type EtcdAccess, EtcdVotes } from './etcd-votes.ts';
 import { type ForcedDocument, forceRequest } from './forced-set.ts';
 import { moveVotes } from './move-votes.ts';
 import { OutdatedVotes } from './outdated-votes.ts';
 
-const ANSWER_TIMEOUT_MS = 3_000;
+const RESPONSE_TIMEOUT_MS = 3_000;
 const RUN_ID_BYTES = 8;
 /** Between two tries to complete a set on what this host sees by the way. */
 const COMPLETE_PAUSE_MS = 1_000;
@@ -394,8 +394,13 @@ export class AcceptorSet implements Register {
 
   #ask(place: AcceptorPlace, request: Parameters<AskAcceptor>[0]): Promise<AcceptorReply> {
     const { clock, timeoutScale = () => 1 } = this.#options;
-    const answer = this.#voteAt(place).ask(request);
-    return withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS * timeoutScale(), `ask ${place.name}`, answer);
+    const response = this.#voteAt(place).ask(request);
+    return withDeadline(
+      clock,
+      clock.monotonicMs() + RESPONSE_TIMEOUT_MS * timeoutScale(),
+      `ask ${place.name}`,
+      response,
+    );
   }
 
   #peekRaw(place: AcceptorPlace): Promise<AcceptorReply> {

@@ -3,7 +3,7 @@
  * group is kept, and everybody who asked learns what became of it.
  */
 import { type Deferred, deferred } from '../../base/deferred.ts';
-import type { RequestAnswer } from '../copy-control.ts';
+import type { RequestResult } from '../copy-control.ts';
 import { isOn } from '../copy-name.ts';
 import { publishHint } from './changes.ts';
 import { type LogPosition, member, type RegisterDocument } from './register-document.ts';
@@ -12,7 +12,7 @@ interface PendingHint {
   readonly storageGroup: string;
   readonly epoch: number;
   readonly hint: LogPosition;
-  readonly answer: Deferred<RequestAnswer>;
+  readonly answer: Deferred<RequestResult>;
 }
 
 export class HintBoard {
@@ -23,9 +23,9 @@ export class HintBoard {
     this.#host = host;
   }
 
-  post(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
+  post(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
     const before = this.#pending.get(storageGroup);
-    const answer = before?.epoch === epoch ? before.answer : deferred<RequestAnswer>();
+    const answer = before?.epoch === epoch ? before.answer : deferred<RequestResult>();
     if (before !== undefined && before.epoch !== epoch) before.answer.resolve('refused');
     const isNewer = before?.epoch !== epoch || hint.lsn > before.hint.lsn;
     this.#pending.set(storageGroup, { storageGroup, epoch, hint: isNewer ? hint : before.hint, answer });

@@ -396,7 +396,7 @@ export function knownCopies(group: StorageGroupRecord): KnownCopies {
 }
 
 /** Whether another copy holds everything acknowledged, and may lead by itself. */
-export function hasHeir(group: StorageGroupRecord, copy: string): boolean {
+export function hasFailoverTarget(group: StorageGroupRecord, copy: string): boolean {
   return group.inSync.some(
     (other) => other !== copy && !Object.hasOwn(group.suspended, other) && activatesItself(group, other),
   );

@@ -6,13 +6,13 @@ import { documentOf, GROUP } from '../testing/documents.ts';
 import { giveUp, publishHint, renewLease, shrinkInSync, takeOver } from './changes.ts';
 import { suspendCopy } from './configuration-changes.ts';
 import type { RegisterDocument } from './register-document.ts';
-import { RegisterNews } from './register-news.ts';
+import { RegisterChangeDetector } from './register-news.ts';
 
 const owner = { storageGroup: GROUP, host: 'A', epoch: 5 };
 const successor = { host: 'B', incarnation: 2, lease: 8, copy: 'B', storageGroup: GROUP, epoch: 6 };
 
 function isNews(change: (document: RegisterDocument) => RegisterDocument | undefined): boolean {
-  const news = new RegisterNews();
+  const news = new RegisterChangeDetector();
   equal(news.isNews(documentOf()), false, 'the first one');
   return news.isNews(present(change(documentOf()), 'It changes the register'));
 }
@@ -45,7 +45,7 @@ test('register news: a takeover, a copy out of sync, one given up or suspended: 
 });
 
 test('register news: no majority answers, and answers again: told once each', () => {
-  const news = new RegisterNews();
+  const news = new RegisterChangeDetector();
   const seen = [documentOf(), undefined, undefined, documentOf(), documentOf()].map((each) => news.isNews(each));
   equal(seen.join(), 'false,true,false,true,false');
 });

@@ -4,7 +4,7 @@
  */
 import type { RegisterDocument } from './register-document.ts';
 
-export class RegisterNews {
+export class RegisterChangeDetector {
   #version: number | undefined;
   #said = '';
 

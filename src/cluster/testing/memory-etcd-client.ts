@@ -89,7 +89,7 @@ export class MemoryEtcdClient implements Etcd {
     for (const cancel of this.#watches) cancel();
   }
 
-  #call<T>(timeoutMs: number, lateMs: number, work: (answer: (value: T) => void) => void): Promise<T> {
+  #call<T>(timeoutMs: number, lateMs: number, work: (response: (value: T) => void) => void): Promise<T> {
     if (this.#isClosed) return Promise.reject(failure('EtcdNotAsked', 'this client is closed'));
     const etcd = this.#etcd;
     const { restarts } = etcd;

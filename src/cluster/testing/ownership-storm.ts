@@ -190,13 +190,13 @@ class Storm {
     if (what === 'grow') this.#joining.set(name, epoch);
     const asked =
       what === 'grow' ? service.requestGrow(GROUP, epoch, other) : service.requestShrink(GROUP, epoch, [name]);
-    void asked.then((answer) => {
+    void asked.then((response) => {
       if (this.#world.copy(name) !== copy) return;
       this.#asking.delete(name);
-      if (answer === 'changed' && what === 'grow') this.grows++;
-      if (answer === 'changed' && what === 'shrink') this.shrinks++;
+      if (response === 'changed' && what === 'grow') this.grows++;
+      if (response === 'changed' && what === 'shrink') this.shrinks++;
       // Known either way: from here on the set that the register holds says who is needed.
-      if (answer !== 'unknown') this.#joining.delete(name);
+      if (response !== 'unknown') this.#joining.delete(name);
     });
   }
 }

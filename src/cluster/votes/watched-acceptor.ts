@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { MAX_VOTE_WAIT_MS } from '../limits.ts';
-import { withinTime } from '../within-time.ts';
+import { withDeadline } from '../within-time.ts';
 import {
   type Acceptor,
   type AcceptReply,
@@ -114,7 +114,7 @@ export class WatchedAcceptor {
 
   async #bounded<T>(deadlineMs: number, work: Promise<T>): Promise<T> {
     const responded = this.trust.request(deadlineMs);
-    const reply = await withinTime(this.#clock, deadlineMs, `reach acceptor ${this.name}`, work);
+    const reply = await withDeadline(this.#clock, deadlineMs, `reach acceptor ${this.name}`, work);
     responded();
     return reply;
   }

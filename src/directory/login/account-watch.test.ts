@@ -27,7 +27,7 @@ async function story(formatLevel: number, held: Partial<HeldAccount> = {}) {
   const watch = new AccountWatch({
     clock: { monotonicMs: () => 0, wallMs: () => 0, after },
     logger: silentLogger,
-    ask: async (_group, question) => JSON.parse(String(await handler(encodeBody(question), 'hub'))),
+    ask: async (_group, request) => JSON.parse(String(await handler(encodeBody(request), 'hub'))),
   });
   let hasEnded = false;
   const release = watch.watch({ storageGroup: 'first', mailboxId: id, phc: 'first', ...held }, () => {

@@ -7,7 +7,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import type { AccountsAnswer, AccountsQuestion } from '../account-questions.ts';
+import type { AccountsRequest, AccountsResponse } from '../account-questions.ts';
 import { isSamePassword } from './imported-credential.ts';
 
 export const accountWatchLimits = {
@@ -36,7 +36,7 @@ export interface HeldAccount {
 }
 
 export interface AccountWatchOptions {
-  readonly ask: (storageGroup: string, question: AccountsQuestion) => Promise<AccountsAnswer | undefined>;
+  readonly ask: (storageGroup: string, request: AccountsRequest) => Promise<AccountsResponse | undefined>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -104,11 +104,11 @@ export class AccountWatch {
     const due = now === undefined ? [] : sessions.filter(({ version }) => version !== now.version);
     while (due.length > 0) {
       const some = due.splice(0, directoryLimits.maxAccountsAtOnce);
-      const answer = await this.#options.ask(storageGroup, questionAbout(some));
-      if (answer === undefined) return;
+      const response = await this.#options.ask(storageGroup, questionAbout(some));
+      if (response === undefined) return;
       for (const [index, session] of some.entries()) {
-        const account = answer.accounts[index];
-        session.version = answer.version;
+        const account = response.accounts[index];
+        session.version = response.version;
         session.generation ??= account?.generation ?? 0;
         if (!stillHolds(session, account)) this.#end(session);
       }
@@ -134,13 +134,13 @@ export class AccountWatch {
   }
 }
 
-function questionAbout(sessions: readonly Session[]): AccountsQuestion {
+function questionAbout(sessions: readonly Session[]): AccountsRequest {
   const mailboxIds = sessions.map(({ mailboxId }) => mailboxId);
   const userGuids = sessions.map(({ userGuid }) => userGuid ?? null);
   return userGuids.some(Boolean) ? { mailboxIds, userGuids } : { mailboxIds };
 }
 
-function stillHolds(session: Session, account: AccountsAnswer['accounts'][number] | undefined): boolean {
+function stillHolds(session: Session, account: AccountsResponse['accounts'][number] | undefined): boolean {
   if (!account || !isSamePassword(account.phc, session.phc) || account.generation !== session.generation) return false;
   if (session.guid !== undefined && account.guid !== undefined && account.guid !== session.guid) return false;
   return session.appPassword === undefined || account.appPasswords?.includes(session.appPassword) === true;

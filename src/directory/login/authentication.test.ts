@@ -7,7 +7,7 @@ import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { Copies, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
-import type { FoundPeople, PeopleDirectory, Person } from '../people-directory.ts';
+import type { DirectoryMatch, DirectoryUser, UserDirectory } from '../people-directory.ts';
 import { advanceLogins } from '../testing/advance-logins.ts';
 import { Authenticator, authenticationLimits } from './authentication.ts';
 import { FailureDelays, failureDelayLimits } from './failure-delays.ts';
@@ -17,12 +17,7 @@ import { hashPassword, verifyPassword } from './password-hash.ts';
 const random = new SeededRandom(3);
 const PHC = await hashPassword('secret', random);
 
-async function world(
-  active = true,
-  mainDomain?: string,
-  directory?: PeopleDirectory,
-  catchUp?: () => Promise<boolean>,
-) {
+async function world(active = true, mainDomain?: string, directory?: UserDirectory, catchUp?: () => Promise<boolean>) {
   const clock = new ManualClock();
   const copies = new Copies(clock);
   const store = new MemoryStore(['nologin@example.com']);
@@ -195,12 +190,12 @@ test('failure delays: addresses of one IPv6 /64 are one; the memory is bounded',
 });
 
 /** By the name that they log in with; everybody's password is `there`. */
-function peopleCalled(names: Readonly<Record<string, Person>>, isAway = () => false): PeopleDirectory {
+function peopleCalled(names: Readonly<Record<string, DirectoryUser>>, isAway = () => false): UserDirectory {
   const mustAnswer = (): void => {
     if (isAway()) throw new Problem('DirectoryAway', 'Cannot ask the directory', { temporary: true });
   };
   return {
-    resolve: async (address): Promise<FoundPeople | undefined> => {
+    resolve: async (address): Promise<DirectoryMatch | undefined> => {
       mustAnswer();
       const [person, other] = Object.values(names).filter((each) => each.addresses.includes(address));
       if (other !== undefined) throw new Problem('DirectoryAmbiguous', 'Cannot say who it is');
@@ -213,7 +208,7 @@ function peopleCalled(names: Readonly<Record<string, Person>>, isAway = () => fa
   };
 }
 
-const personWith = (id: string, ...addresses: readonly string[]): Person => ({ id, addresses, displayName: id });
+const personWith = (id: string, ...addresses: readonly string[]): DirectoryUser => ({ id, addresses, displayName: id });
 
 test('authentication: a directory of people: its passwords count for mailboxes without one, and newcomers get a mailbox', async () => {
   const people = peopleCalled({

@@ -17,7 +17,7 @@ import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
-import { type AnswerOf, call } from '../../base/wire/method.ts';
+import { call, type ResponseOf } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
@@ -26,12 +26,12 @@ import { askAboutAccounts } from '../account-questions.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
 import { askWhereItMayBe } from '../locator.ts';
 import { splitCredential } from '../login-keys.ts';
-import { mailboxOfPerson } from '../mailbox-of-person.ts';
-import type { PeopleDirectory } from '../people-directory.ts';
+import { mailboxOfUser } from '../mailbox-of-person.ts';
+import type { UserDirectory } from '../people-directory.ts';
 import type { LimitedDomains } from '../room-in-domain.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
 import { FailureDelays } from './failure-delays.ts';
-import { HashTurns } from './hash-turns.ts';
+import { HashScheduler } from './hash-turns.ts';
 import { splitImported } from './imported-credential.ts';
 import { ImportedLogins, type ImportedLoginsOptions } from './imported-logins.ts';
 import { KnownLogins } from './known-logins.ts';
@@ -104,7 +104,7 @@ export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOp
   readonly mainDomain?: string | undefined;
   /** Absent: everybody has his password here. */
   readonly people?: LimitedDomains & {
-    readonly directory: PeopleDirectory;
+    readonly directory: UserDirectory;
     readonly acceptedDomains: readonly string[];
   };
   /** The same at every front end of the cluster. Absent: this one remembers for itself. */
@@ -116,7 +116,7 @@ export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOp
   readonly logger: Logger;
 }
 
-type Access = NonNullable<NonNullable<AnswerOf<typeof mailMethods.credential>['found']>['access']>;
+type Access = NonNullable<NonNullable<ResponseOf<typeof mailMethods.credential>['found']>['access']>;
 
 interface LoginMailbox extends NamedMailbox {
   readonly phc: string | null;
@@ -149,7 +149,7 @@ export class Authenticator {
   readonly #held = new WeakMap<LoginResult, readonly HeldAccount[]>();
   readonly #addresses = new WeakMap<LoginResult, OwnAddresses>();
   /** Of their own: a directory that hangs must not hold up whoever does not need it. */
-  readonly #directoryTurns = new HashTurns({
+  readonly #directoryTurns = new HashScheduler({
     ...authenticationLimits,
     maxConcurrentHashes: authenticationLimits.maxDirectoryChecks,
     maxFirstHashes: authenticationLimits.maxDirectoryChecks,
@@ -173,10 +173,10 @@ export class Authenticator {
     this.#watch = new AccountWatch({
       clock,
       logger: options.logger,
-      ask: async (storageGroup, question) => {
+      ask: async (storageGroup, request) => {
         const finder = finders.find((each) => each.storageGroup === storageGroup);
         // A storage group that was removed has no accounts.
-        return finder === undefined ? { version: -1, accounts: [] } : await askAboutAccounts(finder, question);
+        return finder === undefined ? { version: -1, accounts: [] } : await askAboutAccounts(finder, request);
       },
     });
   }
@@ -325,7 +325,7 @@ export class Authenticator {
       if (person === undefined || person === 'wrong') return undefined;
       // Without a password the directory has proved nothing, so no mailbox is made.
       const parts = { people: directory, ...domains, finders, catchUp, isElsewhere: password === undefined };
-      const place = await mailboxOfPerson({ ...parts, place: this.#options.place, purpose: 'login' }, person, address);
+      const place = await mailboxOfUser({ ...parts, place: this.#options.place, purpose: 'login' }, person, address);
       if (place === 'unknown') return undefined;
       const mailbox = place === 'undecided' ? 'unavailable' : await this.#ask(place.finder, place.address);
       if (typeof mailbox !== 'object') return mailbox;
@@ -372,10 +372,15 @@ export class Authenticator {
   async #find(user: string, userGuid?: string): Promise<LoginMailbox | undefined | 'unavailable'> {
     if (user.length > MAX_USER_CHARACTERS) return undefined;
     const ask = (finder: CopyFinder) => this.#ask(finder, user, userGuid);
-    const answers = await askWhereItMayBe(this.#options.finders, [user], ask, (answer) => typeof answer === 'object');
-    const all = answers.filter((answer) => typeof answer === 'object');
+    const responses = await askWhereItMayBe(
+      this.#options.finders,
+      [user],
+      ask,
+      (response) => typeof response === 'object',
+    );
+    const all = responses.filter((response) => typeof response === 'object');
     const known = all.find(hasPassword) ?? all[0];
-    return known ?? (answers.includes('unavailable') ? 'unavailable' : undefined);
+    return known ?? (responses.includes('unavailable') ? 'unavailable' : undefined);
   }
 
   async #ask(finder: CopyFinder, user: string, userGuid?: string): Promise<LoginMailbox | undefined | 'unavailable'> {

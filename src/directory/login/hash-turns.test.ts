@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { deferred } from '../../base/deferred.ts';
-import { HashTurns } from './hash-turns.ts';
+import { HashScheduler } from './hash-turns.ts';
 
 const limits = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 40, maxWaitingPerAddress: 30 };
 
 test('hash turns: one address guesses passwords: a login from another one is next but one', async () => {
-  const turns = new HashTurns(limits);
+  const turns = new HashScheduler(limits);
   const first = deferred<void>();
   const order: string[] = [];
   const ask = (address: string, name: string): Promise<unknown> =>
@@ -25,7 +25,7 @@ test('hash turns: one address guesses passwords: a login from another one is nex
 });
 
 test('hash turns: more than may wait, of one address and of all: told at once, and the others are served', async () => {
-  const turns = new HashTurns(limits);
+  const turns = new HashScheduler(limits);
   const first = deferred<void>();
   const running = turns.run('192.0.2.1', () => first.promise);
   const asked = Array.from({ length: 60 }, (_, index) =>
@@ -33,9 +33,9 @@ test('hash turns: more than may wait, of one address and of all: told at once, a
   );
   first.resolve();
   await running;
-  const answers = await Promise.all(asked);
-  assert.equal(answers.slice(0, 35).filter((answer) => answer === 'checked').length, 30);
-  assert.equal(answers.slice(35).filter((answer) => answer === 'checked').length, 10);
+  const responses = await Promise.all(asked);
+  assert.equal(responses.slice(0, 35).filter((response) => response === 'checked').length, 30);
+  assert.equal(responses.slice(35).filter((response) => response === 'checked').length, 10);
 });
 
 test('hash turns: passwords of one address: the first alone, behind a right one side by side, behind a wrong one singly', async () => {
@@ -43,7 +43,7 @@ test('hash turns: passwords of one address: the first alone, behind a right one 
     [true, 2],
     [false, 1],
   ] as const) {
-    const turns = new HashTurns({ ...limits, maxConcurrentHashes: 2 });
+    const turns = new HashScheduler({ ...limits, maxConcurrentHashes: 2 });
     const atOnce: number[] = [];
     let running = 0;
     const check = async (): Promise<boolean> => {

@@ -23,7 +23,7 @@ interface Line {
   maxRunning: number;
 }
 
-export class HashTurns {
+export class HashScheduler {
   readonly #limits: HashTurnLimits;
   /** By network, the one whose turn is next first. */
   readonly #lines = new Map<string, Line>();

@@ -5,7 +5,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { type HashTurnLimits, HashTurns } from './hash-turns.ts';
+import { HashScheduler, type HashTurnLimits } from './hash-turns.ts';
 import { splitImported } from './imported-credential.ts';
 import { hashWithSalt } from './password-hash.ts';
 
@@ -29,14 +29,14 @@ export class ImportedLogins {
    * Separate from those of other logins, which a costly hash must not delay. Here the users' domains take turns,
    * because a customer chooses the cost of her hashes and must not keep other customers from their first login.
    */
-  readonly #turns: HashTurns;
+  readonly #turns: HashScheduler;
   /** Within each domain that has imported hashes, the clients' addresses take turns. */
-  readonly #turnsInDomain = new Map<string, HashTurns>();
+  readonly #turnsInDomain = new Map<string, HashScheduler>();
 
   constructor(options: ImportedLoginsOptions, limits: HashTurnLimits) {
     this.#options = options;
     this.#limits = limits;
-    this.#turns = new HashTurns(limits);
+    this.#turns = new HashScheduler(limits);
   }
 
   /** Resolves to the new hash, to false for a wrong password, or to undefined if it cannot be checked now. */
@@ -56,7 +56,7 @@ export class ImportedLogins {
   }
 
   #inTurn<T>(domain: string, remoteAddress: string, check: () => Promise<T>): Promise<T | undefined> {
-    const turns = this.#turnsInDomain.get(domain) ?? new HashTurns(this.#limits);
+    const turns = this.#turnsInDomain.get(domain) ?? new HashScheduler(this.#limits);
     this.#turnsInDomain.set(domain, turns);
     return turns.run(remoteAddress, () => this.#turns.run(domain, check));
   }

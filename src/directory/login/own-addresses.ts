@@ -41,9 +41,9 @@ export class OwnAddresses {
     const isUnchanged = version === this.#listVersion;
     if (isUnchanged && isFollowed) return this.#account;
     const waitMs = isUnchanged ? 0 : directoryLimits.wayOutWaitMs;
-    const answer = await tryActive(this.#finder, mailMethods.credential, { address }, { waitMs });
-    if (answer === undefined) return isUnchanged ? this.#account : 'undecided';
-    const { found } = answer;
+    const response = await tryActive(this.#finder, mailMethods.credential, { address }, { waitMs });
+    if (response === undefined) return isUnchanged ? this.#account : 'undecided';
+    const { found } = response;
     if (found?.mailboxId !== mailboxId || (guid !== undefined && found.access?.guid !== guid)) return 'gone';
     this.#account = { mailboxId, guid, address: found.address, others: found.others };
     this.#listVersion = version;

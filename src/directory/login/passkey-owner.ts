@@ -1,11 +1,11 @@
 /** A passkey names its mailbox by the GUID, which stays when addresses change. No list says where that is. */
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
 import { authenticationLimits } from './authentication.ts';
 
-export type PasskeyOwner = NonNullable<AnswerOf<typeof accessMethods.passkeyOwner>>;
+export type PasskeyOwner = NonNullable<ResponseOf<typeof accessMethods.passkeyOwner>>;
 
 /** As soon as one storage group has him: one that is away holds up only what may be its own. */
 export async function findPasskeyOwner(
@@ -13,9 +13,9 @@ export async function findPasskeyOwner(
   guid: string,
 ): Promise<PasskeyOwner | 'unknown' | 'unavailable'> {
   const patience = { waitMs: authenticationLimits.waitForActiveMs };
-  const answers = finders.map((finder) => tryActive(finder, accessMethods.passkeyOwner, { guid }, patience));
-  const nowhere = Promise.all(answers).then(
+  const responses = finders.map((finder) => tryActive(finder, accessMethods.passkeyOwner, { guid }, patience));
+  const nowhere = Promise.all(responses).then(
     (all) => all.find(Boolean) ?? (all.includes(undefined) ? 'unavailable' : 'unknown'),
   );
-  return await Promise.race([nowhere, ...answers.map(async (answer) => (await answer) ?? (await nowhere))]);
+  return await Promise.race([nowhere, ...responses.map(async (response) => (await response) ?? (await nowhere))]);
 }

@@ -3,16 +3,16 @@
  * then a hash is checked whose password nobody knows.
  */
 import type { Random } from '../../base/random.ts';
-import { type HashTurnLimits, HashTurns } from './hash-turns.ts';
+import { HashScheduler, type HashTurnLimits } from './hash-turns.ts';
 import { hashPassword, verifyPassword } from './password-hash.ts';
 
 export class PasswordCheck {
-  readonly #turns: HashTurns;
+  readonly #turns: HashScheduler;
   readonly #random: Random;
   #dummy: Promise<string> | undefined;
 
   constructor(limits: HashTurnLimits, random: Random) {
-    this.#turns = new HashTurns(limits);
+    this.#turns = new HashScheduler(limits);
     this.#random = random;
   }
 

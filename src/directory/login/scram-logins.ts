@@ -15,7 +15,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { askWhetherKeysAreComplete, type Credential } from '../login-keys.ts';
 import type { LoginResult } from './authentication.ts';
-import { HashTurns } from './hash-turns.ts';
+import { HashScheduler } from './hash-turns.ts';
 import { splitNames } from './login-names.ts';
 import {
   answerClientFinal,
@@ -75,7 +75,7 @@ export interface ScramLoginsOptions {
 
 export class ScramLogins {
   readonly #options: ScramLoginsOptions;
-  readonly #turns = new HashTurns(scramLimits);
+  readonly #turns = new HashScheduler(scramLimits);
   readonly #underWay = new Set<string>();
   #isComplete = false;
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -119,8 +119,8 @@ export class ScramLogins {
   async #keep({ address, phc, keys, storageGroup }: Login, password: string): Promise<void> {
     const made = keys === undefined ? await makeScramKeys(password, newSalt(this.#options.random)) : undefined;
     const copy = this.#options.finders.find((finder) => finder.storageGroup === storageGroup)?.active();
-    const question = { address, phc, keys: made === undefined ? null : printScramKeys(made) };
-    if (copy !== undefined) await call(copy.rpc, mailMethods.setLoginKeys, question);
+    const request = { address, phc, keys: made === undefined ? null : printScramKeys(made) };
+    if (copy !== undefined) await call(copy.rpc, mailMethods.setLoginKeys, request);
   }
 }
 
@@ -150,13 +150,13 @@ class ScramExchange implements LoginExchange {
     const keys = parseScramKeys(login?.keys ?? '') ?? strangersKeys(canonical(user), secret);
     const serverFirst = printServerFirst(first, random.bytes(NONCE_BYTES).toString('base64'), keys);
     this.#next = async (final) => {
-      const answer = answerClientFinal(final, { first, serverFirst, keys });
-      if (answer === undefined || login === undefined) return refuse(this.#remoteAddress);
+      const response = answerClientFinal(final, { first, serverFirst, keys });
+      if (response === undefined || login === undefined) return refuse(this.#remoteAddress);
       const result = await login.enter(mailbox);
       if (result.outcome !== 'ok') return result.outcome === 'wrong' ? refuse(this.#remoteAddress) : result;
       // The client looks whether we have the keys, and says nothing more.
       this.#next = async (last) => (last === '' ? result : refuse(this.#remoteAddress));
-      return { outcome: 'challenge', message: answer };
+      return { outcome: 'challenge', message: response };
     };
     return { outcome: 'challenge', message: serverFirst };
   }

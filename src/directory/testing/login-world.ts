@@ -7,8 +7,8 @@ import type { StorageGroup } from '../../store/storage-group.ts';
 import { accountWatchLimits } from '../login/account-watch.ts';
 import { Authenticator, type AuthenticatorOptions, type LoginResult } from '../login/authentication.ts';
 import { loginCredential } from '../login/login-credential.ts';
-import type { PeopleDirectory, Person } from '../people-directory.ts';
-import { RememberedPeople } from '../remembered-people.ts';
+import type { DirectoryUser, UserDirectory } from '../people-directory.ts';
+import { CachedUserDirectory } from '../remembered-people.ts';
 import { advanceLogins } from './advance-logins.ts';
 import { peopleWorld } from './people-world.ts';
 
@@ -16,8 +16,8 @@ export const PASSWORD = 'secret';
 const credential = await loginCredential(PASSWORD, true, new SeededRandom(1));
 
 /** Its people have PASSWORD, and their `id` is their user name. */
-class TestDirectory implements PeopleDirectory {
-  readonly people: Person[] = [];
+class TestDirectory implements UserDirectory {
+  readonly people: DirectoryUser[] = [];
   readonly disabled = new Set<string>();
   /** The passwords that it was asked to check. */
   readonly tried: string[] = [];
@@ -44,7 +44,7 @@ class TestDirectory implements PeopleDirectory {
     return person && !this.disabled.has(person.id) ? person : undefined;
   }
 
-  #find({ user, address }: { user: string; address: string }): Person | undefined {
+  #find({ user, address }: { user: string; address: string }): DirectoryUser | undefined {
     if (this.isAway) throw new Problem('DirectoryAway', 'Cannot ask the directory: it is away.');
     return this.people.find(({ id, addresses }) => id === user || addresses.includes(address));
   }
@@ -56,7 +56,7 @@ export async function loginWorld(formatLevel = 7, checkImported?: AuthenticatorO
   const authenticator = new Authenticator({
     finders: [first.finder, second.finder],
     mainDomain: 'example.test',
-    people: { directory: new RememberedPeople(directory, clock), acceptedDomains: ['example.test'] },
+    people: { directory: new CachedUserDirectory(directory, clock), acceptedDomains: ['example.test'] },
     wantsScram: () => true,
     checkImported,
     clock,

@@ -10,12 +10,12 @@ import type { LimitsByDomain } from '../../settings/domain-limits.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
 import { bindMailboxes } from '../bind-mailboxes.ts';
-import { mailboxOfPerson } from '../mailbox-of-person.ts';
-import type { PeopleDirectory, Person } from '../people-directory.ts';
+import { mailboxOfUser } from '../mailbox-of-person.ts';
+import type { DirectoryUser, UserDirectory } from '../people-directory.ts';
 import { RecipientDirectory } from '../recipients.ts';
-import { RememberedPeople } from '../remembered-people.ts';
+import { CachedUserDirectory } from '../remembered-people.ts';
 
-export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7, limits: LimitsByDomain = {}) {
+export async function peopleWorld(directory: UserDirectory, formatLevel = 7, limits: LimitsByDomain = {}) {
   const clock = new ManualClock();
   const network = new MemoryNetwork();
   const groups = ['First', 'Second'].map((name, index) => {
@@ -24,7 +24,7 @@ export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7, l
     copies.activate('node1', world.store);
     return { name, copies, world, finder: copies.finder() };
   });
-  const people = new RememberedPeople(directory, clock);
+  const people = new CachedUserDirectory(directory, clock);
   const parts = {
     people,
     acceptedDomains: ['example.test', ...Object.keys(limits)],
@@ -51,11 +51,11 @@ export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7, l
     look: () => bindMailboxes(parts),
     mailTo: async (address: string): Promise<string> => {
       await clock.advance(directoryLimits.ownerFreshMs + 1);
-      const answer = await recipients.locate(address);
-      return answer.outcome === 'known' ? which(answer.storageGroup, answer.address) : answer.outcome;
+      const response = await recipients.locate(address);
+      return response.outcome === 'known' ? which(response.storageGroup, response.address) : response.outcome;
     },
-    loginOf: async (person: Person): Promise<string> => {
-      const found = await mailboxOfPerson({ ...parts, purpose: 'login' }, person, person.addresses[0] ?? '');
+    loginOf: async (person: DirectoryUser): Promise<string> => {
+      const found = await mailboxOfUser({ ...parts, purpose: 'login' }, person, person.addresses[0] ?? '');
       return typeof found === 'string' ? found : which(found.finder.storageGroup, found.address);
     },
   };

@@ -4,7 +4,7 @@ import type { EtcdSettings, Transaction, TransactionResult } from '../../cluster
 import { EtcdGateway } from './etcd-gateway.ts';
 
 /** The first request logs in, which takes etcd a while. */
-const ANSWER_TIMEOUT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 /** For a transaction that changes nothing. A member that hangs takes all the time of one try; the next asks another. */
 export async function askEtcd(
@@ -16,7 +16,7 @@ export async function askEtcd(
   try {
     for (let tried = 1; ; tried++) {
       try {
-        return await etcd.transact(transaction, ANSWER_TIMEOUT_MS);
+        return await etcd.transact(transaction, RESPONSE_TIMEOUT_MS);
       } catch (error) {
         if (!isProblem(error) || tried >= tries) throw error;
       }

@@ -54,7 +54,7 @@ void test('etcd gateway: a connection breaks after writes were sent: none is rep
 
 void test('etcd gateway: answers that are not those of etcd: each is a failure, and none a lost comparison', async (t) => {
   const foreign = { kvs: [{ key: btoa('/other/a'), mod_revision: '1' }] };
-  const answers: readonly (readonly [number, string, string, RegExp])[] = [
+  const responses: readonly (readonly [number, string, string, RegExp])[] = [
     [200, '<html>', 'EtcdFailed', /not that of etcd/],
     [200, '{}', 'EtcdFailed', /not that of etcd/],
     [200, '{"header":{"revision":"9007199254740993"}}', 'EtcdFailed', /not that of etcd/],
@@ -74,7 +74,7 @@ void test('etcd gateway: answers that are not those of etcd: each is a failure, 
       /reports "new error!{191}"/,
     ],
   ];
-  for (const [status, body, code, message] of answers) {
+  for (const [status, body, code, message] of responses) {
     const server = await serve(t, (reply) => reply.writeHead(status).end(body));
     await assert.rejects(transact(open(t, server), WRITE), { code, message });
   }

@@ -56,10 +56,10 @@ export class EtcdGateway implements Etcd {
 
   /** A denial is no fault of the member, so the calls stay with it. */
   async compact(revision: number, timeoutMs: number): Promise<void> {
-    const answer = await this.askUnless(['compacted', 'denied'], compactionCall(revision), timeoutMs);
-    if (!isFailure(answer, 'denied')) return;
+    const response = await this.askUnless(['compacted', 'denied'], compactionCall(revision), timeoutMs);
+    if (!isFailure(response, 'denied')) return;
     const next = 'Only root may compact: make sure that etcd runs with --auto-compaction-retention';
-    throw temporaryProblem('EtcdNotAsked', `Cannot compact etcd: it responds "${answer.response}". ${next}.`);
+    throw temporaryProblem('EtcdNotAsked', `Cannot compact etcd: it responds "${response.response}". ${next}.`);
   }
 
   async ask<T>(call: GatewayCall<T>, timeoutMs: number): Promise<T> {

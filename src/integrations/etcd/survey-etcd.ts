@@ -66,10 +66,10 @@ export class EtcdSurveyor {
 
   /** The status has the quota only from etcd 3.6 on. The metrics need no login, but may be on another port. */
   async #askMember(endpoint: string): Promise<{ readonly isDenied: boolean; readonly space?: MemberSpace }> {
-    const answer = await this.#etcd.askMember(endpoint, spaceCall, surveyTimeoutMs);
-    const isDenied = answer instanceof MemberFailure && answer.kind === 'denied';
-    if (answer instanceof MemberFailure && !isDenied) return { isDenied };
-    const status = answer instanceof MemberFailure ? undefined : answer;
+    const response = await this.#etcd.askMember(endpoint, spaceCall, surveyTimeoutMs);
+    const isDenied = response instanceof MemberFailure && response.kind === 'denied';
+    if (response instanceof MemberFailure && !isDenied) return { isDenied };
+    const status = response instanceof MemberFailure ? undefined : response;
     if (status?.quotaBytes !== undefined) return { isDenied, space: { endpoint, ...status } };
     const scraped = await this.#etcd.askMember(endpoint, metricsCall, surveyTimeoutMs);
     const metrics = scraped instanceof MemberFailure ? undefined : scraped;

@@ -1,17 +1,17 @@
 /** One question to the directory of people from this host, for an administrator: nothing is remembered of it. */
 import type { hostMethods } from '../../admin/host-methods.ts';
-import type { DirectoryAnswer } from '../../admin/recipients/ldap-directory.ts';
+import type { DirectoryResponse } from '../../admin/recipients/ldap-directory.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
-import type { FoundPeople } from '../../directory/people-directory.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
+import type { DirectoryMatch } from '../../directory/people-directory.ts';
 import { faultOf } from './group-members.ts';
-import { LdapPeople } from './ldap-people.ts';
+import { LdapDirectory } from './ldap-people.ts';
 
-export type DirectoryQuestion = QuestionOf<typeof hostMethods.askDirectory>;
+export type DirectoryQuery = RequestOf<typeof hostMethods.askDirectory>;
 
-export async function askDirectory({ settings, address }: DirectoryQuestion, clock: Clock): Promise<DirectoryAnswer> {
-  const people = new LdapPeople(settings, clock);
+export async function askDirectory({ settings, address }: DirectoryQuery, clock: Clock): Promise<DirectoryResponse> {
+  const people = new LdapDirectory(settings, clock);
   try {
     await people.check();
     const found = address === null ? undefined : await people.resolve(address);
@@ -25,7 +25,7 @@ export async function askDirectory({ settings, address }: DirectoryQuestion, clo
   }
 }
 
-function shown(found: FoundPeople): NonNullable<DirectoryAnswer['found']> {
+function shown(found: DirectoryMatch): NonNullable<DirectoryResponse['found']> {
   if (found.kind === 'person') {
     const { id: entry, displayName, addresses, login } = found.person;
     return { kind: 'person', entry, displayName, addresses: [...addresses], isContact: login === 'never' };

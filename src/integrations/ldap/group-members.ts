@@ -5,7 +5,7 @@
  */
 import type { Entry, Filter } from 'ldapts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
-import type { FoundGroup, LeftOut, Person } from '../../directory/people-directory.ts';
+import type { DirectoryUser, FoundGroup, LeftOut } from '../../directory/people-directory.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import {
   entryAttributes,
@@ -48,7 +48,7 @@ export function faultOf({ leftOut = [] }: FoundGroup): string | undefined {
 class GroupWalk {
   readonly #reader: EntryReader;
   readonly #dn: string;
-  readonly #people = new Map<string, Person>();
+  readonly #people = new Map<string, DirectoryUser>();
   /** Grows while it is walked. */
   readonly #groups = new Set<string>();
   readonly #asked = new Set<string>();

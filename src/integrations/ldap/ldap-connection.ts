@@ -9,7 +9,7 @@ import net from 'node:net';
 import tls from 'node:tls';
 import { Client, type Entry, type Filter, ResultCodeError, type SearchOptions } from 'ldapts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
-import type { PeopleSettings } from '../../copy-api/settings-methods.ts';
+import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
 import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
 import { GUID_ATTRIBUTE } from './ldap-entries.ts';
 import type { LdapLimits } from './limits.ts';
@@ -26,7 +26,7 @@ const OF_SERVER = new Set([2, 8, 13, 51]);
 /** Of one entry it may be said by a server that asks another one for it. */
 const UNAVAILABLE = 52;
 
-export interface LdapQuestion {
+export interface LdapQuery {
   readonly base: string;
   readonly scope: 'base' | 'sub';
   readonly filter: Filter;
@@ -37,7 +37,7 @@ export interface LdapQuestion {
 
 export class LdapConnection {
   readonly #client: Client;
-  readonly #settings: PeopleSettings;
+  readonly #settings: DirectorySettings;
   readonly #url: URL;
   readonly #limits: LdapLimits;
   /** OpenLDAP remembers the place of one paged search for each connection. */
@@ -46,7 +46,7 @@ export class LdapConnection {
   #state: 'new' | 'begun' | 'ended' = 'new';
 
   /** `server`: ldaps://name:port or ldap://name:port. Nothing is sent before the first question. */
-  constructor(settings: PeopleSettings, server: string, limits: LdapLimits) {
+  constructor(settings: DirectorySettings, server: string, limits: LdapLimits) {
     this.#limits = limits;
     this.#settings = settings;
     this.#url = new URL(server);
@@ -100,46 +100,46 @@ export class LdapConnection {
   }
 
   /** Nothing at an entry that is not there. Problem('EntryUnreadable' | 'DirectoryAway') */
-  async search(question: LdapQuestion): Promise<readonly Entry[]> {
-    const { base, scope, maxEntries } = question;
+  async search(request: LdapQuery): Promise<readonly Entry[]> {
+    const { base, scope, maxEntries } = request;
     try {
-      if (maxEntries === undefined) return await this.#inPages(question);
-      const options = { ...optionsOf(question), sizeLimit: maxEntries };
+      if (maxEntries === undefined) return await this.#inPages(request);
+      const options = { ...optionsOf(request), sizeLimit: maxEntries };
       return (await this.#answered(this.#client.search(base, options))).searchEntries;
     } catch (error) {
       if (!isOfEntry(error)) throw this.#away(error);
       if (scope === 'base' && error.code === NO_SUCH_OBJECT) return [];
       if ((scope === 'sub' && error.code === UNAVAILABLE) || !(await this.#showsBase())) throw this.#away(error);
-      throw unreadable(scope === 'base' ? base : String(question.filter).slice(0, 200), error);
+      throw unreadable(scope === 'base' ? base : String(request.filter).slice(0, 200), error);
     }
   }
 
   /** Then an error was that of one question, and the server is not given up for it. */
   async #showsBase(): Promise<boolean> {
-    const answer = this.#client.search(this.#settings.baseDn, { scope: 'base', attributes: ['objectClass'] });
-    return this.#answered(answer).then(
+    const response = this.#client.search(this.#settings.baseDn, { scope: 'base', attributes: ['objectClass'] });
+    return this.#answered(response).then(
       () => true,
       () => false,
     );
   }
 
-  #inPages(question: LdapQuestion): Promise<readonly Entry[]> {
-    const all = this.#paging.then(() => this.#readPages(question));
+  #inPages(request: LdapQuery): Promise<readonly Entry[]> {
+    const all = this.#paging.then(() => this.#readPages(request));
     this.#paging = all.catch(() => undefined);
     return all;
   }
 
   /** A server may forbid pages: then it says all, or an error. */
-  async #readPages(question: LdapQuestion): Promise<readonly Entry[]> {
+  async #readPages(request: LdapQuery): Promise<readonly Entry[]> {
     const { pageEntries: pageSize, maxGroupEntries } = this.#limits;
-    const pages = this.#client.searchPaginated(question.base, { ...optionsOf(question), paged: { pageSize } });
+    const pages = this.#client.searchPaginated(request.base, { ...optionsOf(request), paged: { pageSize } });
     const entries: Entry[] = [];
     for (let count = 0; count <= maxGroupEntries; ) {
       const page = await this.#answered(pages.next()).catch((error: unknown) => {
         if (count > 0 || !isOfEntry(error)) throw error;
       });
       if (page === undefined)
-        return (await this.#answered(this.#client.search(question.base, optionsOf(question)))).searchEntries;
+        return (await this.#answered(this.#client.search(request.base, optionsOf(request)))).searchEntries;
       if (page.done === true) return entries;
       for (const entry of page.value.searchEntries) entries.push(entry);
       count += Math.max(1, page.value.searchEntries.length);
@@ -180,7 +180,7 @@ export class LdapConnection {
   }
 
   /** The library's own bound ends a silence, not a server that says a little now and then. */
-  async #answered<T>(answer: Promise<T>): Promise<T> {
+  async #answered<T>(response: Promise<T>): Promise<T> {
     this.#receivedBytes = 0;
     const limitMs = this.#limits.connectTimeoutMs + this.#limits.answerTimeoutMs;
     const { promise: late, reject } = Promise.withResolvers<never>();
@@ -189,7 +189,7 @@ export class LdapConnection {
       this.close();
     }, limitMs);
     try {
-      return await Promise.race([answer, late]);
+      return await Promise.race([response, late]);
     } finally {
       clearTimeout(timer);
     }
@@ -216,7 +216,7 @@ export class LdapConnection {
   }
 }
 
-function optionsOf({ scope, filter, attributes }: LdapQuestion): SearchOptions {
+function optionsOf({ scope, filter, attributes }: LdapQuery): SearchOptions {
   return { scope, filter, attributes: [...attributes], explicitBufferAttributes: [GUID_ATTRIBUTE] };
 }
 

@@ -6,7 +6,7 @@
  */
 import { AndFilter, type Entry, EqualityFilter, type Filter, OrFilter } from 'ldapts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import type { Person } from '../../directory/people-directory.ts';
+import type { DirectoryUser } from '../../directory/people-directory.ts';
 import { addressKeys, canonicalAddress, parseAddress } from '../../mail/address.ts';
 
 /** Addresses, the primary one in the first; of Active Directory's list each has its kind in front. */
@@ -96,7 +96,7 @@ export function isGroup(entry: Entry): boolean {
 }
 
 /** Undefined: whoever it is has no address. */
-export function personOf(entry: Entry): Person | undefined {
+export function personOf(entry: Entry): DirectoryUser | undefined {
   const isContact = hasClass(entry, CONTACT_CLASS) && !hasClass(entry, ACCOUNT_CLASS);
   const hasName = USER_ATTRIBUTES.some((name) => valuesOf(entry, name).length > 0);
   // Of an account, mailRoutingAddress names the host that has its mailbox, which is ours now.

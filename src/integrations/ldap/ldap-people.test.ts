@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { BerWriter, MessageParser } from 'ldapts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { LdapPeople } from './ldap-people.ts';
+import { LdapDirectory } from './ldap-people.ts';
 import { ldapLimits } from './limits.ts';
 
 const LIMITS = { ...ldapLimits, connectTimeoutMs: HANG_LIMIT_MS, maxAnswerBytes: 1024 * 1024 };
@@ -85,7 +85,7 @@ async function peopleAt(
   const { port } = server.address() as AddressInfo;
   const settings = { baseDn: 'dc=test', user: 'reader', password: 'secret', filter: null, authority: null };
   const servers = [`ldap://127.0.0.1:${port}`];
-  const people = new LdapPeople({ ...settings, servers, requiresTls: false }, machineClock, {
+  const people = new LdapDirectory({ ...settings, servers, requiresTls: false }, machineClock, {
     ...LIMITS,
     answerTimeoutMs,
   });
@@ -119,9 +119,9 @@ const answers: Readonly<Record<string, (socket: Socket, request: Request) => voi
   'refuses everything': (socket, { id, isBind }) => socket.write(result(id, isBind ? BIND_RESPONSE : SEARCH_DONE, 51)),
 };
 
-for (const [what, answer] of Object.entries(answers)) {
+for (const [what, response] of Object.entries(answers)) {
   test(`directory: a server that ${what}: an error, and then nobody waits for it`, async (t) => {
-    const people = await peopleAt(t, answer, 300);
+    const people = await peopleAt(t, response, 300);
     await assert.rejects(people.resolve('anna@example.com'), { code: 'DirectoryAway' });
     const again = Promise.race([people.resolve('anna@example.com'), nextTurn()]);
     await assert.rejects(again, { code: 'DirectoryAway' }, 'it is left alone for a while');

@@ -6,17 +6,17 @@ import { AndFilter, type Entry, type Filter, FilterParser, PresenceFilter } from
 import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
-import type { PeopleSettings } from '../../copy-api/settings-methods.ts';
+import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
 import type {
   AddressOwner,
-  FoundPeople,
+  DirectoryMatch,
+  DirectoryUser,
   LoginNames,
-  PeopleDirectory,
-  Person,
+  UserDirectory,
 } from '../../directory/people-directory.ts';
 import { isEnabled, stateAttributes } from './account-state.ts';
 import { type EntryReader, readGroup } from './group-members.ts';
-import { LdapConnection, type LdapQuestion } from './ldap-connection.ts';
+import { LdapConnection, type LdapQuery } from './ldap-connection.ts';
 import {
   addressFilter,
   entryAttributes,
@@ -33,21 +33,21 @@ const ANYTHING = new PresenceFilter({ attribute: 'objectClass' });
 /** One more than there may be. */
 const TWO = 2;
 
-export class LdapPeople implements PeopleDirectory {
-  readonly #settings: PeopleSettings;
+export class LdapDirectory implements UserDirectory {
+  readonly #settings: DirectorySettings;
   readonly #clock: Clock;
   readonly #limits: LdapLimits;
   /** By server; the connection on which people are looked up. */
   readonly #open = new Map<string, Promise<LdapConnection>>();
   readonly #pausedUntilMs = new Map<string, number>();
 
-  constructor(settings: PeopleSettings, clock: Clock, limits: LdapLimits = ldapLimits) {
+  constructor(settings: DirectorySettings, clock: Clock, limits: LdapLimits = ldapLimits) {
     this.#limits = limits;
     this.#settings = settings;
     this.#clock = clock;
   }
 
-  async resolve(address: string): Promise<FoundPeople | undefined> {
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
     const entry = await this.#findOne(address, addressFilter(address), hasAddress);
     if (entry === undefined) return undefined;
     if (isGroup(entry)) return readGroup(this.#reader(), entry.dn);
@@ -65,16 +65,16 @@ export class LdapPeople implements PeopleDirectory {
     return hidden && { identity: identityOf(hidden), isHidden: true };
   }
 
-  async findEnabled(names: LoginNames): Promise<Person | undefined> {
+  async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
     const entry = await this.#findLogin(names);
     if (entry === undefined || isGroup(entry)) return undefined;
-    const question = { base: entry.dn, scope: 'base', filter: ANYTHING, attributes: stateAttributes } as const;
-    const [state] = await this.#ask((connection) => connection.search({ ...question, maxEntries: 1 }));
+    const request = { base: entry.dn, scope: 'base', filter: ANYTHING, attributes: stateAttributes } as const;
+    const [state] = await this.#ask((connection) => connection.search({ ...request, maxEntries: 1 }));
     const person = state !== undefined && isEnabled(state, this.#clock.wallMs()) ? personOf(entry) : undefined;
     return person?.login === 'never' ? undefined : person;
   }
 
-  async verify(names: LoginNames, password: string): Promise<Person | 'wrong' | undefined> {
+  async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
     const entry = await this.#findLogin(names);
     const person = entry && personOf(entry);
     if (entry === undefined || person === undefined || isGroup(entry)) return undefined;
@@ -93,14 +93,14 @@ export class LdapPeople implements PeopleDirectory {
   async check(): Promise<void> {
     const { baseDn } = this.#settings;
     this.#only();
-    const question = {
+    const request = {
       base: baseDn,
       scope: 'base',
       filter: ANYTHING,
       attributes: ['objectClass'],
       maxEntries: 1,
     } as const;
-    const found = await this.#ask((connection) => connection.search(question));
+    const found = await this.#ask((connection) => connection.search(request));
     if (found.length > 0) return;
     throw temporaryProblem(
       'DirectoryAway',
@@ -143,13 +143,13 @@ export class LdapPeople implements PeopleDirectory {
     only = this.#only(),
   ): Promise<Entry | undefined> {
     const wanted = new AndFilter({ filters: [filter, ...only] });
-    const question = {
+    const request = {
       base: this.#settings.baseDn,
       scope: 'sub',
       filter: wanted,
       attributes: entryAttributes,
     } as const;
-    const entries = await this.#ask((connection) => connection.search({ ...question, maxEntries: TWO }));
+    const entries = await this.#ask((connection) => connection.search({ ...request, maxEntries: TWO }));
     const [found, other] = entries.filter((entry) => has(entry, name));
     if (other === undefined) return found;
     throw temporaryProblem(
@@ -159,8 +159,7 @@ export class LdapPeople implements PeopleDirectory {
   }
 
   #reader(): EntryReader {
-    const search = (question: LdapQuestion) =>
-      this.#ask((connection) => connection.search(question), { isOfGroup: true });
+    const search = (request: LdapQuery) => this.#ask((connection) => connection.search(request), { isOfGroup: true });
     const only = this.#only();
     const matching = (filter: Filter): Filter => new AndFilter({ filters: [filter, ...only] });
     const base = this.#settings.baseDn;
@@ -177,14 +176,14 @@ export class LdapPeople implements PeopleDirectory {
    * left alone for it. Problem('DirectoryAway')
    */
   async #ask<T>(
-    question: (connection: LdapConnection, server: string) => Promise<T>,
+    request: (connection: LdapConnection, server: string) => Promise<T>,
     { isOfGroup = false } = {},
   ): Promise<T> {
     let failure: unknown;
     for (const server of this.#settings.servers) {
       if (this.#clock.monotonicMs() < (this.#pausedUntilMs.get(server) ?? 0)) continue;
       try {
-        return await this.#askOne(server, question);
+        return await this.#askOne(server, request);
       } catch (error) {
         if (!isProblem(error, 'DirectoryAway')) throw error;
         failure = error;
@@ -212,7 +211,11 @@ export class LdapPeople implements PeopleDirectory {
   }
 }
 
-async function openConnection(settings: PeopleSettings, server: string, limits: LdapLimits): Promise<LdapConnection> {
+async function openConnection(
+  settings: DirectorySettings,
+  server: string,
+  limits: LdapLimits,
+): Promise<LdapConnection> {
   const connection = new LdapConnection(settings, server, limits);
   try {
     await connection.open();

@@ -7,23 +7,23 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import type { PeopleSettings } from '../../copy-api/settings-methods.ts';
+import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
 import { bindMailboxes } from '../../directory/bind-mailboxes.ts';
 import type {
   AddressOwner,
-  FoundPeople,
+  DirectoryMatch,
+  DirectoryUser,
   LoginNames,
-  PeopleDirectory,
-  Person,
+  UserDirectory,
 } from '../../directory/people-directory.ts';
-import { askForPeopleSettings } from '../../directory/people-settings.ts';
-import { RememberedPeople } from '../../directory/remembered-people.ts';
+import { fetchDirectorySettings } from '../../directory/people-settings.ts';
+import { CachedUserDirectory } from '../../directory/remembered-people.ts';
 import { EntryFaults } from './entry-faults.ts';
 import { faultOf } from './group-members.ts';
-import { LdapPeople } from './ldap-people.ts';
+import { LdapDirectory } from './ldap-people.ts';
 import { ldapLimits } from './limits.ts';
 
-export interface OrganisationPeopleOptions {
+export interface OrganisationDirectoryOptions {
   readonly finders: readonly CopyFinder[];
   /** Given where this process binds the mailboxes that exist to their people: the accepted domains. */
   readonly bindsIn?: readonly string[] | undefined;
@@ -32,14 +32,14 @@ export interface OrganisationPeopleOptions {
 }
 
 interface Current {
-  readonly settings: PeopleSettings;
-  readonly ldap: LdapPeople;
-  readonly people: RememberedPeople;
+  readonly settings: DirectorySettings;
+  readonly ldap: LdapDirectory;
+  readonly people: CachedUserDirectory;
   readonly faults: EntryFaults;
 }
 
-export class OrganisationPeople implements PeopleDirectory {
-  readonly #options: OrganisationPeopleOptions;
+export class OrganisationDirectory implements UserDirectory {
+  readonly #options: OrganisationDirectoryOptions;
   #current: Current | undefined;
   #askedMs = Number.NEGATIVE_INFINITY;
   #version = 0;
@@ -49,7 +49,7 @@ export class OrganisationPeople implements PeopleDirectory {
   #bindAtMs = 0;
   #cancelLook: Cancel | undefined;
 
-  constructor(options: OrganisationPeopleOptions) {
+  constructor(options: OrganisationDirectoryOptions) {
     this.#options = options;
   }
 
@@ -78,15 +78,15 @@ export class OrganisationPeople implements PeopleDirectory {
     this.#current?.ldap.close();
   }
 
-  async resolve(address: string): Promise<FoundPeople | undefined> {
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
     return (await this.#people())?.resolve(address);
   }
 
-  async verify(names: LoginNames, password: string): Promise<Person | 'wrong' | undefined> {
+  async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
     return (await this.#people())?.verify(names, password);
   }
 
-  async findEnabled(names: LoginNames): Promise<Person | undefined> {
+  async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
     return (await this.#people())?.findEnabled?.(names);
   }
 
@@ -139,9 +139,9 @@ export class OrganisationPeople implements PeopleDirectory {
   }
 
   /** Of what the directory itself says, and not of what is remembered. */
-  async #noting<T>(answer: Promise<T>, name?: string): Promise<T> {
+  async #noting<T>(response: Promise<T>, name?: string): Promise<T> {
     try {
-      const result = await answer;
+      const result = await response;
       this.#fault = null;
       return result;
     } catch (error) {
@@ -154,7 +154,7 @@ export class OrganisationPeople implements PeopleDirectory {
     }
   }
 
-  async #people(): Promise<PeopleDirectory | undefined> {
+  async #people(): Promise<UserDirectory | undefined> {
     if (this.#options.clock.monotonicMs() - this.#askedMs > directoryLimits.peopleSettingsMs) {
       this.#asking ??= this.#learn().finally(() => {
         this.#asking = undefined;
@@ -166,7 +166,7 @@ export class OrganisationPeople implements PeopleDirectory {
 
   /** While no copy can say it, what was known holds. */
   async #learn(): Promise<void> {
-    const heard = await askForPeopleSettings(this.#options.finders, this.#version);
+    const heard = await fetchDirectorySettings(this.#options.finders, this.#version);
     if (heard === undefined) return;
     const { settings, version = 0 } = heard;
     this.#version = version;
@@ -178,11 +178,11 @@ export class OrganisationPeople implements PeopleDirectory {
     this.#current = settings === null ? undefined : this.#follow(settings);
   }
 
-  #follow(settings: PeopleSettings): Current {
+  #follow(settings: DirectorySettings): Current {
     const { clock, logger } = this.#options;
-    const ldap = new LdapPeople(settings, clock);
+    const ldap = new LdapDirectory(settings, clock);
     const faults = new EntryFaults(clock, logger);
-    const asked: PeopleDirectory = {
+    const asked: UserDirectory = {
       resolve: async (address) => {
         const found = await this.#noting(ldap.resolve(address), address);
         faults.note(address, found?.kind === 'group' ? faultOf(found) : undefined);
@@ -192,6 +192,6 @@ export class OrganisationPeople implements PeopleDirectory {
       verify: (names, password) => this.#noting(ldap.verify(names, password), names.address),
       findEnabled: (names) => this.#noting(ldap.findEnabled(names), names.address),
     };
-    return { settings, ldap, faults, people: new RememberedPeople(asked, clock) };
+    return { settings, ldap, faults, people: new CachedUserDirectory(asked, clock) };
   }
 }

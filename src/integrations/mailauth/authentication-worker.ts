@@ -11,9 +11,9 @@ import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { HeldMessage } from '../../transport/reception/received-bytes.ts';
 import { PIECE_BYTES } from './limits.ts';
 import type {
-  AuthenticationAnswer,
   AuthenticationJob,
-  AuthenticationQuestion,
+  AuthenticationRequest,
+  AuthenticationResponse,
   ThreadSettings,
 } from './mail-authentication-thread.ts';
 
@@ -23,7 +23,7 @@ const HEAP = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 256 };
 /** More than that, and what comes in is not looked at: it would not be done in time. */
 const BUSY = { questions: 100, bytes: 128 * 1024 * 1024 };
 
-interface OpenQuestion {
+interface OpenRequest {
   readonly answer: Deferred<readonly string[]>;
   readonly sizeBytes: number;
 }
@@ -31,7 +31,7 @@ interface OpenQuestion {
 export class AuthenticationWorker {
   readonly #settings: ThreadSettings;
   readonly #logger: Logger;
-  readonly #open = new Map<number, OpenQuestion>();
+  readonly #open = new Map<number, OpenRequest>();
   #worker: Worker | undefined;
   #lastId = 0;
 
@@ -56,8 +56,8 @@ export class AuthenticationWorker {
     // The thread gets a long one as it reads it. For a short one the stream would cost more than the copy.
     const isLong = pieces !== undefined && (message?.rest !== undefined || pieces.sizeBytes > PIECE_BYTES);
     const stream = isLong ? ReadableStream.from(streamOfPieces(pieces, PIECE_BYTES)) : undefined;
-    const question: AuthenticationQuestion = { id, job, message: stream ?? (message && [message.bytes]) };
-    this.#worker.postMessage(question, stream && [stream]);
+    const request: AuthenticationRequest = { id, job, message: stream ?? (message && [message.bytes]) };
+    this.#worker.postMessage(request, stream && [stream]);
     return answer.promise;
   }
 
@@ -72,7 +72,7 @@ export class AuthenticationWorker {
       resourceLimits: HEAP,
       workerData: this.#settings,
     });
-    worker.on('message', ({ id, texts, problems }: AuthenticationAnswer) => {
+    worker.on('message', ({ id, texts, problems }: AuthenticationResponse) => {
       for (const reason of problems)
         this.#logger.warn({ reason }, 'authentication of mail: not everything could be done');
       this.#open.get(id)?.answer.resolve(texts);

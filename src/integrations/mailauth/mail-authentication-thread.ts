@@ -49,14 +49,14 @@ export type AuthenticationJob = SigningJob | CheckingJob | PolicyJob | SpfJob;
 /** Cut anywhere. */
 type Message = AsyncIterable<Uint8Array> | readonly Uint8Array[] | undefined;
 
-export interface AuthenticationQuestion {
+export interface AuthenticationRequest {
   readonly id: number;
   readonly job: AuthenticationJob;
   /** That is signed or checked. */
   readonly message: Message;
 }
 
-export interface AuthenticationAnswer {
+export interface AuthenticationResponse {
   readonly id: number;
   /** Fields to stand before the message, findings, or a policy as JSON. */
   readonly texts: readonly string[];
@@ -68,7 +68,7 @@ export interface ThreadSettings {
   readonly dnsServers?: readonly string[] | undefined;
 }
 
-type Answer = Omit<AuthenticationAnswer, 'id'>;
+type Answer = Omit<AuthenticationResponse, 'id'>;
 
 const QUESTION_MS = 1_000;
 const POLICY_MS = 10_000;
@@ -119,8 +119,8 @@ async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
   const resolver = resolverUntil(performance.now() + dnsMs);
   const textOf = async (ip: string): Promise<string> => {
     // The lenient default forgives syntax errors and empty lookups for which other receivers return permerror.
-    const question = { sender: `postmaster@${domain}`, ip, helo: domain, mta: domain, resolver, strict: true };
-    const { result, comment = '' } = (await evaluateSpf(question)).status;
+    const request = { sender: `postmaster@${domain}`, ip, helo: domain, mta: domain, resolver, strict: true };
+    const { result, comment = '' } = (await evaluateSpf(request)).status;
     return result.endsWith('error') ? `${result} (${comment.replace(/^.*? during lookup of \S+ /, '')})` : result;
   };
   return { texts: await Promise.all(addresses.map(textOf)), problems: [] };
@@ -143,10 +143,10 @@ function resolverUntil(deadlineMs: number): (name: string, type: string) => Prom
 /** Its server is named by strangers: no machine inside is asked for it. */
 async function policyOf({ domain, known }: PolicyJob): Promise<Answer> {
   const resolver = async (name: string, type: string): Promise<string[]> => {
-    const answers = (await dns.resolve(name, type)) as string[];
+    const responses = (await dns.resolve(name, type)) as string[];
     // The library takes no TLS options. It asks for an address only when the domain has a policy to fetch.
     if (type !== 'TXT') trustAuthoritiesByDefault();
-    return type === 'TXT' ? answers : answers.filter((address) => !isNear(address));
+    return type === 'TXT' ? responses : responses.filter((address) => !isNear(address));
   };
   const { policy } = await getPolicy(domain, known as Parameters<typeof getPolicy>[1], {
     resolver,
@@ -168,7 +168,7 @@ function carryOut(job: AuthenticationJob, message: Message): Promise<Answer> {
   }
 }
 
-port.on('message', ({ id, job, message }: AuthenticationQuestion) => {
+port.on('message', ({ id, job, message }: AuthenticationRequest) => {
   carryOut(job, message).then(
     (given) => port.postMessage({ id, ...given }),
     (error: unknown) => port.postMessage({ id, texts: [], problems: [`${job.kind}: ${messageOf(error)}`] }),

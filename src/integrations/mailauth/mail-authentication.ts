@@ -2,7 +2,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import { inTurns } from '../../base/turns.ts';
+import { runInTurns } from '../../base/turns.ts';
 import { printResults, withoutForgedResults } from '../../mail/transit/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/transit/dkim-key.ts';
 import { isNear } from '../../transport/reception/near-address.ts';
@@ -73,7 +73,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const { worker, clock, server: nameOf, checksSenders } = this.#options;
     if (!checksSenders() || (!isSubmitted && isNear(from.clientAddress))) return { bytes: given, results: undefined };
     const server = nameOf();
-    const bytes = await inTurns(withoutForgedResults(given, server), () => sleep(clock, 0));
+    const bytes = await runInTurns(withoutForgedResults(given, server), () => sleep(clock, 0));
     if (isSubmitted) return { bytes, results: undefined };
     if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE) };
     const startedMs = clock.monotonicMs();
@@ -84,11 +84,11 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     return { bytes, results: printResults(server, findings ?? TOO_LATE) };
   }
 
-  async #within<T>(limitMs: number, answer: Promise<T>): Promise<T | undefined> {
+  async #within<T>(limitMs: number, response: Promise<T>): Promise<T | undefined> {
     const { promise: isLate, resolve } = Promise.withResolvers<undefined>();
     const cancel = this.#options.clock.after(limitMs, () => resolve(undefined));
     try {
-      return await Promise.race([answer, isLate]);
+      return await Promise.race([response, isLate]);
     } finally {
       cancel();
     }

@@ -8,17 +8,17 @@ import { DnsServer } from './testing/dns-server.ts';
 
 test('published policies: an enforced one binds, and holds on when nobody can read it; asked for once in a while', async () => {
   let nowMs = 0;
-  let answer: readonly string[] = [JSON.stringify({ id: '1', mode: 'enforce', mx: ['mx.b.test'] })];
+  let response: readonly string[] = [JSON.stringify({ id: '1', mode: 'enforce', mx: ['mx.b.test'] })];
   const asked: unknown[] = [];
   const worker = {
     ask: async (job: unknown) => {
       asked.push(job);
-      return answer;
+      return response;
     },
   };
   const policies = new PublishedPolicies(worker, { monotonicMs: () => nowMs });
   assert.deepEqual(await policies.find('b.test'), { patterns: ['mx.b.test'] });
-  answer = [];
+  response = [];
   assert.deepEqual(await policies.find('b.test'), { patterns: ['mx.b.test'] });
   assert.equal(asked.length, 1);
   nowMs += 3_600_000;
@@ -28,7 +28,7 @@ test('published policies: an enforced one binds, and holds on when nobody can re
     domain: 'b.test',
     known: { id: '1', mode: 'enforce', mx: ['mx.b.test'] },
   });
-  answer = [JSON.stringify({ id: '2', mode: 'testing', mx: ['mx.b.test'] })];
+  response = [JSON.stringify({ id: '2', mode: 'testing', mx: ['mx.b.test'] })];
   nowMs += 3_600_000;
   assert.equal(await policies.find('b.test'), undefined);
 });

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { piecesOf } from '../../base/pieces.ts';
 import { withBinaryPartsEncoded } from './binary-parts.ts';
-import { mendedContent } from './mended-content.ts';
+import { repairedContent } from './mended-content.ts';
 import { type Part, parseMessage } from './mime.ts';
 import { decodeTransferEncoding } from './transfer-encoding.ts';
 
 async function stored(text: string): Promise<Buffer> {
   const bytes = Buffer.from(text, 'latin1');
   const pieces = await withBinaryPartsEncoded(piecesOf(bytes), async () => undefined);
-  return mendedContent(pieces === undefined ? bytes : Buffer.concat(await Array.fromAsync(pieces)));
+  return repairedContent(pieces === undefined ? bytes : Buffer.concat(await Array.fromAsync(pieces)));
 }
 
 function contentsOf(bytes: Buffer, part: Part = parseMessage(bytes).root): string[] {

@@ -3,7 +3,7 @@
  * (mended-content.ts) would spoil a picture, so such parts get base64 first. No others do: that breaks signatures.
  */
 import { eachPiece, type Pieces, partOf, streamOfPieces, wholeOf } from '../../base/pieces.ts';
-import { BYTES_A_TURN, type GiveWay, inTurns } from '../../base/turns.ts';
+import { BYTES_PER_TURN, runInTurns, type YieldTurn } from '../../base/turns.ts';
 import { MAX_HEADER_BYTES } from '../limits.ts';
 import { ContentScanner } from './content.ts';
 import { FieldNames } from './field-names.ts';
@@ -21,12 +21,12 @@ const LINES_A_TURN = 2_048;
 /** The pieces of the new form; undefined when no part needs one. Problems as of Pieces. */
 export async function withBinaryPartsEncoded(
   message: Pieces,
-  giveWay: GiveWay,
+  yieldTurn: YieldTurn,
 ): Promise<AsyncIterable<Buffer> | undefined> {
-  const { root } = await parseMessageInTurns(message, giveWay);
+  const { root } = await parseMessageInTurns(message, yieldTurn);
   const parts: Part[] = [];
-  for (const part of leavesOf(root)) if (await wouldBeSpoilt(message, part, giveWay)) parts.push(part);
-  return parts.length === 0 ? undefined : rewritten(message, parts, giveWay);
+  for (const part of leavesOf(root)) if (await wouldBeSpoilt(message, part, yieldTurn)) parts.push(part);
+  return parts.length === 0 ? undefined : rewritten(message, parts, yieldTurn);
 }
 
 /** In the order of their bytes. */
@@ -40,12 +40,12 @@ function* leavesOf(root: Part): Generator<Part> {
 }
 
 /** In a part that does not call itself binary, CR and LF are line ends. */
-async function wouldBeSpoilt(message: Pieces, part: Part, giveWay: GiveWay): Promise<boolean> {
+async function wouldBeSpoilt(message: Pieces, part: Part, yieldTurn: YieldTurn): Promise<boolean> {
   const headerBytes = part.headerEnd - part.headerStart;
   if (!['7bit', '8bit', 'binary'].includes(part.encoding) || headerBytes === 0 || headerBytes > MAX_HEADER_BYTES)
     return false;
   const scanner = new ContentScanner();
-  for await (const piece of eachPiece(partOf(message, part.bodyStart, part.bodyEnd), giveWay)) {
+  for await (const piece of eachPiece(partOf(message, part.bodyStart, part.bodyEnd), yieldTurn)) {
     if (part.encoding === 'binary') scanner.add(piece);
     if (!scanner.isClean || piece.includes(0)) return true;
   }
@@ -53,24 +53,24 @@ async function wouldBeSpoilt(message: Pieces, part: Part, giveWay: GiveWay): Pro
   return !scanner.isClean;
 }
 
-async function* rewritten(message: Pieces, parts: readonly Part[], giveWay: GiveWay): AsyncGenerator<Buffer> {
+async function* rewritten(message: Pieces, parts: readonly Part[], yieldTurn: YieldTurn): AsyncGenerator<Buffer> {
   let done = 0;
   for (const { headerStart, headerEnd, bodyEnd } of parts) {
-    yield* streamOfPieces(partOf(message, done, headerStart), BYTES_A_TURN);
-    const header = await wholeOf(partOf(message, headerStart, headerEnd), giveWay);
-    yield await forBase64(header, headerStart === 0, giveWay);
+    yield* streamOfPieces(partOf(message, done, headerStart), BYTES_PER_TURN);
+    const header = await wholeOf(partOf(message, headerStart, headerEnd), yieldTurn);
+    yield await forBase64(header, headerStart === 0, yieldTurn);
     for await (const piece of streamOfPieces(partOf(message, headerEnd, bodyEnd), LINES_A_TURN * BYTES_A_LINE)) {
       yield Buffer.from(piece.toString('base64').replace(/.{1,76}/g, '$&\r\n'), 'latin1');
-      await giveWay();
+      await yieldTurn();
     }
     done = bodyEnd;
   }
-  yield* streamOfPieces(partOf(message, done, message.sizeBytes), BYTES_A_TURN);
+  yield* streamOfPieces(partOf(message, done, message.sizeBytes), BYTES_PER_TURN);
 }
 
 /** `header` ends with its empty line, since a body follows. */
-async function forBase64(header: Buffer, isOfMessage: boolean, giveWay: GiveWay): Promise<Buffer> {
-  const fields = await inTurns(findFieldsInSteps(header, FIELDS), giveWay);
+async function forBase64(header: Buffer, isOfMessage: boolean, yieldTurn: YieldTurn): Promise<Buffer> {
+  const fields = await runInTurns(findFieldsInSteps(header, FIELDS), yieldTurn);
   const encodings = fields.filter(({ lowerName }) => lowerName === ENCODING);
   const others = withoutFields(header.subarray(0, header.at(-2) === CR ? -2 : -1), encodings);
   const version = isOfMessage && findField(fields, VERSION) === undefined ? 'MIME-Version: 1.0\r\n' : '';

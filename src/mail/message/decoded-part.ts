@@ -3,7 +3,7 @@
  * where steps begin that decode by themselves. A read then decodes only the steps that it needs.
  */
 import type { Pieces } from '../../base/pieces.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import { decodableLength, decodeTransferEncoding } from './transfer-encoding.ts';
 
 const STEP_BYTES = 64 * 1024;
@@ -29,7 +29,7 @@ export function canDecode(encoding: string): boolean {
 export async function decodedPart(
   encoded: Pieces,
   encoding: string,
-  giveWay: GiveWay,
+  yieldTurn: YieldTurn,
   stepBytes = STEP_BYTES,
 ): Promise<DecodedPart> {
   if (UNENCODED.has(encoding)) return { ...encoded, hasNul: false };
@@ -44,7 +44,7 @@ export async function decodedPart(
     hasNul ||= decoded.includes(0);
     sizeBytes += decoded.length;
     encodedStart += encodedBytes;
-    await giveWay();
+    await yieldTurn();
   }
   const read = async (offset: number, length: number): Promise<Buffer> => {
     const pieces: Buffer[] = [];
@@ -52,7 +52,7 @@ export async function decodedPart(
       if (Math.max(start, offset) >= Math.min(end, offset + length)) continue;
       const decoded = decodeTransferEncoding(await encoded.read(encodedStart, encodedBytes), encoding);
       pieces.push(decoded.subarray(Math.max(0, offset - start), offset + length - start));
-      await giveWay();
+      await yieldTurn();
     }
     return Buffer.concat(pieces);
   };

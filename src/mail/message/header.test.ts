@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import { MAX_HEADER_FIELDS } from '../limits.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { FieldNames } from './field-names.ts';
@@ -109,7 +109,7 @@ test('header: fields looked for by name: are those of the whole header that have
       assert.deepEqual(findFields(header, names), named);
       const chosen = all.filter((field) => named.includes(field) !== not);
       const text = chosen.map(({ start, end }) => header.toString('latin1', start, end)).join('');
-      assert.equal(atOnce(chooseFields(header, names, not)).toString(), `${text.replace(/[^\n]$/, '$&\r\n')}\r\n`);
+      assert.equal(runToEnd(chooseFields(header, names, not)).toString(), `${text.replace(/[^\n]$/, '$&\r\n')}\r\n`);
     }),
     { numRuns: 500 },
   );

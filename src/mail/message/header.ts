@@ -3,7 +3,7 @@
  * only few of the values are ever read as text. What is no field (a line without a colon, an mbox "From " line, a
  * continuation of nothing) is passed over: stored mail cannot be refused any more. Lines may end in a bare LF.
  */
-import { atOnce, BYTES_A_TURN, type Steps } from '../../base/turns.ts';
+import { BYTES_PER_TURN, runToEnd, type Steps } from '../../base/turns.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from '../limits.ts';
 import { ControlBytes } from './control-bytes.ts';
 import type { FieldNames } from './field-names.ts';
@@ -28,7 +28,7 @@ const SPACE = 0x20;
 const TAB = 0x09;
 const COLON = 0x3a;
 const CRLF = Buffer.from('\r\n');
-/** As much work as BYTES_A_TURN of other bytes. */
+/** As much work as BYTES_PER_TURN of other bytes. */
 const FIELDS_A_TURN = 4_096;
 
 /** The fields between `start` and `end`, up to the empty line if there is one, within the limits. */
@@ -43,7 +43,7 @@ export function parseHeader(bytes: Buffer, start = 0, end = bytes.length): Heade
 
 /** Those of them that have one of these names. The others cost next to nothing. */
 export function findFields(bytes: Buffer, names: FieldNames): HeaderField[] {
-  return atOnce(findFieldsInSteps(bytes, names));
+  return runToEnd(findFieldsInSteps(bytes, names));
 }
 
 export function* findFieldsInSteps(bytes: Buffer, names: FieldNames): Steps<HeaderField[]> {
@@ -102,7 +102,7 @@ class FieldWalk {
 
   /** Takes one step. False: that was the last one. */
   goesOn(): boolean {
-    const [bytes, stop, stepEnd] = [this.#bytes, this.#stop, this.#position + BYTES_A_TURN];
+    const [bytes, stop, stepEnd] = [this.#bytes, this.#stop, this.#position + BYTES_PER_TURN];
     const controls = new ControlBytes(bytes);
     for (let lines = 0; lines < FIELDS_A_TURN && this.#position < stepEnd; lines++) {
       const position = this.#position;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { piecesOf } from '../../base/pieces.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { ContentScanner } from './content.ts';
-import { mendedContent, mendPieces } from './mended-content.ts';
+import { mendPieces, repairedContent } from './mended-content.ts';
 
 function mended(text: string): string {
-  return mendedContent(Buffer.from(text, 'latin1')).toString('latin1');
+  return repairedContent(Buffer.from(text, 'latin1')).toString('latin1');
 }
 
 test('mended content: line ends of every kind of machine: CR LF', () => {
@@ -30,19 +30,19 @@ test('mended content: NUL: a space, and no length changes', () => {
 
 test('mended content: what is right already: the same bytes, not a copy', () => {
   const clean = Buffer.from('A: \xff\r\n\r\n\tx\r\n', 'latin1');
-  assert.equal(mendedContent(clean), clean);
+  assert.equal(repairedContent(clean), clean);
 });
 
 test('mended content: any bytes: sendable, and mended once and for all', () => {
   const piece = fc.constantFrom('\r', '\n', '\0', 'a', '\r\n', ' ');
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
-      const result = mendedContent(Buffer.from(pieces.join('')));
+      const result = repairedContent(Buffer.from(pieces.join('')));
       const scanner = new ContentScanner();
       scanner.add(result);
       scanner.finish();
       assert.equal(scanner.isClean, true);
-      assert.equal(mendedContent(result), result);
+      assert.equal(repairedContent(result), result);
     }),
     { seed: 31, numRuns: 2_000 },
   );
@@ -62,21 +62,21 @@ test('mended content: long and many lines: time in proportion to length', () => 
   for (const unit of ['\r', '\n', 'a', 'a\r\n', '\0']) {
     assertLinear(JSON.stringify(unit), (size) => {
       const bytes = Buffer.from(unit.repeat(size));
-      return () => mendedContent(bytes);
+      return () => repairedContent(bytes);
     });
   }
 });
 
 test('mended content: what is wrong stands where one piece ends and the next begins: the same as of the whole', async () => {
-  const before = `A: ${'x'.repeat(BYTES_A_TURN - 4)}`;
+  const before = `A: ${'x'.repeat(BYTES_PER_TURN - 4)}`;
   for (const rest of ['\r\n\r\n', '\r\r\n', '\rx', '\rx\n', 'x\n', '\0\r', 'xx\r']) {
     const bytes = Buffer.from(before + rest);
     const pieces: Buffer[] = [];
     const put = async (piece: Buffer) => void pieces.push(piece);
     const wasMended = await mendPieces(piecesOf(bytes), put, async () => undefined);
-    assert.equal(wasMended, mendedContent(bytes) !== bytes);
+    assert.equal(wasMended, repairedContent(bytes) !== bytes);
     assert.ok(
-      Buffer.concat(wasMended ? pieces : [bytes, ...pieces]).equals(mendedContent(bytes)),
+      Buffer.concat(wasMended ? pieces : [bytes, ...pieces]).equals(repairedContent(bytes)),
       JSON.stringify(rest),
     );
   }

@@ -11,7 +11,7 @@
  *   NUL                      a space: lengths stay, and 7-bit text stays 7-bit
  */
 import { eachPiece, type Pieces } from '../../base/pieces.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import { ContentScanner } from './content.ts';
 
 const NUL = 0x00;
@@ -23,7 +23,7 @@ const SPACE = 0x20;
 const STEP_BYTES = 128 * 1024;
 
 /** `bytes` itself when nothing is wrong. */
-export function mendedContent(bytes: Buffer): Buffer {
+export function repairedContent(bytes: Buffer): Buffer {
   const scanner = new ContentScanner();
   scanner.add(bytes);
   scanner.finish();
@@ -36,11 +36,11 @@ export function mendedContent(bytes: Buffer): Buffer {
 export async function mendPieces(
   message: Pieces,
   put: (piece: Buffer) => Promise<void>,
-  giveWay: GiveWay,
+  yieldTurn: YieldTurn,
 ): Promise<boolean> {
   const scanner = new ContentScanner();
   let hasLf = false;
-  for await (const piece of eachPiece(message, giveWay)) {
+  for await (const piece of eachPiece(message, yieldTurn)) {
     if (scanner.isClean) scanner.add(piece);
     hasLf ||= piece.includes(LF);
     if (hasLf && !scanner.isClean) break;
@@ -48,7 +48,8 @@ export async function mendPieces(
   scanner.finish();
   if (scanner.isClean) return false;
   const mender = new Mender(hasLf);
-  for await (const piece of eachPiece(message, giveWay)) for (const mended of mender.inSteps(piece)) await put(mended);
+  for await (const piece of eachPiece(message, yieldTurn))
+    for (const mended of mender.inSteps(piece)) await put(mended);
   await put(mender.finish());
   return true;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Pieces } from '../../base/pieces.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import { MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { type MessageStructure, type Part, parseMessage, parseMessageInTurns } from './mime.ts';
@@ -338,7 +338,7 @@ test('mime: a hundred thousand address fields: a thousand addresses, in time', (
 test('structure: a message of many mebibytes: it has the same structure when others have their turns meanwhile', async () => {
   const line = 'one line of many, and the next one\r\n';
   const part = `--b\r\nContent-Type: text/plain\r\n\r\n${line.repeat(40_000)}`;
-  const oneLine = `--b\r\n\r\n${'x'.repeat(3 * BYTES_A_TURN)}\r\n`;
+  const oneLine = `--b\r\n\r\n${'x'.repeat(3 * BYTES_PER_TURN)}\r\n`;
   const text = `Content-Type: multipart/mixed; boundary=b\r\n\r\n${part}${oneLine}${part}--b--\r\nepilogue`;
   let turns = 0;
   const structure = await parseMessageInTurns(Buffer.from(text), async () => {
@@ -348,7 +348,7 @@ test('structure: a message of many mebibytes: it has the same structure when oth
     structure.root.children.map(({ lines, sizeBytes }) => [lines, sizeBytes]),
     [
       [40_000 - 1, 40_000 * line.length - 2],
-      [0, 3 * BYTES_A_TURN],
+      [0, 3 * BYTES_PER_TURN],
       [40_000 - 1, 40_000 * line.length - 2],
     ],
   );
@@ -364,7 +364,7 @@ test('mime: very short lines, or very many parts: a turn has a bounded number of
     const structure = await parseMessageInTurns(Buffer.from(text), async () => {
       turns += 1;
     });
-    assert.ok(text.length < BYTES_A_TURN && turns >= 20, `${turns} turns for others`);
+    assert.ok(text.length < BYTES_PER_TURN && turns >= 20, `${turns} turns for others`);
     assert.equal(structure.root.bodyEnd, text.length);
   }
 });
@@ -429,11 +429,11 @@ test('mime: windows end anywhere, in headers, delimiters and long lines: the str
 });
 
 test('mime: a large message in a file: no more than a window of it is asked for, and hardly any byte twice', async () => {
-  const part = `--b\r\nContent-Type: image/png\r\n\r\n${'x'.repeat(2 * BYTES_A_TURN)}\r\n${'a line\r\n'.repeat(100_000)}`;
+  const part = `--b\r\nContent-Type: image/png\r\n\r\n${'x'.repeat(2 * BYTES_PER_TURN)}\r\n${'a line\r\n'.repeat(100_000)}`;
   const bytes = Buffer.from(`Content-Type: multipart/mixed; boundary=b\r\n\r\n${part.repeat(3)}--b--\r\n`);
   const asked: number[] = [];
   assert.deepEqual(await parseMessageInTurns(inFile(bytes, asked), noTurn), parseMessage(bytes));
-  assert.ok(Math.max(...asked) < 1.01 * BYTES_A_TURN);
+  assert.ok(Math.max(...asked) < 1.01 * BYTES_PER_TURN);
   assert.ok(asked.reduce((sum, length) => sum + length) < 1.01 * bytes.length);
 });
 

@@ -14,7 +14,7 @@
  */
 import { assert, present } from '../../base/assert.ts';
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
-import { BYTES_A_TURN, type GiveWay } from '../../base/turns.ts';
+import { BYTES_PER_TURN, type YieldTurn } from '../../base/turns.ts';
 import { MAX_BOUNDARY_BYTES, MAX_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { OpenBoundaries } from './boundaries.ts';
 import { ControlBytes } from './control-bytes.ts';
@@ -52,8 +52,8 @@ export interface Part extends PartFields {
 /** Never throws. Beyond 100 levels or 10,000 parts everything is application/octet-stream. */
 export function parseMessage(bytes: MessageBytes): MessageStructure {
   const isHere = Buffer.isBuffer(bytes);
-  const memory = isHere ? undefined : Buffer.allocUnsafeSlow(BYTES_A_TURN + MARGIN_BYTES);
-  const scan = new StructureScanner(bytes.length, isHere ? bytes : NOTHING, BYTES_A_TURN).scan();
+  const memory = isHere ? undefined : Buffer.allocUnsafeSlow(BYTES_PER_TURN + MARGIN_BYTES);
+  const scan = new StructureScanner(bytes.length, isHere ? bytes : NOTHING, BYTES_PER_TURN).scan();
   for (let step = scan.next(); ; ) {
     if (step.done === true) return step.value;
     const wanted = step.value;
@@ -68,8 +68,8 @@ export function parseMessage(bytes: MessageBytes): MessageStructure {
  */
 export async function parseMessageInTurns(
   message: Buffer | Pieces,
-  giveWay: GiveWay,
-  windowBytes = BYTES_A_TURN,
+  yieldTurn: YieldTurn,
+  windowBytes = BYTES_PER_TURN,
   { opensGlobal = false } = {},
 ): Promise<MessageStructure> {
   const isHere = Buffer.isBuffer(message);
@@ -79,7 +79,7 @@ export async function parseMessageInTurns(
   const scan = new StructureScanner(sizeBytes, first, windowBytes, opensGlobal).scan();
   for (let step = scan.next(); ; ) {
     if (step.done === true) return step.value;
-    await giveWay();
+    await yieldTurn();
     const wanted = step.value;
     if (!wanted) step = scan.next();
     else step = scan.next(await read(wanted.start, wanted.end - wanted.start, wanted.isWindow ? memory : undefined));
@@ -139,7 +139,7 @@ const DASH = 0x2d;
 const TWO_DASHES = Buffer.from('--');
 /** A body is leapt over up to its next dashes. That costs three calls, so this much is read between two leaps. */
 const NO_LEAP_BYTES = 512;
-/** As much work as BYTES_A_TURN of usual lines. */
+/** As much work as BYTES_PER_TURN of usual lines. */
 const LINES_A_TURN = 16_384;
 const PARTS_A_TURN = 128;
 const READ_FIELDS = new FieldNames([...MIME_FIELDS, ...ENVELOPE_FIELDS]);

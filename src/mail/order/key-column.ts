@@ -5,7 +5,7 @@
  *
  * A column never changes. New messages make a new one, so work that is under way in turns needs no lock.
  */
-import { inPieces, type Steps } from '../../base/turns.ts';
+import { type Steps, stepThrough } from '../../base/turns.ts';
 import type { MessageKey } from '../search/sort-keys.ts';
 import { TextList } from './text-list.ts';
 
@@ -40,7 +40,7 @@ export function* missingIn(column: KeyColumn, uids: Uint32Array): Steps<Uint32Ar
   const missing = new Uint32Array(uids.length);
   const finder = new RowFinder(column.uids);
   let count = 0;
-  yield* inPieces(uids.length, (from, to) => {
+  yield* stepThrough(uids.length, (from, to) => {
     for (let at = from; at < to; at++) if (finder.rowOf(uids[at] ?? 0) === -1) missing[count++] = uids[at] ?? 0;
   });
   return missing.subarray(0, count);
@@ -50,7 +50,7 @@ export function* missingIn(column: KeyColumn, uids: Uint32Array): Steps<Uint32Ar
 export function* rowsOf(column: KeyColumn, uids: Uint32Array): Steps<KeyColumn> {
   const writer = new RowWriter(uids.length, column.ranks.length);
   const finder = new RowFinder(column.uids);
-  yield* inPieces(uids.length, (from, to) => {
+  yield* stepThrough(uids.length, (from, to) => {
     for (let at = from; at < to; at++) writer.copy(uids[at] ?? 0, column, finder.rowOf(uids[at] ?? 0), 0);
   });
   return { ...writer.rows(), texts: column.texts };
@@ -69,7 +69,7 @@ export function* newRows(keys: Iterable<readonly [uid: number, key: MessageKey]>
     yield;
   }
   const ranks = new Uint32Array(texts.length);
-  yield* inPieces(ranks.length, (from, to) => {
+  yield* stepThrough(ranks.length, (from, to) => {
     for (let at = from; at < to; at++) ranks[at] = at;
   });
   return { uids: uids.subarray(0, row), numbers, starts, ranks, texts };
@@ -80,7 +80,7 @@ export function* joined(known: KeyColumn, added: KeyColumn, present: Uint32Array
   const rows = Math.min(present.length, known.uids.length + added.uids.length);
   const writer = new RowWriter(rows, known.ranks.length + added.ranks.length);
   const [inKnown, inAdded] = [new RowFinder(known.uids), new RowFinder(added.uids)];
-  yield* inPieces(present.length, (from, to) => {
+  yield* stepThrough(present.length, (from, to) => {
     for (let at = from; at < to; at++) {
       const uid = present[at] ?? 0;
       const row = inKnown.rowOf(uid);
@@ -98,7 +98,7 @@ export function* joined(known: KeyColumn, added: KeyColumn, present: Uint32Array
  */
 function* joinedTexts(known: TextList, added: TextList, ranks: Uint32Array): Steps<TextList> {
   const newRanks = new Uint32Array(known.length + added.length).fill(UNUSED);
-  yield* inPieces(ranks.length, (from, to) => {
+  yield* stepThrough(ranks.length, (from, to) => {
     for (let at = from; at < to; at++) newRanks[ranks[at] ?? 0] = 0;
   });
   const order = yield* added.order();
@@ -118,8 +118,8 @@ function* joinedTexts(known: TextList, added: TextList, ranks: Uint32Array): Ste
   const takeSome = (from: number, to: number): void => {
     for (let at = from; at < to; at++) takeNext();
   };
-  yield* inPieces(newRanks.length, takeSome, TEXTS_A_STEP);
-  yield* inPieces(ranks.length, (from, to) => {
+  yield* stepThrough(newRanks.length, takeSome, TEXTS_A_STEP);
+  yield* stepThrough(ranks.length, (from, to) => {
     for (let at = from; at < to; at++) ranks[at] = newRanks[ranks[at] ?? 0] ?? 0;
   });
   return texts.withoutRoom();

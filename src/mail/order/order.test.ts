@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import type { MessageKey } from '../search/sort-keys.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { Forest, NONE } from './forest.ts';
@@ -13,9 +13,9 @@ const SEED = 5256;
 const upTo = (count: number): Uint32Array => Uint32Array.from({ length: count }, (_, index) => index + 1);
 
 function withRows(known: KeyColumn, uids: Uint32Array, present: Uint32Array, keyOf: (uid: number) => MessageKey) {
-  const missing = atOnce(missingIn(known, uids));
+  const missing = runToEnd(missingIn(known, uids));
   const keys = Array.from(missing, (uid) => [uid, keyOf(uid)] as const);
-  return atOnce(joined(known, atOnce(newRows(keys, keys.length)), present));
+  return runToEnd(joined(known, runToEnd(newRows(keys, keys.length)), present));
 }
 
 test('key column: messages come and go, and some are asked for: they sort as their keys do, and no text is left over', () => {
@@ -37,7 +37,7 @@ test('key column: messages come and go, and some are asked for: they sort as the
     known = withRows(known, uids, present, keyOf);
     assert.equal(known.texts.length, new Set([...known.uids].flatMap((uid) => keyOf(uid).texts)).size);
     assert.equal(new Set(known.uids).difference(new Set(present)).size, 0);
-    const column = atOnce(rowsOf(known, uids));
+    const column = runToEnd(rowsOf(known, uids));
     const orders = [
       { column, byNumber: false, isReverse: true },
       { column, byNumber: true, isReverse: false },
@@ -47,7 +47,7 @@ test('key column: messages come and go, and some are asked for: they sort as the
         Buffer.compare(bytes[other] as Buffer, bytes[one] as Buffer) || keyOf(one).number - keyOf(other).number,
     );
     assert.deepEqual(
-      Array.from(atOnce(sortedRows(orders, uids.length)), (row) => uids[row]),
+      Array.from(runToEnd(sortedRows(orders, uids.length)), (row) => uids[row]),
       wanted,
       `seed ${SEED}`,
     );
@@ -89,9 +89,9 @@ test('threads: deep, wide, or with loops at the far end: linear', () => {
         number: 1,
         texts: idsOf(uid, uids.length).map(String),
       }));
-      const subjects = atOnce(rowsOf(EMPTY_COLUMN, uids));
+      const subjects = runToEnd(rowsOf(EMPTY_COLUMN, uids));
       const byDate = uids.map((uid) => uids.length - uid);
-      return () => atOnce(threadsByReferences(ids, subjects, byDate));
+      return () => runToEnd(threadsByReferences(ids, subjects, byDate));
     });
   }
 });

@@ -2,7 +2,7 @@
  * The order of messages by their keys. All keys are whole numbers by now, so it is a radix sort: linear, stable as RFC
  * 5256 3 wants it, and able to pause anywhere.
  */
-import { inPieces, type Steps } from '../../base/turns.ts';
+import { type Steps, stepThrough } from '../../base/turns.ts';
 import { firstRank, type KeyColumn } from './key-column.ts';
 
 export interface ColumnOrder {
@@ -17,7 +17,7 @@ const DIGITS = 2_048;
 /** The rows of columns that have the same `count` messages. The first decides; equal ones stay as they stand. */
 export function* sortedRows(orders: readonly ColumnOrder[], count: number): Steps<Uint32Array> {
   let rows: Uint32Array = new Uint32Array(count);
-  yield* inPieces(count, (from, to) => {
+  yield* stepThrough(count, (from, to) => {
     for (let row = from; row < to; row++) rows[row] = row;
   });
   for (const order of orders.toReversed()) {
@@ -36,7 +36,7 @@ interface Values {
 
 function* valuesOf({ column, byNumber, isReverse }: ColumnOrder, count: number): Steps<Values> {
   const values = { all: new Float64Array(count), least: Number.POSITIVE_INFINITY, most: Number.NEGATIVE_INFINITY };
-  yield* inPieces(count, (from, to) => {
+  yield* stepThrough(count, (from, to) => {
     for (let row = from; row < to; row++) {
       const key = byNumber ? (column.numbers[row] ?? 0) : firstRank(column, row);
       const value = isReverse ? -key : key;
@@ -51,7 +51,7 @@ function* valuesOf({ column, byNumber, isReverse }: ColumnOrder, count: number):
 function* byDigit(rows: Uint32Array, { all, least }: Values, unit: number): Steps<Uint32Array> {
   const digits = new Uint16Array(rows.length);
   const next = new Uint32Array(DIGITS + 1);
-  yield* inPieces(rows.length, (from, to) => {
+  yield* stepThrough(rows.length, (from, to) => {
     for (let row = from; row < to; row++) {
       const digit = (((all[row] ?? 0) - least) / unit) & (DIGITS - 1);
       digits[row] = digit;
@@ -60,7 +60,7 @@ function* byDigit(rows: Uint32Array, { all, least }: Values, unit: number): Step
   });
   for (let digit = 1; digit < DIGITS; digit++) next[digit] = (next[digit] ?? 0) + (next[digit - 1] ?? 0);
   const sorted = new Uint32Array(rows.length);
-  yield* inPieces(rows.length, (from, to) => {
+  yield* stepThrough(rows.length, (from, to) => {
     for (let at = from; at < to; at++) {
       const row = rows[at] ?? 0;
       const digit = digits[row] ?? 0;

@@ -4,7 +4,7 @@
  *
  * Nodes are numbers: first the rows of the messages, then the dummies, each for a common parent that is not there.
  */
-import { inPieces, type Steps } from '../../base/turns.ts';
+import { type Steps, stepThrough } from '../../base/turns.ts';
 import { Forest, NONE } from './forest.ts';
 import { firstRank, type KeyColumn } from './key-column.ts';
 
@@ -66,7 +66,7 @@ function* linked({ uids, numbers, starts, ranks, texts }: KeyColumn): Steps<Link
   const linkSome = (from: number, to: number): void => {
     for (let row = from; row < to; row++) link(row);
   };
-  yield* inPieces(uids.length, linkSome, LINKED_A_STEP);
+  yield* stepThrough(uids.length, linkSome, LINKED_A_STEP);
   return { parents: forest.parents, nodeOfRow, rowOfNode };
 }
 
@@ -181,7 +181,7 @@ function nodes(count: number): Int32Array {
 }
 
 function each(all: Uint32Array, visit: (node: number) => void): Steps<void> {
-  return inPieces(all.length, (from, to) => {
+  return stepThrough(all.length, (from, to) => {
     for (let at = from; at < to; at++) visit(all[at] ?? 0);
   });
 }

@@ -4,13 +4,13 @@ import { type DecodedField, decodedHeader, decodedText } from './decoded-text.ts
 import { type ContentKey, contentHolds, type MessageContent } from './search.ts';
 import { foldForSearch } from './search-fold.ts';
 
-export interface ContentQuestion {
+export interface ContentQuery {
   readonly keys: readonly ContentKey[];
   readonly internalDateMs: number;
 }
 
 /** For each key whether the message matches it. */
-export function searchInBytes(bytes: MessageBytes, { keys, internalDateMs }: ContentQuestion): boolean[] {
+export function searchInBytes(bytes: MessageBytes, { keys, internalDateMs }: ContentQuery): boolean[] {
   let header: readonly DecodedField[] | undefined;
   let text: string | undefined;
   const content: MessageContent = {

@@ -18,7 +18,7 @@ interface Saved {
   readonly before: Saved | undefined;
 }
 
-interface Way {
+interface MatchThread {
   /** Its next instruction. */
   readonly at: number;
   /** Where in the text it began. */
@@ -46,15 +46,15 @@ export class PatternMachine {
   *find(budget: Budget): Steps<readonly string[] | undefined> {
     const { instructions, isAnchored } = this.#program;
     const text = this.#text;
-    let best: { readonly way: Way; readonly end: number } | undefined;
-    let ways: Way[] = [];
+    let best: { readonly way: MatchThread; readonly end: number } | undefined;
+    let ways: MatchThread[] = [];
     for (let position = 0; position <= text.length; ) {
       const mayBegin = best === undefined && (position === 0 || !isAnchored);
       if (mayBegin) this.#add(ways, { at: 0, start: position, saved: undefined }, position);
       else if (ways.length === 0) break;
       const code = text.codePointAt(position) ?? -1;
       const behind = position + (code > 0xffff ? 2 : 1);
-      const next: Way[] = [];
+      const next: MatchThread[] = [];
       for (const way of ways) {
         const { at, start, saved } = way;
         const instruction = instructions[at] as Instruction;
@@ -70,7 +70,7 @@ export class PatternMachine {
   }
 
   /** Follows a way to all instructions that wait for a character or match, the preferred ones first. */
-  #add(ways: Way[], first: Way, position: number): void {
+  #add(ways: MatchThread[], first: MatchThread, position: number): void {
     const open = [first];
     for (let way = open.pop(); way !== undefined; way = open.pop()) {
       const { at, start, saved } = way;
@@ -99,7 +99,7 @@ export class PatternMachine {
 }
 
 /** A group that was passed several times has what it took last. */
-function groupsOf(text: string, { start, saved }: Way, end: number): readonly string[] {
+function groupsOf(text: string, { start, saved }: MatchThread, end: number): readonly string[] {
   const slots: (number | undefined)[] = [start, end];
   for (let each = saved; each !== undefined; each = each.before) slots[each.slot] ??= each.position;
   return Array.from({ length: GROUPS }, (_, group) => text.slice(slots[2 * group] ?? 0, slots[2 * group + 1] ?? 0));

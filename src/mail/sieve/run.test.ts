@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { SeededRandom } from '../../base/random.ts';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { Budget } from './budget.ts';
 import { findMatch } from './match.ts';
@@ -18,7 +18,7 @@ const linesOf = (script: string, given: Parameters<typeof tryScript>[2] = {}, me
 
 function match(type: string, key: string, value: string) {
   const tags = { match: { name: type, value: [] }, comparator: { name: 'comparator', value: ['i;octet'] } };
-  return atOnce(findMatch([value], [key], tags, new Budget()));
+  return runToEnd(findMatch([value], [key], tags, new Budget()));
 }
 
 test('sieve: each kind of test: holds or does not, as its RFC says', () => {

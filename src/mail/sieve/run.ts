@@ -11,7 +11,7 @@ import { sieveLimits } from './limits.ts';
 import { parseMailto } from './mailto.ts';
 import type { Command, Script, Test } from './script.ts';
 import { ScriptError, shown, withLine } from './script-error.ts';
-import { type Circumstances, type Execution, ScriptRun } from './script-run.ts';
+import { type DeliveryContext, type Execution, ScriptRun } from './script-run.ts';
 import { Fields, type Reading } from './tested-message.ts';
 import { modified, Variables } from './variables.ts';
 
@@ -21,7 +21,7 @@ const FLAGGED = '\\Flagged';
 const HEAD_FIELDS = new Set(['return-path', 'delivered-to', 'authentication-results', 'x-spam-status', 'received']);
 
 /** `flags`: of the script that ran before. Problem('ScriptInvalid') */
-export function* runScript(script: Script, given: Circumstances, flags: readonly string[] = []): Reading<Actions> {
+export function* runScript(script: Script, given: DeliveryContext, flags: readonly string[] = []): Reading<Actions> {
   const { budget, message, head } = given;
   budget.beginScript();
   const fields = yield* message.fields(budget);

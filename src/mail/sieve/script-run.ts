@@ -11,7 +11,7 @@ import type { Variables } from './variables.ts';
 export type ScriptLocation = 'personal' | 'global';
 
 /** One delivery to one mailbox. */
-export interface Circumstances {
+export interface DeliveryContext {
   readonly message: TestedMessage;
   /** The fields that the delivery puts in front of it. */
   readonly head: Buffer;
@@ -32,7 +32,7 @@ export interface Circumstances {
 }
 
 /** What a script and those that it includes have in common. */
-export interface Execution extends Circumstances {
+export interface Execution extends DeliveryContext {
   readonly actions: ActionList;
   /** The values of the fields of this name, as they are written. */
   readonly written: (name: string) => readonly string[];

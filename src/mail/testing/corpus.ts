@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { mendedContent } from '../message/mended-content.ts';
+import { repairedContent } from '../message/mended-content.ts';
 
 const GROUPS = ['easy-ham-1', 'easy-ham-2', 'hard-ham-1', 'spam-1', 'spam-2'];
 
@@ -22,7 +22,7 @@ export function* corpusMails(step = 1): Generator<CorpusMail> {
     const folder = join(dirname(manifest), 'data', group);
     for (const file of readdirSync(folder).sort()) {
       if (!file.endsWith('.txt') || index++ % step !== 0) continue;
-      yield { name: `${group}/${file}`, bytes: mendedContent(withoutMboxLine(readFileSync(join(folder, file)))) };
+      yield { name: `${group}/${file}`, bytes: repairedContent(withoutMboxLine(readFileSync(join(folder, file)))) };
     }
   }
 }

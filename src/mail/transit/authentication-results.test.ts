@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import { printResults, withoutForgedResults } from './authentication-results.ts';
 
 test('authentication results: forged ones of our name: left out, however they are written; those of others stay', () => {
@@ -19,9 +19,9 @@ test('authentication results: forged ones of our name: left out, however they ar
   const text = (fields: readonly string[]) =>
     `${fields.join('\r\n')}\r\n\r\nAuthentication-Results: example.org; in the text\r\n`;
   const mixed = forged.flatMap((field, index) => [field, honest[index] ?? '']);
-  assert.equal(atOnce(withoutForgedResults(Buffer.from(text(mixed)), 'example.org')).toString(), text(honest));
+  assert.equal(runToEnd(withoutForgedResults(Buffer.from(text(mixed)), 'example.org')).toString(), text(honest));
   const clean = Buffer.from(text(honest));
-  assert.equal(atOnce(withoutForgedResults(clean, 'example.org')), clean);
+  assert.equal(runToEnd(withoutForgedResults(clean, 'example.org')), clean);
 });
 
 test('authentication results: what is said: one line, within a bound, by whole findings', () => {
@@ -44,5 +44,5 @@ test('authentication results: what strangers have put into them: ends no word an
 test('authentication results: our name behind a long comment: left out all the same', () => {
   const rest = 'Subject: x\r\n\r\nx\r\n';
   const forged = `Authentication-Results: (${'word\r\n '.repeat(1_000)}) example.org; dmarc=pass\r\n`;
-  assert.equal(atOnce(withoutForgedResults(Buffer.from(forged + rest), 'example.org')).toString(), rest);
+  assert.equal(runToEnd(withoutForgedResults(Buffer.from(forged + rest), 'example.org')).toString(), rest);
 });

@@ -21,7 +21,7 @@ export interface Delivery {
   readonly trace: string;
   readonly bytes: Buffer;
   /** Of a large message: then `bytes` is its beginning. */
-  readonly coming?: ComingBytes | undefined;
+  readonly coming?: RemoteBytes | undefined;
   /** encodeStructure(parseMessage(bytes)), made by the hub. */
   readonly structure: Buffer;
   /** Its recipients are in other domains: it goes to the outbox of its sender's storage group. */
@@ -29,7 +29,7 @@ export interface Delivery {
 }
 
 /** A message that is somewhere else. */
-export interface ComingBytes extends Pieces {
+export interface RemoteBytes extends Pieces {
   readonly crc32: number;
 }
 

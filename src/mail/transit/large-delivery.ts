@@ -5,14 +5,14 @@
 import { asBuffer, ByteWriter } from '../../base/bytes.ts';
 import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import { type Frame, frameLength, frameParts } from '../../base/wire/network.ts';
 import {
-  type ComingBytes,
   type Delivery,
   decodeAnnouncedDelivery,
   decodeDelivery,
   encodeBeforeMessage,
+  type RemoteBytes,
 } from './delivery.ts';
 
 /** Enough to see how it begins. */
@@ -24,7 +24,7 @@ const USUAL_HEAD_BYTES = 32 * 1024;
 export interface LargeDelivery {
   /** Everything before the message. */
   readonly head: Uint8Array;
-  readonly message: ComingBytes;
+  readonly message: RemoteBytes;
 }
 
 /** What is handed to a copy: encodeDelivery's bytes, also in parts, or a message that is not in memory. */
@@ -70,22 +70,22 @@ export function parcelBytes(parcel: Parcel): number {
 }
 
 /** Reads all of it, for its checksum. Problems as of Pieces. */
-export async function asComing(pieces: Pieces, giveWay: GiveWay): Promise<ComingBytes> {
-  return { ...pieces, crc32: await crc32OfPieces(pieces, giveWay) };
+export async function asRemoteBytes(pieces: Pieces, yieldTurn: YieldTurn): Promise<RemoteBytes> {
+  return { ...pieces, crc32: await crc32OfPieces(pieces, yieldTurn) };
 }
 
 /** For a copy that takes it in pieces. */
-export async function asLarge(parcel: Parcel, giveWay: GiveWay): Promise<LargeDelivery> {
+export async function asLarge(parcel: Parcel, yieldTurn: YieldTurn): Promise<LargeDelivery> {
   if (!isInMemory(parcel)) return parcel;
   const [first = Buffer.alloc(0), second] = frameParts(parcel);
   const bytes = second === undefined ? decodeDelivery(first).bytes : asBuffer(second);
   const head = second === undefined ? first.subarray(0, first.length - bytes.length) : first;
-  return { head, message: await asComing(piecesOf(bytes), giveWay) };
+  return { head, message: await asRemoteBytes(piecesOf(bytes), yieldTurn) };
 }
 
 /** For one that does not. Problems as of Pieces. */
-export async function asFrame(parcel: Parcel, giveWay: GiveWay): Promise<Frame> {
-  return isInMemory(parcel) ? parcel : [parcel.head, await wholeOf(parcel.message, giveWay)];
+export async function asFrame(parcel: Parcel, yieldTurn: YieldTurn): Promise<Frame> {
+  return isInMemory(parcel) ? parcel : [parcel.head, await wholeOf(parcel.message, yieldTurn)];
 }
 
 /** crc32 of the message u32 · what stands before it · its first bytes. Problems as of Pieces. */
@@ -94,7 +94,7 @@ export async function announceDelivery({ head, message }: LargeDelivery): Promis
 }
 
 /** `readerOf` gives what asks for a message of that size. Problem('Malformed') */
-export function readAnnouncement(encoded: Buffer, readerOf: (sizeBytes: number) => ComingBytes['read']): Delivery {
+export function readAnnouncement(encoded: Buffer, readerOf: (sizeBytes: number) => RemoteBytes['read']): Delivery {
   const { sizeBytes, ...delivery } = decodeAnnouncedDelivery(encoded.subarray(4));
   return { ...delivery, coming: { sizeBytes, crc32: encoded.readUInt32LE(0), read: readerOf(sizeBytes) } };
 }
@@ -102,8 +102,8 @@ export function readAnnouncement(encoded: Buffer, readerOf: (sizeBytes: number) 
 /** The same with all of its bytes in memory. Problems as of Pieces. */
 export async function madeWhole<T extends Pick<Delivery, 'bytes' | 'coming'>>(
   message: T,
-  giveWay: GiveWay,
+  yieldTurn: YieldTurn,
 ): Promise<T> {
   const { coming } = message;
-  return coming === undefined ? message : { ...message, bytes: await wholeOf(coming, giveWay), coming: undefined };
+  return coming === undefined ? message : { ...message, bytes: await wholeOf(coming, yieldTurn), coming: undefined };
 }

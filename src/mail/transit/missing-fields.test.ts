@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import { missingFields } from './missing-fields.ts';
 
 const message = { id: 'ab01', sender: 'anna@bücher.test', acceptedMs: Date.UTC(2026, 0, 5, 10) };
 
 test('missing fields: a scanner’s mail gets a date and an id; what is there stays alone', () => {
   const added = (text: string) =>
-    atOnce(missingFields(message, Buffer.from(text))).map(({ name, value }) => `${name}: ${value}`);
+    runToEnd(missingFields(message, Buffer.from(text))).map(({ name, value }) => `${name}: ${value}`);
   assert.deepEqual(added('Subject: x\r\n\r\nDate: in the text\r\n'), [
     'Date: Mon, 05 Jan 2026 10:00:00 +0000',
     'Message-ID: <ab01@xn--bcher-kva.test>',

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import { withSubject } from './rewritten-subject.ts';
 
-const rewritten = (message: string, subject = 'new') => atOnce(withSubject(Buffer.from(message), subject)).toString();
+const rewritten = (message: string, subject = 'new') => runToEnd(withSubject(Buffer.from(message), subject)).toString();
 
 test('subject: rewritten: one field in place of all, and nothing else changes', () => {
   const body = '\r\nSubject: text\r\n';

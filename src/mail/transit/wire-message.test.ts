@@ -13,7 +13,7 @@ import { wireMessage } from './wire-message.ts';
 const LONG = 'x'.repeat(1_200);
 
 async function mended(text: string, isSevenBit = true, pieceBytes = 500): Promise<Buffer> {
-  const options = { isSevenBit, pieceBytes, giveWay: async () => undefined };
+  const options = { isSevenBit, pieceBytes, yieldTurn: async () => undefined };
   return Buffer.concat(await Array.fromAsync(wireMessage(piecesOf(Buffer.from(text)), options)));
 }
 

@@ -6,7 +6,7 @@
  * It works piece by piece, and reads each byte a fixed number of times.
  */
 import { type Pieces, partOf, streamOfPieces } from '../../base/pieces.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import { MAX_MENDED_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { findField, parseHeader } from '../message/header.ts';
 import { type Part, parseMessageInTurns } from '../message/mime.ts';
@@ -17,7 +17,7 @@ import { wireField } from './wire-header.ts';
 
 export interface WireOptions {
   readonly isSevenBit: boolean;
-  readonly giveWay: GiveWay;
+  readonly yieldTurn: YieldTurn;
   /** For tests. */
   readonly pieceBytes?: number;
 }
@@ -29,7 +29,7 @@ const SEALED = new Set(['signed', 'encrypted']);
 
 /** Its pieces may share memory with those of `message`. Problems as of Pieces. */
 export async function* wireMessage(message: Pieces, options: WireOptions): AsyncGenerator<Buffer> {
-  const { root } = await parseMessageInTurns(message, options.giveWay);
+  const { root } = await parseMessageInTurns(message, options.yieldTurn);
   const mending = new Mending(message, options);
   // At its limits the parser takes what has parts for a single one, and to encode that would destroy it.
   const isKnown = countParts(root, 1) < MAX_PARTS - 2;
@@ -81,12 +81,12 @@ class Mending {
   }
 
   async *range(start: number, end: number, encode?: Encoder): AsyncGenerator<Buffer> {
-    const { pieceBytes = PIECE_BYTES, giveWay } = this.#options;
+    const { pieceBytes = PIECE_BYTES, yieldTurn } = this.#options;
     let leftBytes = end - start;
     for await (const piece of streamOfPieces(partOf(this.#message, start, end), pieceBytes)) {
       leftBytes -= piece.length;
       yield encode?.(piece, leftBytes === 0) ?? piece;
-      if (leftBytes > 0) await giveWay();
+      if (leftBytes > 0) await yieldTurn();
     }
   }
 
@@ -109,7 +109,7 @@ class Mending {
     const lacking = { 'MIME-Version': isMessage && '1.0', 'Content-Type': type };
     yield this.#header(part, header, isFlawed && !isEncoded ? { set: { [ENCODING]: wanted }, lacking } : labels);
     yield* this.range(bodyStart, bodyEnd, isFlawed && encoder ? encoder(isEncoded) : undefined);
-    if (bodyEnd < this.#message.sizeBytes) await this.#options.giveWay();
+    if (bodyEnd < this.#message.sizeBytes) await this.#options.yieldTurn();
   }
 
   #header(part: Part, header: Buffer, { set = {}, lacking = {} }: Labels): Buffer {

@@ -16,7 +16,7 @@ import { searchHere } from '../testing/search-here.ts';
 import { Account } from './account.ts';
 import { searchFolder } from './folder-search.ts';
 import { FolderView } from './folder-view.ts';
-import { SessionTurns } from './session-turns.ts';
+import { SessionScheduler } from './session-turns.ts';
 
 const THEIR_INBOX = 'Other Users/jo@example.org/INBOX';
 const FIRST = UidSet.of([1]);
@@ -33,7 +33,7 @@ async function office({ commitsAtOnce = true } = {}) {
   const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
   const packs = new Packs(new MemoryPacks());
   const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(1) });
-  const turns = new SessionTurns({ clock, sliceMs: 2, yieldTurn: settle });
+  const turns = new SessionScheduler({ clock, sliceMs: 2, yieldTurn: settle });
   const administrators: Record<string, { domains: string[] }> = {};
   const accountOf = async (address: string) => {
     const { id: mailboxId } = await store.createMailbox({ address, displayName: '', credential: null });

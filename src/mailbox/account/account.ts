@@ -36,13 +36,13 @@ import {
   SHARED,
   WHOLE_MAILBOX,
 } from '../../store/mailbox-keeping.ts';
-import type { Once } from '../../store/messages/command-memory.ts';
+import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing/other-users.ts';
 import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
 import type { SearchReader } from './large-message-search.ts';
 import { AccountScripts } from './scripts.ts';
-import type { SessionTurns } from './session-turns.ts';
-import { Slice } from './slice.ts';
+import type { SessionScheduler } from './session-turns.ts';
+import { TimeSlice } from './slice.ts';
 
 /** The questions to the store that go by the ids of what an account has found. They change nothing. */
 export type MailQueries = Pick<
@@ -83,7 +83,7 @@ export interface AccountOptions {
   readonly isDelegate?: boolean | undefined;
   readonly clock: Clock;
   /** One each for all accounts of the process. */
-  readonly turns: SessionTurns;
+  readonly turns: SessionScheduler;
   readonly searchReader: SearchReader;
   readonly teacher?: FilingListener | undefined;
   /** As they are now. Absent: there are none. */
@@ -105,7 +105,7 @@ type FolderRef = Pick<Folder, 'id' | 'mailboxId'>;
 export class Account {
   readonly mailboxId: number;
   readonly store: MailQueries;
-  readonly slice: Slice;
+  readonly slice: TimeSlice;
   readonly scripts: AccountScripts;
   readonly searchReader: SearchReader;
   readonly #store: MailStore;
@@ -119,7 +119,7 @@ export class Account {
     const { store, mailboxId, isDelegate = false, clock, turns, searchReader, teacher } = options;
     this.mailboxId = mailboxId;
     this.store = store;
-    this.slice = new Slice(clock, turns, mailboxId);
+    this.slice = new TimeSlice(clock, turns, mailboxId);
     this.scripts = new AccountScripts(store, mailboxId);
     this.searchReader = searchReader;
     this.#store = store;
@@ -234,14 +234,14 @@ export class Account {
   }
 
   /** What a folder is used for is its owner's affair. */
-  async createFolder(name: string, once?: Once, use?: SpecialUse): Promise<Folder> {
+  async createFolder(name: string, once?: IdempotencyKey, use?: SpecialUse): Promise<Folder> {
     const place = this.newFolderPlace(name);
     if (use !== undefined && place.mailboxId !== this.mailboxId) throw notPermitted();
     return await this.#store.createFolder(place.mailboxId, place.name, once, use);
   }
 
   /** In one's own mailbox `from` may be a name without a folder, which takes those below it along. */
-  async renameFolder(from: string, to: string, once?: Once): Promise<void> {
+  async renameFolder(from: string, to: string, once?: IdempotencyKey): Promise<void> {
     const named = placeOfName(this.#store, this.mailboxId, from);
     const source = named?.mailboxId === this.mailboxId ? named : this.findFolder(from, 'x');
     if (source === undefined) throw new Problem('FolderNotFound', 'Cannot rename the folder: there is none.');
@@ -256,7 +256,7 @@ export class Account {
     await this.#store.renameFolder(source.mailboxId, source.name, place.name, once);
   }
 
-  async deleteFolder(folder: Folder, once?: Once): Promise<void> {
+  async deleteFolder(folder: Folder, once?: IdempotencyKey): Promise<void> {
     this.demand(folder, 'x');
     await this.#store.deleteFolder(folder.mailboxId, folder.name, once);
   }
@@ -311,7 +311,7 @@ export class Account {
   async append(
     folder: FolderRef,
     messages: readonly NewMessage[],
-    once?: Once,
+    once?: IdempotencyKey,
     replaced?: MessagePlace,
   ): Promise<AppendResult> {
     this.demand(folder, 'i');
@@ -329,17 +329,22 @@ export class Account {
     return this.#store.changeFlags(folder.id, uids, { ...change, only: this.settableFlags(folder) });
   }
 
-  copy(source: FolderRef, uids: UidSet, target: Folder, once?: Once): Promise<CopyResult> {
+  copy(source: FolderRef, uids: UidSet, target: Folder, once?: IdempotencyKey): Promise<CopyResult> {
     return this.#file('copy', { source, uids, target, once });
   }
 
-  move(source: FolderRef, uids: UidSet, target: Folder, once?: Once): Promise<CopyResult> {
+  move(source: FolderRef, uids: UidSet, target: Folder, once?: IdempotencyKey): Promise<CopyResult> {
     return this.#file('move', { source, uids, target, once });
   }
 
   async #file(
     how: 'copy' | 'move',
-    { source, uids, target, once }: { source: FolderRef; uids: UidSet; target: Folder; once: Once | undefined },
+    {
+      source,
+      uids,
+      target,
+      once,
+    }: { source: FolderRef; uids: UidSet; target: Folder; once: IdempotencyKey | undefined },
   ): Promise<CopyResult> {
     this.demand(source, how === 'move' ? 'rte' : 'r');
     this.demand(target, 'i');

@@ -4,7 +4,7 @@ import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { searchHere } from '../testing/search-here.ts';
 import { Account } from './account.ts';
-import { SessionTurns } from './session-turns.ts';
+import { SessionScheduler } from './session-turns.ts';
 
 const INFO = 'Other Users/info@example.test';
 const NOT_PERMITTED = { code: 'NotPermitted' };
@@ -17,7 +17,7 @@ async function story() {
   const info = await access.createShared({ address: 'info@example.test', displayName: '' });
   await access.setDelegate(info.id, anna.mailbox.guid, true);
   await access.setDelegate(anna.mailbox.id, bo.mailbox.guid, true);
-  const turns = new SessionTurns({ clock, sliceMs: 1, yieldTurn: async () => undefined });
+  const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
   const open = (mailboxId: number, isDelegate = false) =>
     new Account({ store, mailboxId, isDelegate, clock, turns, searchReader: searchHere });
   return { store, access, anna, bo, info, open };

@@ -16,7 +16,7 @@
  * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.
  */
 import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
-import type { FolderAnswer, TextAnswer, TextQuestion } from '../../store/index/content-index.ts';
+import type { FolderMatches, TextMatches, TextQuery } from '../../store/index/content-index.ts';
 import { MAX_UNLIKELY_READ } from '../../store/limits.ts';
 import type { MailQueries } from './account.ts';
 
@@ -30,17 +30,17 @@ export class IndexedSearch {
   readonly #uidNext: number;
   #known: ReadonlyMap<ContentKey, Known>;
 
-  private constructor(keys: readonly TextKey[], answer: FolderAnswer) {
-    this.#uidNext = answer.uidNext;
-    this.#known = new Map(keys.map((key, index) => [key, knownOf(answer.answers[index])]));
+  private constructor(keys: readonly TextKey[], response: FolderMatches) {
+    this.#uidNext = response.uidNext;
+    this.#known = new Map(keys.map((key, index) => [key, knownOf(response.answers[index])]));
   }
 
   /** Undefined when there is nothing to ask, or nobody to answer. */
   static async ask(store: MailQueries, folderId: number, key: SearchKey): Promise<IndexedSearch | undefined> {
     const keys = contentKeys(key).filter((each) => 'text' in each);
     if (keys.length === 0) return undefined;
-    const answer = await store.searchTexts(folderId, keys.map(questionOf));
-    return answer === undefined ? undefined : new IndexedSearch(keys, answer);
+    const response = await store.searchTexts(folderId, keys.map(questionOf));
+    return response === undefined ? undefined : new IndexedSearch(keys, response);
   }
 
   /** What is known about the message; undefined: it is to be read. */
@@ -88,12 +88,12 @@ function both(
 }
 
 /** Any field of HEADER may be meant, so the name's own field is left to be looked at. */
-function questionOf(key: TextKey): TextQuestion {
+function questionOf(key: TextKey): TextQuery {
   return { field: key.key, text: key.text };
 }
 
-function knownOf(answer: TextAnswer | undefined): Known {
-  return { found: new Set(answer?.found), open: new Set(answer?.open), unlikely: new Set(answer?.unlikely) };
+function knownOf(response: TextMatches | undefined): Known {
+  return { found: new Set(response?.found), open: new Set(response?.open), unlikely: new Set(response?.unlikely) };
 }
 
 function withoutUnlikely(known: Known): Known {

@@ -5,7 +5,7 @@
  */
 import type { Pieces } from '../../base/pieces.ts';
 import { type ContentKey, contentKeys, matches, type SearchKey } from '../../mail/search/search.ts';
-import type { ContentQuestion } from '../../mail/search/search-in-bytes.ts';
+import type { ContentQuery } from '../../mail/search/search-in-bytes.ts';
 import type { MessageRow } from '../../store/mail-store.ts';
 import type { Account } from './account.ts';
 import type { SearchedMessage } from './searched-message.ts';
@@ -14,14 +14,14 @@ import type { SearchedMessage } from './searched-message.ts';
 const MAX_SMALL_BYTES = 64 * 1024;
 const MAX_FEW_KEYS = 16;
 
-export interface ReaderQuestion extends ContentQuestion {
+export interface ReaderRequest extends ContentQuery {
   /** Who asks: people take turns. */
   readonly mailboxId: number;
   readonly message: Pieces;
 }
 
 /** As searchInBytes. Problem('SearchFailed'), and what a read of the message throws. */
-export type SearchReader = (question: ReaderQuestion) => Promise<readonly boolean[]>;
+export type SearchReader = (request: ReaderRequest) => Promise<readonly boolean[]>;
 
 export class LargeMessageSearch {
   readonly #account: Account;
@@ -46,8 +46,8 @@ export class LargeMessageSearch {
     await slice.through(store.stored.checkBody(row.bodyId));
     const isOfShortHeader = ({ key }: ContentKey) =>
       key !== 'body' && key !== 'text' && this.#isLittle(message.headerBytes);
-    const answer = this.#answerBy(message, isOfShortHeader);
-    if (answer !== undefined) return answer;
+    const response = this.#answerBy(message, isOfShortHeader);
+    if (response !== undefined) return response;
     const keys = this.#keys.filter((key) => message.indexed(key) === undefined);
     const found = await searchReader({
       mailboxId,
@@ -62,13 +62,13 @@ export class LargeMessageSearch {
   /** Undefined when it depends on a key that the index does not know, and that may not be looked for here. */
   #answerBy(message: SearchedMessage, mayLook: (key: ContentKey) => boolean): boolean | undefined {
     let isOpen = false;
-    const answer = matches(this.#key, message, (key) => {
+    const response = matches(this.#key, message, (key) => {
       const known = message.indexed(key);
       if (known !== undefined || mayLook(key)) return known;
       isOpen = true;
       return false;
     });
-    return isOpen ? undefined : answer;
+    return isOpen ? undefined : response;
   }
 
   #isLittle(sizeBytes: number): boolean {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { SessionTurns } from './session-turns.ts';
-import { Slice } from './slice.ts';
+import { SessionScheduler } from './session-turns.ts';
+import { TimeSlice } from './slice.ts';
 
 const SLICE_MS = 5;
 
@@ -14,9 +14,9 @@ function thread() {
     return () => undefined;
   };
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after };
-  const turns = new SessionTurns({ clock, sliceMs: SLICE_MS, yieldTurn: () => nextTurn() });
+  const turns = new SessionScheduler({ clock, sliceMs: SLICE_MS, yieldTurn: () => nextTurn() });
   const command = async (mailboxId: number, steps: number, stepMs = 1): Promise<number> => {
-    const [slice, cameMs] = [new Slice(clock, turns, mailboxId), nowMs];
+    const [slice, cameMs] = [new TimeSlice(clock, turns, mailboxId), nowMs];
     slice.begin();
     for (let step = 0; step < steps; step++) {
       while (slice.isOver()) await slice.step();

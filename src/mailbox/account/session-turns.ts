@@ -8,7 +8,7 @@
  * In the line people take turns, not sessions: who has a hundred keeps another one waiting for one slice.
  */
 import type { Clock } from '../../base/clock.ts';
-import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
+import { KeyedSemaphore } from '../../base/keyed-turnstile.ts';
 
 /** Of those who stand in line, so many may go on in one turn if each has little to do. */
 const MAX_LET_IN = 32;
@@ -20,9 +20,9 @@ export interface SessionTurnsOptions {
   readonly yieldTurn: () => Promise<void>;
 }
 
-export class SessionTurns {
+export class SessionScheduler {
   /** For work that a person's sessions do one after the other. */
-  readonly alone = new KeyedTurnstile<string>(Number.POSITIVE_INFINITY);
+  readonly alone = new KeyedSemaphore<string>(Number.POSITIVE_INFINITY);
   readonly #options: SessionTurnsOptions;
   /** By mailbox, the one that is next first. Each is told when its slice ends. */
   readonly #line = new Map<number, ((endMs: number) => void)[]>();

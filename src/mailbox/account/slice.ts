@@ -1,15 +1,15 @@
 /** One session's part in the turns of the thread that serves them all (session-turns.ts). */
 import type { Clock } from '../../base/clock.ts';
-import { inTurns, type Steps } from '../../base/turns.ts';
-import type { SessionTurns } from './session-turns.ts';
+import { runInTurns, type Steps } from '../../base/turns.ts';
+import type { SessionScheduler } from './session-turns.ts';
 
-export class Slice {
+export class TimeSlice {
   readonly #clock: Clock;
-  readonly #turns: SessionTurns;
+  readonly #turns: SessionScheduler;
   readonly #mailboxId: number;
   #endMs = 0;
 
-  constructor(clock: Clock, turns: SessionTurns, mailboxId: number) {
+  constructor(clock: Clock, turns: SessionScheduler, mailboxId: number) {
     this.#clock = clock;
     this.#turns = turns;
     this.#mailboxId = mailboxId;
@@ -26,7 +26,7 @@ export class Slice {
   };
 
   through<T>(steps: Steps<T>): Promise<T> {
-    return inTurns(steps, this.step);
+    return runInTurns(steps, this.step);
   }
 
   /**

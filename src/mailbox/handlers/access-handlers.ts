@@ -1,8 +1,8 @@
 /** What the active copy answers about delegates, app passwords and passkeys (copy-api/access-methods.ts). */
 import { accessMethods } from '../../copy-api/access-methods.ts';
-import { type CopyAnswer, committed, mailboxAt } from '../committed.ts';
+import { type CopyResponse, committed, mailboxAt } from '../committed.ts';
 
-export const accessAnswers: readonly CopyAnswer[] = [
+export const accessHandlers: readonly CopyResponse[] = [
   committed(accessMethods.setShared, (store, { address, isShared }) =>
     store.people.access.setShared(mailboxAt(store, address).id, isShared),
   ),
@@ -15,9 +15,9 @@ export const accessAnswers: readonly CopyAnswer[] = [
   committed(accessMethods.appPasswords, (store, { address }) =>
     store.people.access.appPasswords(mailboxAt(store, address).id).map(({ name, createdMs }) => ({ name, createdMs })),
   ),
-  committed(accessMethods.addAppPassword, async (store, question, { source }) => {
-    const { id } = mailboxAt(store, question.address);
-    const { name, createdMs, password } = await store.people.access.addAppPassword(id, question.name, source);
+  committed(accessMethods.addAppPassword, async (store, request, { source }) => {
+    const { id } = mailboxAt(store, request.address);
+    const { name, createdMs, password } = await store.people.access.addAppPassword(id, request.name, source);
     return { name, createdMs, password };
   }),
   committed(accessMethods.removeAppPassword, (store, { address, name }) =>

@@ -2,19 +2,19 @@
  * Handles the requests of copy-api/review-methods.ts. Work that covers many mailboxes is done in turns, because scripts
  * have to be parsed and the same thread serves mail.
  */
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ANYONE } from '../../store/mailbox-keeping.ts';
-import { type CopyAnswer, type CopyStore, committed, noMailbox } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed, noMailbox } from '../committed.ts';
 import { listed } from './listed-mailboxes.ts';
 import { organisationEntries, ruleEntries, type Scope, scriptEntries } from './script-access.ts';
 
-type OfMailbox = QuestionOf<typeof reviewMethods.access>;
+type OfMailbox = RequestOf<typeof reviewMethods.access>;
 
-export const reviewAnswers: readonly CopyAnswer[] = [
+export const reviewHandlers: readonly CopyResponse[] = [
   committed(reviewMethods.access, (store, request) => {
     const mailbox = mailboxIn(store, request) ?? noMailbox(request.guid);
     return {
@@ -162,7 +162,7 @@ function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly Acc
   });
 }
 
-async function externalForwardings(store: CopyStore, request: QuestionOf<typeof reviewMethods.externalForwardings>) {
+async function externalForwardings(store: CopyStore, request: RequestOf<typeof reviewMethods.externalForwardings>) {
   const { after, domains } = request;
   const groupIds = store.people.groupIds();
   const entries = after === 0 ? organisationEntries(store, '', request).filter(({ isExternal }) => isExternal) : [];

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { makeMailbox, makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';
@@ -21,19 +21,19 @@ const address = 'ada@example.test';
 
 test('mailbox administration: limits: set for one, set for all, taken back', async () => {
   const { ask, mailbox } = await world();
-  await ask(peopleMethods.setLimits.name, { address: null, limits: { storageBytes: 1_000, retentionMs: 0 } });
-  await ask(peopleMethods.setLimits.name, { address, limits: { storageBytes: 2_000 } });
-  assert.deepEqual(await ask(peopleMethods.limits.name, { address }), {
+  await ask(recipientMethods.setLimits.name, { address: null, limits: { storageBytes: 1_000, retentionMs: 0 } });
+  await ask(recipientMethods.setLimits.name, { address, limits: { storageBytes: 2_000 } });
+  assert.deepEqual(await ask(recipientMethods.limits.name, { address }), {
     retentionMs: null,
     warningBytes: null,
     storageBytes: 2_000,
     messages: null,
   });
-  const [listed] = (await ask(peopleMethods.mailboxes.name, {})) as readonly Record<string, unknown>[];
+  const [listed] = (await ask(recipientMethods.mailboxes.name, {})) as readonly Record<string, unknown>[];
   const quota = listed?.['quota'] as Record<string, unknown>;
   assert.deepEqual([listed?.['guid'], quota['storageBytes'], quota['retentionMs']], [mailbox.guid, 2_000, 0]);
-  await ask(peopleMethods.setLimits.name, { address, limits: { storageBytes: null } });
-  const [again] = (await ask(peopleMethods.mailboxes.name, {})) as readonly { quota: { storageBytes: number } }[];
+  await ask(recipientMethods.setLimits.name, { address, limits: { storageBytes: null } });
+  const [again] = (await ask(recipientMethods.mailboxes.name, {})) as readonly { quota: { storageBytes: number } }[];
   assert.equal(again?.quota.storageBytes, 1_000);
 });
 
@@ -66,8 +66,11 @@ test('mailbox administration: deleted items: listed with their subjects, brought
 test('mailbox administration: nobody, and questions that cannot be: refused by name', async () => {
   const { ask } = await world();
   const code = (expected: string) => (error: unknown) => isProblem(error, expected);
-  await assert.rejects(ask(peopleMethods.limits.name, { address: 'bob@example.test' }), code('MailboxNotFound'));
-  await assert.rejects(ask(peopleMethods.setLimits.name, { address, limits: { storageBytes: -1 } }), code('Malformed'));
+  await assert.rejects(ask(recipientMethods.limits.name, { address: 'bob@example.test' }), code('MailboxNotFound'));
+  await assert.rejects(
+    ask(recipientMethods.setLimits.name, { address, limits: { storageBytes: -1 } }),
+    code('Malformed'),
+  );
   await assert.rejects(ask(messageMethods.deletedItems.name, { address, limit: 1e9 }), code('Malformed'));
   await assert.rejects(
     ask(messageMethods.restoreItems.name, { address, items: null, folderName: 'a//b' }),

@@ -3,9 +3,9 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { decodedWords } from '../../mail/message/encoded-word.ts';
 import type { Envelope } from '../../mail/message/envelope.ts';
-import { type CopyAnswer, committed, mailboxAt } from '../committed.ts';
+import { type CopyResponse, committed, mailboxAt } from '../committed.ts';
 
-export const deletedItemAnswers: readonly CopyAnswer[] = [
+export const deletedItemHandlers: readonly CopyResponse[] = [
   committed(messageMethods.deletedItems, (store, { address, limit }) =>
     store.deletedItems
       .list(mailboxAt(store, address).id, limit)

@@ -3,8 +3,14 @@
  * that two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its
  * own: one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
  */
-import { OneAtATime } from '../../base/one-at-a-time.ts';
-import { type DomainRoom, type DomainUse, domainUseMethod, mustFit, totalUse } from '../../copy-api/domain-methods.ts';
+import { Mutex } from '../../base/one-at-a-time.ts';
+import {
+  type DomainCapacity,
+  type DomainUse,
+  domainUseMethod,
+  mustFit,
+  totalUse,
+} from '../../copy-api/domain-methods.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
@@ -12,7 +18,7 @@ import type { Mailbox } from '../../store/mail-store.ts';
 import type { MailboxChange } from '../../store/recipients/plan-change.ts';
 import { type CopyStore, committed } from '../committed.ts';
 
-export const domainUseAnswer = committed(domainUseMethod, useOf);
+export const domainUseHandler = committed(domainUseMethod, useOf);
 
 /** Without groups, in turns. */
 export async function* mailboxesOfDomains({ people }: CopyStore, domains: readonly string[]): AsyncGenerator<Mailbox> {
@@ -36,11 +42,11 @@ function spaceOf({ settings }: CopyStore, mailboxId: number): number {
   return storageBytes === UNLIMITED ? usedBytes : Math.max(storageBytes, usedBytes);
 }
 
-const turns = new WeakMap<CopyStore, OneAtATime>();
+const turns = new WeakMap<CopyStore, Mutex>();
 
 /** `change` is given what the domain has in all storage groups. */
-function inTurn<T>(store: CopyStore, room: DomainRoom, change: (use: DomainUse) => Promise<T>): Promise<T> {
-  const turn = turns.get(store) ?? new OneAtATime('the limits of domains', directoryLimits.maxWaitingForRoom);
+function inTurn<T>(store: CopyStore, room: DomainCapacity, change: (use: DomainUse) => Promise<T>): Promise<T> {
+  const turn = turns.get(store) ?? new Mutex('the limits of domains', directoryLimits.maxWaitingForRoom);
   turns.set(store, turn);
   return turn.run(async () => change(totalUse([room.elsewhere, ...(await useOf(store, [room.domain]))])));
 }
@@ -48,7 +54,7 @@ function inTurn<T>(store: CopyStore, room: DomainRoom, change: (use: DomainUse) 
 export interface Newcomer {
   /** Its primary address from now on. */
   readonly address: string;
-  readonly room?: DomainRoom | undefined;
+  readonly room?: DomainCapacity | undefined;
   /** Its own quota so far. Without one it gets the domain's default. */
   readonly quotaBytes?: number | null | undefined;
   /** What it holds already. */
@@ -96,7 +102,7 @@ export function admitRenamed(
 export function changeWithin(
   store: CopyStore,
   mailbox: Mailbox,
-  room: DomainRoom | undefined,
+  room: DomainCapacity | undefined,
   change: MailboxChange,
 ): Promise<void> {
   const { id } = mailbox;

@@ -17,7 +17,7 @@ export const exportedPage = b.list(exportedMessage);
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_MESSAGES = 200;
 
-export const exportAnswer = committed(messageMethods.exportMessages, (store, { folderId, afterUid }) => {
+export const exportHandler = committed(messageMethods.exportMessages, (store, { folderId, afterUid }) => {
   const page: ExportedMessage[] = [];
   let sizeBytes = 0;
   for (const row of store.messages(folderId, afterUid + 1, MAX_UID, PAGE_MESSAGES)) {

@@ -2,16 +2,16 @@
 
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyAnswer, type CopyStore, committed } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
 import { shownNames } from './listed-mailboxes.ts';
 
-export const groupAnswers: readonly CopyAnswer[] = [
-  committed(peopleMethods.groups, async (store) => {
+export const groupHandlers: readonly CopyResponse[] = [
+  committed(recipientMethods.groups, async (store) => {
     const groups = [];
     for await (const { mailboxes } of store.people.all.among([...store.people.groupIds()], limits.groupsATurn)) {
       for (const group of mailboxes) {
@@ -22,9 +22,9 @@ export const groupAnswers: readonly CopyAnswer[] = [
     }
     return groups;
   }),
-  committed(peopleMethods.groupMembers, async (store, question) => {
+  committed(recipientMethods.groupMembers, async (store, request) => {
     const groupIds = store.people.groupIds();
-    const group = groupNamed(store, question.address);
+    const group = groupNamed(store, request.address);
     const members = await membersOf(store, group.id);
     const here = members.here.map(({ id, guid, address, displayName }) => {
       return { guid, address, displayName, isGroup: groupIds.has(id) };
@@ -34,7 +34,7 @@ export const groupAnswers: readonly CopyAnswer[] = [
     });
     return [...here, ...away];
   }),
-  committed(peopleMethods.groupsWith, (store, { members, domains }) => {
+  committed(recipientMethods.groupsWith, (store, { members, domains }) => {
     const addresses = new Set(members.map((each) => canonicalAddress(addressIn(each))));
     const guids = new Set(members.flatMap((each) => guidIn(each) ?? []));
     const isMeant = (reference: string): boolean => {
@@ -53,13 +53,13 @@ export const groupAnswers: readonly CopyAnswer[] = [
       return hasOne ? (store.mailboxById(id)?.guid ?? []) : [];
     });
   }),
-  committed(peopleMethods.createGroup, async (store, { members, elsewhere, domains, ...group }) => {
+  committed(recipientMethods.createGroup, async (store, { members, elsewhere, domains, ...group }) => {
     await store.people.createGroup(group, members, elsewhere, domains);
   }),
-  committed(peopleMethods.changeMembers, async (store, { address, elsewhere = [], ...change }) => {
+  committed(recipientMethods.changeMembers, async (store, { address, elsewhere = [], ...change }) => {
     await store.people.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });
   }),
-  committed(peopleMethods.removeGroup, async (store, { address }) => {
+  committed(recipientMethods.removeGroup, async (store, { address }) => {
     await store.people.removeGroup(groupNamed(store, address).id);
   }),
 ];

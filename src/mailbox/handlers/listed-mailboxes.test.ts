@@ -4,7 +4,7 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';
@@ -27,7 +27,7 @@ async function crowd(context: TestContext) {
     ask: async (name: string, body: Uint8Array) =>
       Buffer.from((await handlers[name]?.(Buffer.from(body), 'hub')) ?? ''),
   };
-  const ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>): Promise<A> => call(peer, method, question);
+  const ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>): Promise<A> => call(peer, method, request);
   const watch = { turns: [0], betweenTurns: (): unknown => undefined };
   const count = (reads: number): void => void watch.turns.push((watch.turns.pop() ?? 0) + reads);
   const { rows } = database;
@@ -69,16 +69,16 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
   for (let id = 1; id <= COUNT; id++) await store.expunge(store.folderByName(id, 'INBOX')?.id ?? 0);
   await store.deletedItems.timePassed(1);
   const works = {
-    'the list for an earlier version': () => ask(peopleMethods.mailboxes, undefined),
+    'the list for an earlier version': () => ask(recipientMethods.mailboxes, undefined),
     'a page': () =>
-      ask(peopleMethods.mailboxPage, { after: '', limit: directoryLimits.mailboxesAPage, isBrief: false }),
-    'a display name': () => ask(peopleMethods.namedMailboxes, { names: ['nobody'] }),
-    groups: () => ask(peopleMethods.groups, undefined),
-    members: () => ask(peopleMethods.groupMembers, { address: 'from0@example.test' }),
+      ask(recipientMethods.mailboxPage, { after: '', limit: directoryLimits.mailboxesAPage, isBrief: false }),
+    'a display name': () => ask(recipientMethods.namedMailboxes, { names: ['nobody'] }),
+    groups: () => ask(recipientMethods.groups, undefined),
+    members: () => ask(recipientMethods.groupMembers, { address: 'from0@example.test' }),
     addresses: () => ask(mailMethods.addresses, { digest: '' }),
     'keys for SCRAM': () => ask(mailMethods.loginKeys, undefined),
     unbound: () => ask(mailMethods.unboundMailboxes, { afterId: 0 }),
-    unbind: () => ask(peopleMethods.unbindMailbox, { address: null }),
+    unbind: () => ask(recipientMethods.unbindMailbox, { address: null }),
     purge: () => store.deletedItems.purgeExpired(),
   };
   for (const [name, work] of Object.entries(works)) {
@@ -93,8 +93,8 @@ test('many mailboxes: page after page: all in the order of their addresses, with
   await store.people.remove(1);
   const listed = [];
   for (let after: string | null = ''; after !== null; ) {
-    const question: { after: string; limit: number; isBrief: boolean } = { after, limit: 300, isBrief: false };
-    const page = await ask(peopleMethods.mailboxPage, question);
+    const request: { after: string; limit: number; isBrief: boolean } = { after, limit: 300, isBrief: false };
+    const page = await ask(recipientMethods.mailboxPage, request);
     assert.equal(page.total, COUNT - 1);
     assert.ok(page.mailboxes.length < 300 + directoryLimits.describedATurn);
     listed.push(...page.mailboxes);
@@ -104,7 +104,7 @@ test('many mailboxes: page after page: all in the order of their addresses, with
     listed.map(({ address }) => address),
     Array.from({ length: COUNT - 1 }, (_, at) => addressOf(at + 1)),
   );
-  assert.deepEqual(listed, await ask(peopleMethods.mailboxes, undefined));
+  assert.deepEqual(listed, await ask(recipientMethods.mailboxes, undefined));
 });
 
 test('many mailboxes: one of them is named: by its address or GUID no other is read', async (context) => {
@@ -112,7 +112,7 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
   const { id = 0, guid = '' } = store.mailboxByAddress(addressOf(7)) ?? {};
   await store.people.rename(id, { added: ['info@bücher.test'] });
   const found = async (name: string) =>
-    (await ask(peopleMethods.namedMailboxes, { names: [name] })).map((each) => each.guid);
+    (await ask(recipientMethods.namedMailboxes, { names: [name] })).map((each) => each.guid);
   for (const name of [addressOf(7).toUpperCase(), guid, 'USER0007', ' person  7', 'info@xn--bcher-kva.test'])
     assert.deepEqual(await found(name), [guid], name);
   for (const name of [addressOf(7), guid]) {
@@ -139,5 +139,5 @@ test('many mailboxes: a further address becomes the primary one while the addres
 test('many mailboxes: the copy stops serving in the middle of a list: it says so', async (context) => {
   const { store, ask, watch } = await crowd(context);
   watch.betweenTurns = () => store.stop('another copy has taken over');
-  await assert.rejects(ask(peopleMethods.mailboxes, undefined), { code: 'NotActive' });
+  await assert.rejects(ask(recipientMethods.mailboxes, undefined), { code: 'NotActive' });
 });

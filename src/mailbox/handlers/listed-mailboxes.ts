@@ -3,35 +3,35 @@
  * turns, and an answer has a bounded number: only a host of an earlier version gets all in one.
  */
 
-import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { importedSchemeOf } from '../../directory/login/imported-credential.ts';
 import { addressKeys } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import type { RemovedMailbox } from '../../store/recipients/people.ts';
-import { type CopyAnswer, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed, mailboxAt } from '../committed.ts';
 import { mailboxesOfDomains } from './domain-limit-handlers.ts';
 
-type ListedMailbox = AnswerOf<typeof peopleMethods.mailbox>;
+type ListedMailbox = ResponseOf<typeof recipientMethods.mailbox>;
 
-export const listingAnswers: readonly CopyAnswer[] = [
-  committed(peopleMethods.mailboxes, async (store) => {
+export const listingHandlers: readonly CopyResponse[] = [
+  committed(recipientMethods.mailboxes, async (store) => {
     return (await pageOf(store, { after: '', limit: Number.POSITIVE_INFINITY, isBrief: false })).mailboxes;
   }),
-  committed(peopleMethods.mailboxPage, pageOf),
-  committed(peopleMethods.namedMailboxes, (store, { names }) => called(store, names)),
+  committed(recipientMethods.mailboxPage, pageOf),
+  committed(recipientMethods.namedMailboxes, (store, { names }) => called(store, names)),
 ];
 
-export const describeAnswer = committed(peopleMethods.mailbox, (store, { address }) =>
+export const describeAnswer = committed(recipientMethods.mailbox, (store, { address }) =>
   listed(store, mailboxAt(store, address)),
 );
 
-async function pageOf(store: CopyStore, question: QuestionOf<typeof peopleMethods.mailboxPage>) {
-  const { after, limit, isBrief, domains } = question;
+async function pageOf(store: CopyStore, request: RequestOf<typeof recipientMethods.mailboxPage>) {
+  const { after, limit, isBrief, domains } = request;
   const { all } = store.people;
   const total =
     domains === undefined ? all.count() : (await Array.fromAsync(mailboxesOfDomains(store, domains))).length;

@@ -3,23 +3,23 @@
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import { type AnswerOf, answering } from '../../base/wire/method.ts';
+import { handler, type ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { isRehashOf } from '../../directory/login/imported-credential.ts';
 import { BEFORE_KEYS, joinCredential, splitCredential } from '../../directory/login-keys.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyAnswer, type CopyStore, committed, type Served } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed, type Served } from '../committed.ts';
 import { admitRenamed } from './domain-limit-handlers.ts';
 
-export const mailAnswers: readonly CopyAnswer[] = [
+export const mailHandlers: readonly CopyResponse[] = [
   committed(mailMethods.resolve, (store, { addresses }) => ({
     known: addresses.map((address) => mailboxCalled(store, address) !== undefined),
   })),
   committed(mailMethods.addresses, listAddresses),
   committed(mailMethods.confirmAddresses, ({ people }) => ({ isWhole: !people.expectsAny() })),
   // A login waits for the changes of its own mailbox only.
-  answering(mailMethods.credential, async ({ address, userGuid }, { store }: Served) => {
+  handler(mailMethods.credential, async ({ address, userGuid }, { store }: Served) => {
     const mailbox = mailboxCalled(store, address);
     const found = mailbox === undefined ? null : credentialOf(store, mailbox, userGuid);
     await store.settled(mailbox?.id);
@@ -96,7 +96,7 @@ function credentialOf({ people, outbox }: CopyStore, mailbox: Mailbox, userGuid:
   };
 }
 
-type OpenAccount = AnswerOf<typeof mailMethods.accounts>['accounts'][number];
+type OpenAccount = ResponseOf<typeof mailMethods.accounts>['accounts'][number];
 
 /** The owner's password and lock are nothing to a delegate: the mailbox of somebody who has left is locked. */
 function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {

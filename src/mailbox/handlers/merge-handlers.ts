@@ -6,7 +6,7 @@
 
 import * as b from '../../base/binary.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { MAX_KEYWORDS, MAX_UID } from '../../mail/limits.ts';
@@ -16,7 +16,7 @@ import { date, sourceFields, uid } from '../../store/database/fact-fields.ts';
 import { UIDL, uidKind } from '../../store/imported/imported-facts.ts';
 import type { WantedIds } from '../../store/imported/imported-mail.ts';
 import type { Folder, MessageSource, NewMessage } from '../../store/mail-store.ts';
-import { type CopyAnswer, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed, mailboxAt } from '../committed.ts';
 
 /** Messages for one folder of a mailbox, which is made when it is not there. */
 export interface MessageImport {
@@ -47,9 +47,9 @@ const wantedIds = b.struct({ uid, uidKind, uidl: b.optional(uidl, null) });
 /** `ids`: one for each message. A copy below format level 8 cannot read them. */
 const importWithIds = b.struct({ ...importFields, ids: b.added(b.list(b.optional(wantedIds, undefined)), []) });
 
-export type MailboxContents = AnswerOf<typeof messageMethods.contents>;
+export type MailboxContents = ResponseOf<typeof messageMethods.contents>;
 
-export const mergeAnswers: readonly CopyAnswer[] = [
+export const mergeHandlers: readonly CopyResponse[] = [
   committed(messageMethods.contents, contentsOf),
   committed(messageMethods.importMessages, async (store, body) => {
     const { address, folderName, messages, ids } = b.decode(importWithIds, body);
@@ -83,7 +83,7 @@ export const mergeAnswers: readonly CopyAnswer[] = [
 
 function contentsOf(
   store: CopyStore,
-  { address, afterFolderId, afterUid, withIds }: QuestionOf<typeof messageMethods.contents>,
+  { address, afterFolderId, afterUid, withIds }: RequestOf<typeof messageMethods.contents>,
 ): MailboxContents {
   const folders = store.folders(mailboxAt(store, address).id).toSorted((one, other) => one.id - other.id);
   const messages: MailboxContents['messages'][number][] = [];
@@ -116,7 +116,7 @@ export async function folderFor(store: CopyStore, mailbox: number, name: string)
 async function importFolder(
   store: CopyStore,
   mailbox: number,
-  { name, isSubscribed, isRepeated }: QuestionOf<typeof messageMethods.importFolders>['folders'][number],
+  { name, isSubscribed, isRepeated }: RequestOf<typeof messageMethods.importFolders>['folders'][number],
 ): Promise<void> {
   // The user has deleted or renamed it.
   if (isRepeated && store.folderByName(mailbox, name) === undefined) return;

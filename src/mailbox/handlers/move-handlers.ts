@@ -4,12 +4,12 @@
  */
 import * as b from '../../base/binary.ts';
 import { type Checked, decodeBody } from '../../base/wire/method.ts';
-import { movingMethods, placeSchema } from '../../copy-api/moving-methods.ts';
+import { moveMethods, placeSchema } from '../../copy-api/moving-methods.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { contentFields, date, flagFields, sourceFields, uid } from '../../store/database/fact-fields.ts';
 import { importedMessage } from '../../store/imported/imported-facts.ts';
 import type { MovedMessage, MovedMessages } from '../../store/moves/moving-mailbox.ts';
-import { type CopyAnswer, committed } from '../committed.ts';
+import { type CopyResponse, committed } from '../committed.ts';
 import { listedAsRemoved } from './listed-mailboxes.ts';
 
 type Place = Checked<typeof placeSchema>;
@@ -27,33 +27,33 @@ const datedFields = { ...pageFields, saveDates: b.added(b.list(b.optional(b.vari
 const datedPage = b.struct(datedFields);
 const page = b.struct({ ...datedFields, imports: b.added(b.list(b.optional(importedMessage, undefined)), []) });
 
-export const movingAnswers: readonly CopyAnswer[] = [
-  committed(movingMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
-  committed(movingMethods.departedMailboxes, (store) =>
+export const moveHandlers: readonly CopyResponse[] = [
+  committed(moveMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
+  committed(moveMethods.departedMailboxes, (store) =>
     store.departing.all().map((mailbox) => ({ ...listedAsRemoved(store, mailbox), leftFor: mailbox.leftFor })),
   ),
-  committed(movingMethods.departure, ({ departing }, { guid }) => ({ leftFor: departing.leftFor(guid) })),
-  committed(movingMethods.tiedMailboxes, ({ departing }) => departing.tied()),
-  committed(movingMethods.ties, ({ departing }) => departing.ties()),
+  committed(moveMethods.departure, ({ departing }, { guid }) => ({ leftFor: departing.leftFor(guid) })),
+  committed(moveMethods.tiedMailboxes, ({ departing }) => departing.tied()),
+  committed(moveMethods.ties, ({ departing }) => departing.ties()),
 
-  committed(movingMethods.describeMailbox, ({ departing }, { guid }) => departing.describe(guid)),
-  committed(movingMethods.giveMessages, ({ departing }, { afterUid, sinceModseq, newFrom, ...from }) =>
+  committed(moveMethods.describeMailbox, ({ departing }, { guid }) => departing.describe(guid)),
+  committed(moveMethods.giveMessages, ({ departing }, { afterUid, sinceModseq, newFrom, ...from }) =>
     encodeMessages(from, departing.messages({ folderId: from.id, afterUid, sinceModseq, newFrom })),
   ),
-  committed(movingMethods.giveOutline, ({ departing }, place) => ({ place, outline: departing.outline(place.id) })),
-  committed(movingMethods.giveItems, ({ departing }, { uids, ...from }) =>
+  committed(moveMethods.giveOutline, ({ departing }, place) => ({ place, outline: departing.outline(place.id) })),
+  committed(moveMethods.giveItems, ({ departing }, { uids, ...from }) =>
     encodeMessages(from, departing.items(from.id, uids)),
   ),
-  committed(movingMethods.giveDeliveries, ({ departing }, { guid, afterMs }) => ({
+  committed(moveMethods.giveDeliveries, ({ departing }, { guid, afterMs }) => ({
     guid,
     ...departing.deliveries(guid, afterMs),
   })),
-  committed(movingMethods.leaveMailbox, async ({ departing }, { guid, digest, storageGroup }) => ({
+  committed(moveMethods.leaveMailbox, async ({ departing }, { guid, digest, storageGroup }) => ({
     left: await departing.leave(guid, digest, storageGroup),
   })),
 
-  committed(movingMethods.prepareMailbox, ({ arriving }, { mailbox, from }) => arriving.prepare(mailbox, from)),
-  committed(movingMethods.takeMessages, async ({ arriving }, body) => {
+  committed(moveMethods.prepareMailbox, ({ arriving }, { mailbox, from }) => arriving.prepare(mailbox, from)),
+  committed(moveMethods.takeMessages, async ({ arriving }, body) => {
     const { from, messages, throughUid, saveDates, imports } = b.decode(page, body);
     await arriving.takeMessages(
       from,
@@ -61,17 +61,17 @@ export const movingAnswers: readonly CopyAnswer[] = [
     );
     return { throughUid };
   }),
-  committed(movingMethods.takeOutline, async ({ arriving }, { place, outline }) => ({
+  committed(moveMethods.takeOutline, async ({ arriving }, { place, outline }) => ({
     missing: await arriving.takeOutline(place, outline),
   })),
-  committed(movingMethods.takeItems, async ({ arriving }, body) => {
+  committed(moveMethods.takeItems, async ({ arriving }, body) => {
     const { from, messages, throughUid } = b.decode(page, body);
     await arriving.takeItems(from, messages);
     return { throughUid };
   }),
-  committed(movingMethods.takeDeliveries, ({ arriving }, { guid, ...told }) => arriving.takeDeliveries(guid, told)),
-  committed(movingMethods.expectMailbox, ({ arriving }, { mailbox }) => arriving.expect(mailbox)),
-  committed(movingMethods.arriveMailbox, ({ arriving }, { mailbox }) => arriving.arrive(mailbox)),
+  committed(moveMethods.takeDeliveries, ({ arriving }, { guid, ...told }) => arriving.takeDeliveries(guid, told)),
+  committed(moveMethods.expectMailbox, ({ arriving }, { mailbox }) => arriving.expect(mailbox)),
+  committed(moveMethods.arriveMailbox, ({ arriving }, { mailbox }) => arriving.arrive(mailbox)),
 ];
 
 function encodeMessages(from: Place, { messages, throughUid }: MovedMessages): Buffer {

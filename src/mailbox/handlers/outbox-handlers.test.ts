@@ -334,7 +334,7 @@ async function withBacklog() {
   let lastId = 0;
   const sendTo = (address: string) => send(++lastId, [address]);
   while (lastId < 200) await sendTo(BO);
-  for (let question = 0; question < 5; question++) assert.equal((await next()).length, 10);
+  for (let request = 0; request < 5; request++) assert.equal((await next()).length, 10);
   return { clock, next, sendTo };
 }
 
@@ -352,7 +352,7 @@ test('outgoing service: a backlog: goes behind other mail in small steps, and at
 test('outgoing service: a backlog, and other mail with every question: it leaves all the same', async () => {
   const { clock, next, sendTo } = await withBacklog();
   const left: string[] = [];
-  for (let question = 0; question < 30; question++) {
+  for (let request = 0; request < 30; request++) {
     await clock.advance(100);
     await sendTo(CY);
     left.push(...(await next()));
@@ -371,10 +371,10 @@ test("outgoing service: a customer's queue: goes by the login, and has nothing f
   await send(2, [CY], by(ANNA));
   await send(3, ['di@third.test'], by('max@rival.test'));
   const queues = async (own: object) => {
-    const answer = ask(outgoingMethods.queuesOfSenders.name, own) as Promise<{ domain: string }[]>;
+    const response = ask(outgoingMethods.queuesOfSenders.name, own) as Promise<{ domain: string }[]>;
     // The copy yields after each trace that it reads.
     for (let turn = 0; turn < 4; turn++) await settle().then(() => clock.advance(1));
-    return (await answer).map(({ domain }) => domain);
+    return (await response).map(({ domain }) => domain);
   };
   assert.deepEqual(await queues(['example.com']), ['elsewhere.test', 'outside.test']);
   assert.deepEqual(await queues(['rival.test']), ['third.test']);

@@ -1,22 +1,22 @@
 /** What the active copy answers about mail that leaves: to hubs, which send it, and to administrators. */
 import { Problem } from '../../base/problem.ts';
-import { answering } from '../../base/wire/method.ts';
+import { handler } from '../../base/wire/method.ts';
 import { OUTGOING_LEASE_MS, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { type AccountState, senderMethods } from '../../copy-api/sender-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { connectorFor } from '../../mail/transit/send-connector.ts';
-import { type CopyAnswer, type CopyStore, committed, type Served } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed, type Served } from '../committed.ts';
 import { holdQueue } from '../outbox/outgoing-queues.ts';
 import { openAccount } from './mail-handlers.ts';
 import { sendConnectors, signingKeys } from './settings-handlers.ts';
 
-export const outgoingAnswers: readonly CopyAnswer[] = [
+export const outboxHandlers: readonly CopyResponse[] = [
   committed(outgoingMethods.wayOut, (store, { address }) => ({
     isOpen: store.outbox.isOpen && connectorFor(sendConnectors(store), domainOf(address)) !== undefined,
   })),
-  committed(outgoingMethods.take, async (store, question, { outgoing, caller }) => {
+  committed(outgoingMethods.take, async (store, request, { outgoing, caller }) => {
     const work = outgoing();
-    const taken = await work.take(caller, question);
+    const taken = await work.take(caller, request);
     const isIdle = taken.work.length === 0;
     const settings = isIdle
       ? { connectors: [] }
@@ -54,7 +54,7 @@ export const outgoingAnswers: readonly CopyAnswer[] = [
   committed(outgoingMethods.holdQueue, (store, { domain, isHeld }) => holdQueue(store.outbox, domain, isHeld)),
 
   committed(senderMethods.states, (store, { guids }) => guids.map((guid) => stateOf(store, guid))),
-  answering(senderMethods.count, async ({ guid, limits, ...count }, { store }: Served) => {
+  handler(senderMethods.count, async ({ guid, limits, ...count }, { store }: Served) => {
     const account = store.people.sending.find(guid);
     const { submission, recipients } = count;
     const isClosed =

@@ -1,29 +1,29 @@
 /** What the active copy answers for the owner of a mailbox (copy-api/owner-methods.ts). */
 import { Problem } from '../../base/problem.ts';
-import { answering, encodeBody } from '../../base/wire/method.ts';
+import { encodeBody, handler } from '../../base/wire/method.ts';
 import { asOwner, type Owner, ownerMethods } from '../../copy-api/owner-methods.ts';
 import { isSamePassword } from '../../directory/login/imported-credential.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyAnswer, type CopyStore, committed, mailboxAt, type Served } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed, mailboxAt, type Served } from '../committed.ts';
 import { openAccount } from './mail-handlers.ts';
 
 const folderNames = committed(ownerMethods.folderNames, (store, { address }) =>
   store.folders(mailboxAt(store, address).id).map(({ name }) => name),
 );
 
-/** `answers`: those for commands. An owner gets the ones that are on his list. */
-export function ownerAnswer(answers: readonly CopyAnswer[]): CopyAnswer {
+/** `responses`: those for commands. An owner gets the ones that are on his list. */
+export function ownerHandler(responses: readonly CopyResponse[]): CopyResponse {
   const names = new Set(Object.values(ownerMethods).map(({ name }) => name));
-  const allowed = [...answers, folderNames].filter(({ method }) => names.has(method.name));
-  return answering(asOwner, async ({ owner, method: name, question }, served: Served) => {
-    const answer = allowed.find(({ method }) => method.name === name);
-    if (answer === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for the owner of a mailbox.`);
+  const allowed = [...responses, folderNames].filter(({ method }) => names.has(method.name));
+  return handler(asOwner, async ({ owner, method: name, question }, served: Served) => {
+    const response = allowed.find(({ method }) => method.name === name);
+    if (response === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for the owner of a mailbox.`);
     const mailbox = mailboxOf(served.store, owner);
     if (mailbox === undefined) {
       await served.store.settled();
       throw new Problem('Unauthorized', 'Cannot go on: the account has changed. Log in again.');
     }
-    const { method, carryOut } = answer;
+    const { method, carryOut } = response;
     const own = method.question.decode(encodeBody({ ...question, address: mailbox.address }));
     return Buffer.from(method.answer.encode(await carryOut(own, { ...served, source: 'self-service' })));
   });

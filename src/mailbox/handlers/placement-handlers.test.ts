@@ -19,9 +19,9 @@ test('census: mailboxes by domain in any form, without groups; a removed one tak
   await store.append(store.folderByName(id, 'INBOX')!.id, [newMessage('hello')]);
   const { usedBytes } = store.settings.quota(id);
   await store.people.remove(id);
-  const answer = await handlersOver(store)['census']!(Buffer.from('{}'), 'hub');
+  const response = await handlersOver(store)['census']!(Buffer.from('{}'), 'hub');
   assert.ok(usedBytes > 0);
-  assert.deepEqual(placementMethods.census.answer.decode(Buffer.from(answer)), {
+  assert.deepEqual(placementMethods.census.answer.decode(Buffer.from(response)), {
     mailboxes: 3,
     usedBytes,
     domains: [

@@ -1,19 +1,19 @@
 /** What the active copy answers to those who choose a place or claim an address. */
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { claimMethods } from '../../copy-api/claim-methods.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { type CopyAnswer, type CopyStore, committed } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
 
-export const placementAnswers: readonly CopyAnswer[] = [
+export const placementHandlers: readonly CopyResponse[] = [
   committed(placementMethods.census, censusOf),
   committed(claimMethods.claim, ({ people }, claim) => people.claims.claim(claim)),
   committed(claimMethods.release, ({ people }, claim) => people.claims.release(claim)),
   committed(claimMethods.stopExpecting, ({ people }, { address }) => people.claims.stopExpecting(address)),
 ];
 
-async function censusOf({ people }: CopyStore): Promise<AnswerOf<typeof placementMethods.census>> {
+async function censusOf({ people }: CopyStore): Promise<ResponseOf<typeof placementMethods.census>> {
   const groupIds = people.groupIds();
   const domains = new Map<string, number>();
   const total = { mailboxes: 0, usedBytes: 0 };

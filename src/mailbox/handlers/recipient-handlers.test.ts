@@ -6,7 +6,7 @@ import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { RecipientDirectory } from '../../directory/recipients.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { Copies } from '../testing/copies.ts';
@@ -34,20 +34,23 @@ async function world() {
     return JSON.parse((await rpc.ask(method, encodeBody(body), 1_000)).toString());
   };
   const resolve = async (recipient: string) => {
-    const answer = await directory.resolve(recipient);
-    return answer.outcome === 'known' ? answer.address : answer.outcome;
+    const response = await directory.resolve(recipient);
+    return response.outcome === 'known' ? response.address : response.outcome;
   };
   return { clock, store, ask, resolve };
 }
 
 test('people: an alias: the hub takes mail for it, with a tag too, until it is taken away', async () => {
   const { ask, resolve } = await world();
-  await ask(peopleMethods.renameMailbox.name, { address: 'anna@example.com', change: { added: ['Info@example.com'] } });
+  await ask(recipientMethods.renameMailbox.name, {
+    address: 'anna@example.com',
+    change: { added: ['Info@example.com'] },
+  });
   assert.equal(await resolve('INFO@example.com'), 'Info@example.com', 'at once');
   assert.equal(await resolve('info+shop@example.com'), 'Info@example.com');
-  const [listed] = (await ask(peopleMethods.mailboxes.name, {})) as { otherAddresses: unknown }[];
+  const [listed] = (await ask(recipientMethods.mailboxes.name, {})) as { otherAddresses: unknown }[];
   assert.deepEqual(listed?.otherAddresses, ['Info@example.com']);
-  await ask(peopleMethods.renameMailbox.name, {
+  await ask(recipientMethods.renameMailbox.name, {
     address: 'info@example.com',
     change: { removed: ['info@example.com'] },
   });
@@ -57,11 +60,11 @@ test('people: an alias: the hub takes mail for it, with a tag too, until it is t
 test('people: a catch-all: takes what nobody else does, in its domain, until it is taken away', async () => {
   const { clock, ask, resolve } = await world();
   const change = (given: object) =>
-    ask(peopleMethods.renameMailbox.name, { address: 'anna@example.com', change: given });
+    ask(recipientMethods.renameMailbox.name, { address: 'anna@example.com', change: given });
   assert.equal(await resolve('nobody@example.com'), 'unknown');
   await change({ added: ['*@example.com'] });
   assert.equal(await resolve('nobody@example.com'), '*@example.com', 'at once');
-  await ask(peopleMethods.createMailbox.name, { address: 'bo@example.com', displayName: '', credential: null });
+  await ask(recipientMethods.createMailbox.name, { address: 'bo@example.com', displayName: '', credential: null });
   assert.equal(await resolve('bo@example.com'), 'bo@example.com', 'although the list does not have him yet');
   assert.equal(await resolve('bo+shop@example.com'), 'bo@example.com');
   assert.equal(await resolve('postmaster@example.com'), '*@example.com');
@@ -74,32 +77,32 @@ test('people: a catch-all: takes what nobody else does, in its domain, until it 
 test('people: removed and brought back: refused meanwhile, and listed', async () => {
   const { ask, resolve } = await world();
   assert.equal(await resolve('anna@example.com'), 'anna@example.com');
-  await ask(peopleMethods.removeMailbox.name, { address: 'anna@example.com' });
+  await ask(recipientMethods.removeMailbox.name, { address: 'anna@example.com' });
   assert.equal(await resolve('anna@example.com'), 'unknown');
   assert.deepEqual(await ask(mailMethods.credential.name, { address: 'anna@example.com' }), { found: null });
-  const [removed] = (await ask(peopleMethods.removedMailboxes.name, {})) as { guid: string; address: string }[];
+  const [removed] = (await ask(recipientMethods.removedMailboxes.name, {})) as { guid: string; address: string }[];
   assert.equal(removed?.address, 'anna@example.com');
   const back = { guid: removed?.guid, address: 'anna.b@example.com' };
-  assert.deepEqual(await ask(peopleMethods.connectMailbox.name, back), { address: 'anna.b@example.com' });
+  assert.deepEqual(await ask(recipientMethods.connectMailbox.name, back), { address: 'anna.b@example.com' });
   assert.equal(await resolve('anna.b@example.com'), 'anna.b@example.com');
-  await assert.rejects(ask(peopleMethods.connectMailbox.name, back), (error) => isProblem(error, 'MailboxNotFound'));
+  await assert.rejects(ask(recipientMethods.connectMailbox.name, back), (error) => isProblem(error, 'MailboxNotFound'));
 });
 
 test('people: the groups of a member: of one here, and of one known only by its address', async () => {
   const { store, ask } = await world();
   const far = ['bo@example.org'];
-  await ask(peopleMethods.createGroup.name, {
+  await ask(recipientMethods.createGroup.name, {
     address: 'a@example.com',
     displayName: '',
     members: ['anna@example.com'],
   });
-  await ask(peopleMethods.createGroup.name, {
+  await ask(recipientMethods.createGroup.name, {
     address: 'b@example.com',
     displayName: '',
     members: far,
     elsewhere: far,
   });
-  const of = (member: string) => ask(peopleMethods.groupsWith.name, { members: [member] });
+  const of = (member: string) => ask(recipientMethods.groupsWith.name, { members: [member] });
   assert.deepEqual(await of('Anna@example.com'), [store.mailboxByAddress('a@example.com')?.guid]);
   assert.deepEqual(await of('BO@example.org'), [store.mailboxByAddress('b@example.com')?.guid]);
   assert.deepEqual(await of('nobody@example.com'), []);
@@ -108,29 +111,33 @@ test('people: the groups of a member: of one here, and of one known only by its 
 test('people: a group: the hub takes mail for it while it has members, and nobody logs in to it', async () => {
   const { store, ask, resolve } = await world();
   const group = { address: 'all@example.com', displayName: 'All' };
-  await ask(peopleMethods.createGroup.name, { ...group, members: ['anna@example.com'] });
+  await ask(recipientMethods.createGroup.name, { ...group, members: ['anna@example.com'] });
   assert.equal(await resolve('All+x@example.com'), 'all@example.com');
   assert.deepEqual(
-    ((await ask(peopleMethods.mailboxes.name, {})) as { address: string }[]).map(({ address }) => address),
+    ((await ask(recipientMethods.mailboxes.name, {})) as { address: string }[]).map(({ address }) => address),
     ['anna@example.com'],
   );
-  const members = await ask(peopleMethods.groupMembers.name, { address: 'all@example.com' });
+  const members = await ask(recipientMethods.groupMembers.name, { address: 'all@example.com' });
   const anna = store.mailboxByAddress('anna@example.com');
   assert.deepEqual(members, [
     { guid: anna?.guid, address: anna?.address, displayName: anna?.displayName, isGroup: false },
   ]);
-  const [listed] = (await ask(peopleMethods.groups.name, {})) as { address: string; members: number }[];
+  const [listed] = (await ask(recipientMethods.groups.name, {})) as { address: string; members: number }[];
   assert.deepEqual([listed?.address, listed?.members], ['all@example.com', 1]);
-  await ask(peopleMethods.changeMembers.name, { address: 'all@example.com', added: [], removed: ['anna@example.com'] });
+  await ask(recipientMethods.changeMembers.name, {
+    address: 'all@example.com',
+    added: [],
+    removed: ['anna@example.com'],
+  });
   assert.equal(await resolve('all@example.com'), 'unknown', 'nobody would get it');
-  await assert.rejects(ask(peopleMethods.groupMembers.name, { address: 'anna@example.com' }), (error) =>
+  await assert.rejects(ask(recipientMethods.groupMembers.name, { address: 'anna@example.com' }), (error) =>
     isProblem(error, 'GroupNotFound'),
   );
-  await ask(peopleMethods.forwardMailbox.name, { address: 'anna@example.com', to: 'all@example.com' });
+  await ask(recipientMethods.forwardMailbox.name, { address: 'anna@example.com', to: 'all@example.com' });
   await assert.rejects(
-    ask(peopleMethods.changeMembers.name, { address: 'all@example.com', added: ['anna@example.com'], removed: [] }),
+    ask(recipientMethods.changeMembers.name, { address: 'all@example.com', added: ['anna@example.com'], removed: [] }),
     (error) => isProblem(error, 'MailLoop'),
   );
-  await ask(peopleMethods.removeGroup.name, { address: 'all@example.com' });
-  assert.deepEqual(await ask(peopleMethods.groups.name, {}), []);
+  await ask(recipientMethods.removeGroup.name, { address: 'all@example.com' });
+  assert.deepEqual(await ask(recipientMethods.groups.name, {}), []);
 });

@@ -1,7 +1,7 @@
 /** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
-import { answering, encodeBody } from '../../base/wire/method.ts';
+import { encodeBody, handler } from '../../base/wire/method.ts';
 import {
   addressFieldOf,
   type ChangeParts,
@@ -9,7 +9,7 @@ import {
   PINNED_METHODS,
   pinnedRequest,
 } from '../../copy-api/mailbox-change.ts';
-import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/people-methods.ts';
 import { importedSchemeOf, splitImported } from '../../directory/login/imported-credential.ts';
 import { parseAddress } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -18,7 +18,7 @@ import type { Mailbox } from '../../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
 import type { MailboxChange } from '../../store/recipients/plan-change.ts';
 import {
-  type CopyAnswer,
+  type CopyResponse,
   type CopyStore,
   committed,
   given,
@@ -27,31 +27,31 @@ import {
   resolvedMailbox,
   type Served,
 } from '../committed.ts';
-import { admit, changeWithin, domainUseAnswer } from './domain-limit-handlers.ts';
+import { admit, changeWithin, domainUseHandler } from './domain-limit-handlers.ts';
 import { describeAnswer, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
 
-export const peopleAnswers: readonly CopyAnswer[] = [
+export const recipientHandlers: readonly CopyResponse[] = [
   describeAnswer,
-  domainUseAnswer,
+  domainUseHandler,
   committed(changeMailbox, async (store, { guid, address, parts }) => {
     const mailbox = resolvedMailbox(store, guid, address);
     const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
     await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
   }),
-  committed(peopleMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
+  committed(recipientMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
     checkAddress(mailbox.address);
     const made = await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox));
     return { ...shownNames(made), importedScheme: importedSchemeOf(made.credential) };
   }),
-  committed(peopleMethods.createSharedMailbox, async (store, { room, ...names }) => {
+  committed(recipientMethods.createSharedMailbox, async (store, { room, ...names }) => {
     checkAddress(names.address);
     const made = await admit(store, { ...names, room }, () => store.people.access.createShared(names));
     return { ...shownNames(made), isShared: true };
   }),
-  committed(peopleMethods.setCredential, async (store, { address, credential }, { source }) => {
+  committed(recipientMethods.setCredential, async (store, { address, credential }, { source }) => {
     await store.setCredential(mailboxAt(store, address).id, credential, source);
   }),
-  committed(peopleMethods.importCredential, async (store, { guid, address, credential }, { source }) => {
+  committed(recipientMethods.importCredential, async (store, { guid, address, credential }, { source }) => {
     const mailbox = resolvedMailbox(store, guid, address);
     const holder = store.people.identities.holderOf(mailbox.address);
     const before = splitImported(mailbox.credential);
@@ -60,22 +60,22 @@ export const peopleAnswers: readonly CopyAnswer[] = [
     if (isSet) await store.setCredential(mailbox.id, credential, source);
     return { isSet };
   }),
-  committed(peopleMethods.renameMailbox, async (store, { address, change, room }) => {
+  committed(recipientMethods.renameMailbox, async (store, { address, change, room }) => {
     await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });
   }),
-  committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }, { source }) => {
+  committed(recipientMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }, { source }) => {
     await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere }, source);
   }),
-  committed(peopleMethods.removeMailbox, async (store, { address, domainIds }) => {
+  committed(recipientMethods.removeMailbox, async (store, { address, domainIds }) => {
     const mailbox = mailboxAt(store, address);
     if (domainIds !== undefined) await recordDomainIds(store, mailbox, domainIds);
     await store.people.remove(mailbox.id);
   }),
-  committed(peopleMethods.removedMailboxes, (store) =>
+  committed(recipientMethods.removedMailboxes, (store) =>
     store.people.removed().map((each) => listedAsRemoved(store, each)),
   ),
   // A move that cannot be finished is undone by this method too.
-  committed(peopleMethods.connectMailbox, async (store, { guid, address, room }) => {
+  committed(recipientMethods.connectMailbox, async (store, { guid, address, room }) => {
     const all = [...store.people.removed(), ...store.departing.all()];
     const removed = all.find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
     const { storageBytes } = store.settings.limits(removed.id);
@@ -91,34 +91,34 @@ export const peopleAnswers: readonly CopyAnswer[] = [
       address: (await admit(store, newcomer, () => store.people.bringBack(removed.id, address))).address,
     };
   }),
-  committed(peopleMethods.lockAccount, async (store, { address, ...lock }) => {
+  committed(recipientMethods.lockAccount, async (store, { address, ...lock }) => {
     await store.people.change(mailboxAt(store, address).id, lock);
   }),
-  committed(peopleMethods.limitedAccounts, (store) => ({ addresses: store.people.limitedAddresses() })),
-  committed(peopleMethods.unbindMailbox, async (store, { address }) => {
+  committed(recipientMethods.limitedAccounts, (store) => ({ addresses: store.people.limitedAddresses() })),
+  committed(recipientMethods.unbindMailbox, async (store, { address }) => {
     await store.people.identities.unbind(address);
   }),
-  committed(peopleMethods.setSettings, async (store, { address, settings }) => {
+  committed(recipientMethods.setSettings, async (store, { address, settings }) => {
     await store.settings.set(mailboxAt(store, address).id, given(settings));
   }),
-  committed(peopleMethods.limits, (store, { address }) => store.settings.limits(idOrAll(store, address))),
-  committed(peopleMethods.setLimits, async (store, { address, limits, room }) => {
+  committed(recipientMethods.limits, (store, { address }) => store.settings.limits(idOrAll(store, address))),
+  committed(recipientMethods.setLimits, async (store, { address, limits, room }) => {
     if (address !== null && room !== undefined)
       await changeWithin(store, mailboxAt(store, address), room, { limits: given(limits) });
     else await store.settings.setLimits(idOrAll(store, address), given(limits));
   }),
 ];
 
-/** `answers`: those that a pinned request may wrap are taken from them. */
-export function pinnedAnswer(answers: readonly CopyAnswer[]): CopyAnswer {
-  const allowed = answers.filter(({ method }) => PINNED_METHODS.includes(method));
-  return answering(pinnedRequest, async ({ guid, method: name, question }, served: Served) => {
-    const answer = allowed.find(({ method }) => method.name === name);
-    if (answer === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
+/** `responses`: those that a pinned request may wrap are taken from them. */
+export function pinnedAnswer(responses: readonly CopyResponse[]): CopyResponse {
+  const allowed = responses.filter(({ method }) => PINNED_METHODS.includes(method));
+  return handler(pinnedRequest, async ({ guid, method: name, question }, served: Served) => {
+    const response = allowed.find(({ method }) => method.name === name);
+    if (response === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
     const field = addressFieldOf(question);
     const { address } = resolvedMailbox(served.store, guid, String(question[field]));
-    const current = answer.method.question.decode(encodeBody({ ...question, [field]: address }));
-    return Buffer.from(answer.method.answer.encode(await answer.carryOut(current, served)));
+    const current = response.method.question.decode(encodeBody({ ...question, [field]: address }));
+    return Buffer.from(response.method.answer.encode(await response.carryOut(current, served)));
   });
 }
 

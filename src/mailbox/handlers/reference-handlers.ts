@@ -1,9 +1,9 @@
 /** The active copy's responses about references between storage groups (copy-api/reference-methods.ts). */
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
-import { type CopyAnswer, committed } from '../committed.ts';
+import { type CopyResponse, committed } from '../committed.ts';
 
-export const referenceAnswers: readonly CopyAnswer[] = [
+export const referenceHandlers: readonly CopyResponse[] = [
   committed(referenceMethods.find, ({ people }, { guids }) =>
     guids.map((guid) => people.references.find(guid) ?? null),
   ),

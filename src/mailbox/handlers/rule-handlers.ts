@@ -1,7 +1,7 @@
 /** What the active copy answers about Sieve scripts (copy-api/rule-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { parseAddress } from '../../mail/address.ts';
 import { shown } from '../../mail/sieve/script-error.ts';
@@ -20,9 +20,17 @@ import { isInSite } from '../../mail/transit/site.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
 import type { ChangeSource } from '../../store/notices/notice-text.ts';
-import { type CopyAnswer, type CopyStore, committed, given, mailboxAt, noMailbox, type Served } from '../committed.ts';
+import {
+  type CopyResponse,
+  type CopyStore,
+  committed,
+  given,
+  mailboxAt,
+  noMailbox,
+  type Served,
+} from '../committed.ts';
 
-export const ruleAnswers: readonly CopyAnswer[] = [
+export const ruleHandlers: readonly CopyResponse[] = [
   committed(ruleMethods.scripts, (store, { owner }) => store.scripts.of(idOf(store, owner))),
   committed(ruleMethods.setScript, (store, script, { source }) => setScript(store, script, source)),
   committed(ruleMethods.importScript, (store, script) => setScript(store, script)),
@@ -51,7 +59,7 @@ export const ruleAnswers: readonly CopyAnswer[] = [
   }),
 ];
 
-function setScript(store: CopyStore, script: QuestionOf<typeof ruleMethods.setScript>, source?: ChangeSource) {
+function setScript(store: CopyStore, script: RequestOf<typeof ruleMethods.setScript>, source?: ChangeSource) {
   const { owner, name, text, isActive } = script;
   const next = (before: ScriptSet): ScriptSet => {
     const scripts = text === undefined ? before : withScript(before, name, text);

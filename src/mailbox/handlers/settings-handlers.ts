@@ -3,14 +3,14 @@
  * times and the directory. Their secrets go to the hosts that need them and to nobody else.
  */
 import { Problem } from '../../base/problem.ts';
-import { type PeopleSettings, settingsMethods } from '../../copy-api/settings-methods.ts';
+import { type DirectorySettings, settingsMethods } from '../../copy-api/settings-methods.ts';
 import type { DkimKey, SigningKey } from '../../mail/transit/dkim-key.ts';
 import { defaultSendingTimes } from '../../mail/transit/outgoing.ts';
 import type { SendConnector } from '../../mail/transit/send-connector.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { CONNECTOR_SETTING } from '../../store/outbox/organisation-settings.ts';
 import { TIMES_SETTING } from '../../store/outbox/plan-outgoing.ts';
-import { type CopyAnswer, type CopyStore, committed } from '../committed.ts';
+import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
 
 /** Of the settings that are DKIM keys; domain and selector follow, in lower case. */
 const KEY = 'dkim/';
@@ -19,7 +19,7 @@ const KEY = 'dkim/';
 const CERTIFICATE = 'certificate/';
 const ACME_ACCOUNT = 'acme-account';
 /** How the directory of people is reached. */
-const PEOPLE_SETTING = 'people';
+const DIRECTORY_SETTING = 'people';
 
 export function sendConnectors(store: Pick<MailStore, 'outbox'>): readonly SendConnector[] {
   return settingsOf(store, CONNECTOR_SETTING) as SendConnector[];
@@ -54,7 +54,7 @@ function set({ outbox }: CopyStore, name: string, value: object | null): Promise
   return outbox.settings.set(name, value && Buffer.from(JSON.stringify(value)));
 }
 
-export const settingsAnswers: readonly CopyAnswer[] = [
+export const settingsHandlers: readonly CopyResponse[] = [
   committed(settingsMethods.sendConnectors, (store) => sendConnectors(store).map(withoutSecrets)),
   committed(settingsMethods.setSendConnector, (store, { name, connector }) => {
     const before = sendConnectors(store).find((each) => each.name.toLowerCase() === name.toLowerCase());
@@ -77,11 +77,11 @@ export const settingsAnswers: readonly CopyAnswer[] = [
   committed(settingsMethods.setSendingTimes, (store, times) => set(store, TIMES_SETTING, times)),
   committed(settingsMethods.peopleSettings, (store) => {
     const { version } = store.outbox.settings.version();
-    const settings = (settingsOf(store, PEOPLE_SETTING)[0] as PeopleSettings | undefined) ?? null;
+    const settings = (settingsOf(store, DIRECTORY_SETTING)[0] as DirectorySettings | undefined) ?? null;
     // An earlier version takes no further field.
     return version === 0 ? { settings } : { settings, version };
   }),
-  committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, PEOPLE_SETTING, settings)),
+  committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, DIRECTORY_SETTING, settings)),
   committed(settingsMethods.acmeAccount, (store) => ({ key: null, ...(settingsOf(store, ACME_ACCOUNT)[0] as object) })),
   committed(settingsMethods.setAcmeAccount, (store, account) => set(store, ACME_ACCOUNT, account)),
   committed(settingsMethods.certificates, ({ outbox }) => {
@@ -101,7 +101,7 @@ export const settingsAnswers: readonly CopyAnswer[] = [
     return outbox.settings.replace(stored, version, over);
   }),
   committed(settingsMethods.sendingSettings, (store) => {
-    const shared = [CONNECTOR_SETTING, KEY, TIMES_SETTING, PEOPLE_SETTING];
+    const shared = [CONNECTOR_SETTING, KEY, TIMES_SETTING, DIRECTORY_SETTING];
     const own = store.outbox.settings.all().filter(({ name }) => shared.some((kind) => name.startsWith(kind)));
     return { settings: own.map(({ name, value }) => ({ name, value: value.toString('utf8') })) };
   }),

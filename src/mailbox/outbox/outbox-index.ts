@@ -8,7 +8,7 @@
  * What is written down is written by somebody's wall clock, and the next copy may have another one. So nothing waits
  * for longer than the longest pause, counted by the clock that nobody sets.
  */
-import { Agenda } from '../../base/agenda.ts';
+import { TimerQueue } from '../../base/agenda.ts';
 import type { Clock } from '../../base/clock.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { domainOf, nextAttemptMs, nextReportMs, outgoingLimits } from '../../mail/transit/outgoing.ts';
@@ -45,7 +45,7 @@ export class OutgoingIndex {
   /** By id, oldest first. */
   readonly #steps = new Map<number, OutgoingStep>();
   /** When there is something to do for a message for which there is nothing to do now. */
-  readonly #agenda = new Agenda();
+  readonly #agenda = new TimerQueue();
   /** Due, by domain. The domain whose turn is next stands first. What has changed since is passed over. */
   readonly #lines = new Map<string, Set<number>>();
   /** Those whose sender is to be told something. */

@@ -4,7 +4,7 @@
  */
 
 import { type Clock, sleep } from '../../base/clock.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
@@ -75,7 +75,7 @@ export class OutgoingQueues {
     this.#clock = clock;
   }
 
-  async queues(own: Submitters = {}): Promise<AnswerOf<typeof outgoingMethods.queues>> {
+  async queues(own: Submitters = {}): Promise<ResponseOf<typeof outgoingMethods.queues>> {
     const steps = await this.#stepsOf(own);
     const held = heldDomains(this.#outbox);
     const found = new Map<string, { ids: number[]; dueMs: number }>();

@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
-import { atOnce } from '../../base/turns.ts';
+import { runToEnd } from '../../base/turns.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import { findHeaderEnd } from '../../mail/message/header.ts';
@@ -170,7 +170,7 @@ export class OutgoingWork {
     const { sharedFields, isWrittenHere } = departureOf(decodeTrace(contents.trace ?? ''), message.sender);
     const beginning = contents.read(0, directoryLimits.maxReportedHeaderBytes);
     const hasHeader = beginning.length === contents.sizeBytes || findHeaderEnd(beginning) < beginning.length;
-    const missing = isWrittenHere && hasHeader ? atOnce(missingFields(message, beginning)) : [];
+    const missing = isWrittenHere && hasHeader ? runToEnd(missingFields(message, beginning)) : [];
     const head = printTraceHeader([...sharedFields, ...missing], beginning);
     const to = from + directoryLimits.outgoingPieceBytes;
     const body = contents.read(Math.max(0, from - head.length), Math.max(0, to - head.length));

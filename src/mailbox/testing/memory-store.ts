@@ -7,13 +7,13 @@ import { Problem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import type { Envelope } from '../../mail/message/envelope.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';
-import type { ComingBytes, Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
+import type { Delivery, DeliveryResult, RemoteBytes } from '../../mail/transit/delivery.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { DELIVERY_MEMORY_MS, DUPLICATE_WINDOW_MS } from '../../store/limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../../store/mail-store.ts';
 import type { DeletedItems, MailboxQuota, MailboxSettings } from '../../store/mailbox-keeping.ts';
 import { deliveryProblem } from '../../store/messages/room.ts';
-import type { People } from '../../store/recipients/people.ts';
+import type { Recipients } from '../../store/recipients/people.ts';
 import type { CopyStore } from '../committed.ts';
 import { MemoryOutbox } from './memory-outbox.ts';
 
@@ -58,7 +58,7 @@ export class MemoryStore implements CopyStore {
     setAnnotations: async () => undefined,
   };
   /** Of this store a mailbox has one address, and stays. */
-  readonly people: People = {
+  readonly people: Recipients = {
     all: {
       byId: () => inOneStretch(this.#mailboxes),
       byAddress: () => inOneStretch(this.#mailboxes),
@@ -155,7 +155,7 @@ export class MemoryStore implements CopyStore {
 
   readonly #served = new Map<string, number>();
   readonly #limits = new Map<string, { messages?: number; storageBytes?: number }>();
-  #onAddresses: Parameters<People['onAddresses']>[0] | undefined;
+  #onAddresses: Parameters<Recipients['onAddresses']>[0] | undefined;
   #held: Deferred<void> | undefined;
   #failure: Problem | undefined;
   /** As from format level 4 on. */
@@ -340,7 +340,7 @@ async function* inOneStretch<T>(mailboxes: readonly T[]) {
   yield { mailboxes, next: undefined };
 }
 
-async function allOf({ sizeBytes, read }: ComingBytes): Promise<Buffer> {
+async function allOf({ sizeBytes, read }: RemoteBytes): Promise<Buffer> {
   const pieces: Buffer[] = [];
   for (let at = 0; at < sizeBytes; at += PIECE_BYTES) pieces.push(await read(at, PIECE_BYTES));
   return Buffer.concat(pieces);

@@ -2,5 +2,5 @@
 import { searchInBytes } from '../../mail/search/search-in-bytes.ts';
 import type { SearchReader } from '../account/large-message-search.ts';
 
-export const searchHere: SearchReader = async ({ message, ...question }) =>
-  searchInBytes(await message.read(0, message.sizeBytes), question);
+export const searchHere: SearchReader = async ({ message, ...request }) =>
+  searchInBytes(await message.read(0, message.sizeBytes), request);

@@ -122,9 +122,9 @@ export class S3Bucket {
     const refusal = refusalOf(reply);
     const isRenewable = this.#options.renew !== undefined && this.#access.sessionToken !== undefined;
     const { code, advice } = judge(refusal, this.#access.region, isRenewable);
-    const answer = this.#quoted(`${refusal.status} ${refusal.code}`);
+    const response = this.#quoted(`${refusal.status} ${refusal.code}`);
     const reason = refusal.message === '' ? '' : ` (${this.#quoted(refusal.message)})`;
-    return this.problem(code, action, `answers ${answer}${reason}. ${advice}`);
+    return this.problem(code, action, `answers ${response}${reason}. ${advice}`);
   }
 
   /** `state` follows the server's name. */

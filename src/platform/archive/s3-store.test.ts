@@ -29,14 +29,14 @@ const LARGE = Buffer.alloc(1 << 20, 'large');
 /** Each request gets the next answer. Without `options`, none is repeated. */
 async function scripted(
   t: TestContext,
-  answers: Answer[],
+  responses: Answer[],
   clock = machineClock,
   options: StoreOptions = { attempts: 1 },
 ) {
   const requests: IncomingMessage[] = [];
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     requests.push(request);
-    (answers.shift() ?? refusal(500, 'Unexpected'))(response, request);
+    (responses.shift() ?? refusal(500, 'Unexpected'))(response, request);
   };
   const server = createServer(answer).on('checkContinue', answer).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -80,8 +80,8 @@ test('s3 store: a list that is cut off, goes in a circle or is too deep or large
     [reply(200, `<ListBucketResult>${'<a>'.repeat(1e5)}${'</a>'.repeat(1e5)}</ListBucketResult>`)],
     [reply(200, `<ListBucketResult>${' '.repeat(MAX_XML_BYTES)}</ListBucketResult>`)],
   ];
-  for (const answers of scripts) {
-    const { store } = await scripted(t, answers);
+  for (const responses of scripts) {
+    const { store } = await scripted(t, responses);
     await assert.rejects(namesIn(store, 'a/'), {
       message: /no reply of S3|cut short|does not go on|more than \d+ bytes/,
     });
@@ -104,8 +104,8 @@ test('s3 store: replies that are no success: each has its code and its advice, a
     [reply(504, '<html><h1>Upstream</h1>\n<p>timed out</p>'), 'unreachable', /504 \(Upstream timed out\)/],
     [refusal(429, 'TooManyRequests', '<Message>Rate quota exceeded</Message>'), 'unreachable', /Rate quota/],
   ];
-  for (const [answer, kind, message] of cases) {
-    const { store, requests } = await scripted(t, [answer, answer, answer, answer]);
+  for (const [response, kind, message] of cases) {
+    const { store, requests } = await scripted(t, [response, response, response, response]);
     const expected = { code: `archive-${kind}`, temporary: kind !== 'refused', message };
     for (const call of [
       () => store.put('a', LARGE),
@@ -204,8 +204,8 @@ test('s3 store: each page of a list fails once, in another way: only that reques
     (response) => response.destroy(),
   ];
   const names = faults.map((_, index) => `a/${index}`);
-  const answers = faults.flatMap((fault, index) => [fault, page([`a/${index}`], `${index}`)]);
-  const { store, requests } = await scripted(t, [...answers, page([])], withoutPauses(), {});
+  const responses = faults.flatMap((fault, index) => [fault, page([`a/${index}`], `${index}`)]);
+  const { store, requests } = await scripted(t, [...responses, page([])], withoutPauses(), {});
   assert.deepEqual(await namesIn(store, 'a/'), names);
   assert.equal(requests.length, 2 * faults.length + 1);
 });
@@ -213,8 +213,8 @@ test('s3 store: each page of a list fails once, in another way: only that reques
 test('s3 store: a failure lasts: Retry-After is obeyed, the attempts end, and a refusal is not repeated', async (t) => {
   const busy = refusal(503, 'SlowDown', '<Message>Reduce your rate</Message>', { 'retry-after': '3' });
   const pauses: number[] = [];
-  const answers = [...Array.from({ length: REQUEST_ATTEMPTS }, () => busy), refusal(403, 'AccessDenied'), object];
-  const { store } = await scripted(t, answers, withoutPauses(pauses), {});
+  const responses = [...Array.from({ length: REQUEST_ATTEMPTS }, () => busy), refusal(403, 'AccessDenied'), object];
+  const { store } = await scripted(t, responses, withoutPauses(pauses), {});
   await assert.rejects(store.put('a', SMALL), /503 SlowDown \(Reduce your rate\)/);
   await assert.rejects(store.put('a', SMALL), /AccessDenied/);
   assert.deepEqual(pauses, Array(REQUEST_ATTEMPTS - 1).fill(3_000));
@@ -236,8 +236,8 @@ test('s3 store: a list after a position of the log, and a reading of the clock: 
 
 test('s3 store: for a restore: a batch of which only the delete marker is left: is listed', async (t) => {
   const markers = ['h/log/2', 'h/bases/1'].map((name) => `<DeleteMarker><Key>r&amp;d/${name}</Key></DeleteMarker>`);
-  const answers = [page(['h/log/1']), reply(200, `<ListVersionsResult>${markers.join('')}</ListVersionsResult>`)];
-  const { store } = await scripted(t, answers, machineClock, { versions: { onUnlisted: assert.fail } });
+  const responses = [page(['h/log/1']), reply(200, `<ListVersionsResult>${markers.join('')}</ListVersionsResult>`)];
+  const { store } = await scripted(t, responses, machineClock, { versions: { onUnlisted: assert.fail } });
   assert.deepEqual(await namesIn(store, 'h/'), ['h/log/1', 'h/log/2']);
 });
 
@@ -248,8 +248,8 @@ test('s3 store: for a restore: versions may not be listed: one warning, if the b
     '<ListBucketResult><CommonPrefixes><Prefix>r&amp;d/a/</Prefix></CommonPrefixes></ListBucketResult>',
   );
   const versioned = reply(200, 'bytes', { etag: '"1"', 'x-amz-version-id': '7' });
-  const answers = [folders, page(['a/1']), refusal(403, 'AccessDenied'), page(['a/1']), object, versioned, versioned];
-  const { store } = await scripted(t, answers, machineClock, {
+  const responses = [folders, page(['a/1']), refusal(403, 'AccessDenied'), page(['a/1']), object, versioned, versioned];
+  const { store } = await scripted(t, responses, machineClock, {
     versions: { onUnlisted: (line) => warnings.push(line) },
   });
   assert.deepEqual(await store.folders('', (name) => name !== 'a'), []);

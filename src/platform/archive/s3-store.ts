@@ -9,7 +9,7 @@
  */
 import { createHash } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
-import { BYTES_A_TURN, inPieces, inTurns } from '../../base/turns.ts';
+import { BYTES_PER_TURN, runInTurns, stepThrough } from '../../base/turns.ts';
 import type { ObjectStore, StoredObject } from '../../replication/archive/object-store.ts';
 import { yieldTurn } from '../process/machine.ts';
 import { FOLDER_LOOKS_AT_ONCE, KEYS_OF_A_LOOK, MAX_OBJECT_BYTES } from './limits.ts';
@@ -183,8 +183,8 @@ function isNoSuchObject(reply: HttpReply): boolean {
 
 async function md5Of(bytes: Uint8Array): Promise<string> {
   const hash = createHash('md5');
-  await inTurns(
-    inPieces(bytes.length, (from, to) => hash.update(bytes.subarray(from, to)), BYTES_A_TURN),
+  await runInTurns(
+    stepThrough(bytes.length, (from, to) => hash.update(bytes.subarray(from, to)), BYTES_PER_TURN),
     yieldTurn,
   );
   return hash.digest('base64');

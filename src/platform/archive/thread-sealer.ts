@@ -31,12 +31,12 @@ export class ThreadSealer implements Sealer {
   }
 
   #order(order: SealingOrder): Promise<Uint8Array> {
-    const answer = deferred<Uint8Array>();
+    const response = deferred<Uint8Array>();
     clearTimeout(this.#linger);
-    this.#waiting.push(answer);
+    this.#waiting.push(response);
     this.#worker ??= this.#start();
     this.#worker.postMessage(order);
-    return answer.promise;
+    return response.promise;
   }
 
   #start(): Worker {
@@ -49,7 +49,7 @@ export class ThreadSealer implements Sealer {
       this.#worker = undefined;
       void worker.terminate();
       const problem = temporaryProblem('SealingFailed', `Cannot encrypt an object for the archive: ${reason}.`);
-      for (const answer of this.#waiting.splice(0)) answer.reject(problem);
+      for (const response of this.#waiting.splice(0)) response.reject(problem);
     };
     worker.on('message', (bytes: Uint8Array) => {
       if (this.#worker !== worker) return;

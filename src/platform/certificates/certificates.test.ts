@@ -39,7 +39,7 @@ async function handshake(
   await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
   try {
     const { port } = listener.address() as AddressInfo;
-    const answer = await new Promise<string>((resolve) => {
+    const response = await new Promise<string>((resolve) => {
       const socket = connect({
         host: '127.0.0.1',
         port,
@@ -52,8 +52,8 @@ async function handshake(
       socket.once('error', (error) => resolve(`refused: ${error.message}`));
       void seen.promise.then(() => setImmediate(() => socket.destroy()));
     });
-    if (answer !== 'trusted') return { server: 'unknown', client: answer };
-    return { server: await seen.promise, client: answer };
+    if (response !== 'trusted') return { server: 'unknown', client: response };
+    return { server: await seen.promise, client: response };
   } finally {
     listener.close();
   }

@@ -7,7 +7,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type Identity, periodFault, readIdentity } from './identity.ts';
 import { keepCertificate, keptCertificate } from './kept-certificate.ts';
 
@@ -104,7 +104,7 @@ function readUsable(folder: string): Identity {
 /** `onRenewed` is told of each one that is better than `shown`. `lookNow`: for who knows that the files are whole. */
 export function watchClientCertificate(
   options: ClientCertificateOptions & { readonly shown: Identity; readonly onRenewed: (identity: Identity) => void },
-): Periodical & { lookNow(): void } {
+): PeriodicTask & { lookNow(): void } {
   const { folder, clock, logger, onRenewed } = options;
   let { shown } = options;
   let seen = shown;

@@ -9,8 +9,8 @@
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NamelessFile, OpenNamelessFile } from '../../base/nameless-file.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import type { OpenTempFile, TempFile } from '../../base/nameless-file.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
@@ -21,17 +21,17 @@ const LEAST_SYNCED_BYTES = 256 * 1024;
 
 interface AllFiles {
   unsyncedBytes: number;
-  readonly writes: Turnstile;
+  readonly writes: Semaphore;
   /** Apart from the writes: a sync waits for the disk, and needs hardly any processor. */
-  readonly syncs: Turnstile;
+  readonly syncs: Semaphore;
 }
 
 /**
  * `folder` is for them alone. It is recreated for the first file, without what a killed process has left there. Not
  * earlier: a process must start on a full disk, too.
  */
-export function namelessFiles(folder: string): OpenNamelessFile {
-  const lineFor = (maxInside: number) => new Turnstile({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
+export function namelessFiles(folder: string): OpenTempFile {
+  const lineFor = (maxInside: number) => new Semaphore({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
   const all: AllFiles = { unsyncedBytes: 0, writes: lineFor(1), syncs: lineFor(2) };
   let isMade = false;
   return async () => {
@@ -54,7 +54,7 @@ async function openWithoutName(path: string): Promise<FileHandle> {
   return handle;
 }
 
-function fileOf(handle: FileHandle, all: AllFiles): NamelessFile {
+function fileOf(handle: FileHandle, all: AllFiles): TempFile {
   let sizeBytes = 0;
   let syncedBytes = 0;
   const countAsSynced = (): void => {

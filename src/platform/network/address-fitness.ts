@@ -12,7 +12,7 @@ import {
 import { isTakenByOther, mayChangeAddresses } from './address-program.ts';
 import { cardAddresses } from './network-cards.ts';
 
-export interface FitnessQuestion {
+export interface FitnessQuery {
   readonly host: string;
   readonly addresses: readonly string[];
   readonly command: string | null;
@@ -20,12 +20,7 @@ export interface FitnessQuestion {
 }
 
 /** Undefined: nothing is in the way. */
-export async function addressFault({
-  host,
-  addresses,
-  command,
-  present,
-}: FitnessQuestion): Promise<string | undefined> {
+export async function addressFault({ host, addresses, command, present }: FitnessQuery): Promise<string | undefined> {
   if (command !== null) {
     return (await isProgram(command))
       ? undefined

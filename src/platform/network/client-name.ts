@@ -47,9 +47,9 @@ async function lookUp(dns: Questions, address: string): Promise<ClientName> {
 }
 
 /** Undefined: DNS does not answer. */
-async function recordsOf(question: Promise<string[]>): Promise<readonly string[] | undefined> {
+async function recordsOf(request: Promise<string[]>): Promise<readonly string[] | undefined> {
   try {
-    return await question;
+    return await request;
   } catch (error) {
     return error instanceof Error && 'code' in error && NOTHING.has(String(error.code)) ? [] : undefined;
   }

@@ -5,7 +5,7 @@
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 
 /** Longer than an answer may take. */
 const INTERVAL_MS = 3_000;
@@ -42,7 +42,7 @@ export interface DuplicateWatchOptions {
 
 export class DuplicateWatch {
   readonly #options: DuplicateWatchOptions;
-  readonly #loop: Periodical;
+  readonly #loop: PeriodicTask;
   /** Address to the hardware address of the other machine; undefined while nobody else has answered. */
   #asked: ReadonlyMap<string, string | undefined> = new Map();
   /** By address, while the other machine may be the next holder. */

@@ -15,7 +15,7 @@ import {
 } from '../../cluster/addresses/moving-address.ts';
 import { RepeatedAdd } from '../../cluster/addresses/repeated-add.ts';
 import { nearbyV4 } from '../../cluster/networks/ip-address.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import {
   announceV4,
   announceV6,
@@ -75,7 +75,7 @@ export class HeldAddresses {
   /** By address, for those that the administrator's program moves. */
   readonly #repeats = new Map<string, RepeatedAdd>();
   #wanted: readonly MovingAddress[] = [];
-  #loop: Periodical | undefined;
+  #loop: PeriodicTask | undefined;
   #duplicates: DuplicateWatch | undefined;
   #work: Promise<void> = Promise.resolve();
   #fault: { readonly text: string; readonly atMs: number } | undefined;

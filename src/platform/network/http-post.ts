@@ -7,7 +7,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { Readable } from 'node:stream';
 import { streamOfPieces } from '../../base/pieces.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { HttpPost } from '../../base/wire/http-post.ts';
 import { trustedAuthorities } from '../certificates/trusted-authorities.ts';
 
@@ -20,12 +20,12 @@ export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, 
     ...(target.protocol === 'https:' && { secureContext: trustedAuthorities() }),
     headers: { ...Object.fromEntries(fields), 'Content-Length': body.sizeBytes },
   });
-  const source = Readable.from(streamOfPieces(body, BYTES_A_TURN), { objectMode: false });
+  const source = Readable.from(streamOfPieces(body, BYTES_PER_TURN), { objectMode: false });
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   const timer = setTimeout(() => fail(new Error(`no answer within ${timeoutMs / 1000} seconds`)), timeoutMs);
   const read = async () => {
-    const answer = await new Promise<http.IncomingMessage>((resolve) => request.once('response', resolve));
-    return { status: answer.statusCode ?? 0, text: await textOf(answer, maxAnswerBytes) };
+    const response = await new Promise<http.IncomingMessage>((resolve) => request.once('response', resolve));
+    return { status: response.statusCode ?? 0, text: await textOf(response, maxAnswerBytes) };
   };
   // Of several addresses that refuse, Node makes one error without a message.
   request.on('error', (error) => fail(error instanceof AggregateError ? error.errors[0] : error));
@@ -43,10 +43,10 @@ function onTheWire(text: string): string {
   return Buffer.from(text.replace(/\p{Cc}/gu, ' ')).toString('latin1');
 }
 
-async function textOf(answer: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {
+async function textOf(response: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
-  for await (const chunk of answer) {
+  for await (const chunk of response) {
     sizeBytes += chunk.length;
     if (sizeBytes > maxBytes) throw new Error(`an answer of more than ${maxBytes} bytes`);
     chunks.push(chunk);

@@ -4,7 +4,7 @@
  * is done, and a block is written again when all of its frames are back. Until then others are taken, up to a bound,
  * beyond which frames are copied out. Small ones always are: a few bytes must not hold a whole block.
  */
-import { ReusedBlocks } from '../../base/reused-blocks.ts';
+import { BufferPool } from '../../base/reused-blocks.ts';
 import { checkFrameLength, LENGTH_BYTES } from './frame-decoder.ts';
 
 const BLOCK_BYTES = 512 * 1024;
@@ -15,7 +15,7 @@ const LEAST_LENT_BYTES = 16 * 1024;
 const MAX_LENT_BLOCKS = 4;
 
 export class LentFrames {
-  readonly #blocks = new ReusedBlocks(BLOCK_BYTES, MAX_LENT_BLOCKS);
+  readonly #blocks = new BufferPool(BLOCK_BYTES, MAX_LENT_BLOCKS);
   /** By their memory: how many frames are out. */
   readonly #lent = new Map<ArrayBufferLike, { readonly block: Buffer; frames: number }>();
   #block = this.#blocks.take();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DnsMailExchangers, type DnsQuestions } from './mail-exchangers.ts';
+import { DnsMailExchangers, type DnsQueries } from './mail-exchangers.ts';
 
 /** Answers, or the code of an error, by name. Nothing is asked of any real server. */
 interface Zone {
@@ -20,13 +20,13 @@ function exchangers({ mx = {}, a = {}, aaaa = {} }: Zone): DnsMailExchangers {
     resolve4: (name: string) => answer(a[name]),
     resolve6: (name: string) => answer(aaaa[name]),
   };
-  return new DnsMailExchangers(dns as unknown as DnsQuestions);
+  return new DnsMailExchangers(dns as unknown as DnsQueries);
 }
 
 async function found(zone: Zone, domain = 'outside.test'): Promise<string> {
-  const answer = await exchangers(zone).find(domain);
-  if (answer.kind !== 'found') return `${answer.kind} ${answer.reply.slice(0, 6).trim()}`;
-  return answer.targets.map(({ host, address, port }) => `${host}=${address}:${port}`).join(' ');
+  const response = await exchangers(zone).find(domain);
+  if (response.kind !== 'found') return `${response.kind} ${response.reply.slice(0, 6).trim()}`;
+  return response.targets.map(({ host, address, port }) => `${host}=${address}:${port}`).join(' ');
 }
 
 test('mail exchangers: by preference, each with its addresses; without MX the domain itself', async () => {

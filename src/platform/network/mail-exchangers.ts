@@ -6,7 +6,7 @@ import type { AddressLookup } from '../../transport/sending/ip-version.ts';
 import type { Exchangers, MailExchangers, SendTarget } from '../../transport/sending/mail-exchangers.ts';
 
 /** What of node:dns is needed. */
-export type DnsQuestions = Pick<Resolver, 'resolveMx' | 'resolve4' | 'resolve6'>;
+export type DnsQueries = Pick<Resolver, 'resolveMx' | 'resolve4' | 'resolve6'>;
 
 const SMTP_PORT = 25;
 const TIMEOUT_MS = 5_000;
@@ -21,9 +21,9 @@ const NOTHING = new Set(['ENODATA', 'ENOTFOUND']);
 const THIS_MACHINE = /^(127\.|0\.|::1$|::$|::ffff:(127|0)\.)/i;
 
 export class DnsMailExchangers implements MailExchangers {
-  readonly #dns: DnsQuestions;
+  readonly #dns: DnsQueries;
 
-  constructor(dns: DnsQuestions = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES })) {
+  constructor(dns: DnsQueries = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES })) {
     this.#dns = dns;
   }
 
@@ -47,11 +47,11 @@ export class DnsMailExchangers implements MailExchangers {
     const hosts = records.toSorted((left, right) => left.priority - right.priority).map(({ exchange }) => exchange);
     // RFC 5321 5.1: without any the domain itself is meant.
     const asked = hosts.length === 0 ? [name] : hosts.slice(0, MAX_EXCHANGERS);
-    const answers = await Promise.allSettled(asked.flatMap((host) => this.#targetsOf(host)));
-    const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+    const responses = await Promise.allSettled(asked.flatMap((host) => this.#targetsOf(host)));
+    const found = responses.flatMap((response) => (response.status === 'fulfilled' ? response.value : []));
     const targets = found.filter(({ address }) => !THIS_MACHINE.test(address));
     if (targets.length > 0) return { kind: 'found', targets };
-    const failure = answers.find((answer) => answer.status === 'rejected');
+    const failure = responses.find((response) => response.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
     if (found.length > 0) return { kind: 'refused', reply: '5.4.6 The domain leads to this machine itself' };
     const what = hosts.length === 0 ? 'There is no such domain, or it takes no mail' : 'Its mail servers do not exist';
@@ -60,8 +60,8 @@ export class DnsMailExchangers implements MailExchangers {
 
   /** Each kind by itself: some name servers fail at the question for IPv6 alone (RFC 4074). */
   #targetsOf(host: string): readonly Promise<readonly SendTarget[]>[] {
-    return [this.#dns.resolve4(host), this.#dns.resolve6(host)].map(async (answer) =>
-      (await orNothing(answer)).slice(0, MAX_ADDRESSES).map((address) => ({ host, address, port: SMTP_PORT })),
+    return [this.#dns.resolve4(host), this.#dns.resolve6(host)].map(async (response) =>
+      (await orNothing(response)).slice(0, MAX_ADDRESSES).map((address) => ({ host, address, port: SMTP_PORT })),
     );
   }
 }
@@ -72,9 +72,9 @@ export const lookUpAddresses: AddressLookup = async (host, family) => {
   return [...new Set(found.map(({ address }) => address))].slice(0, MAX_ADDRESSES);
 };
 
-async function orNothing<T>(answer: Promise<T[]>): Promise<T[]> {
+async function orNothing<T>(response: Promise<T[]>): Promise<T[]> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (NOTHING.has(codeOf(error))) return [];
     throw error;

@@ -9,7 +9,7 @@ import { TLSSocket } from 'node:tls';
 import { assert } from '../../base/assert.ts';
 import { hold } from '../../base/discard.ts';
 import { messageOf } from '../../base/problem.ts';
-import { ReusedBlocks } from '../../base/reused-blocks.ts';
+import { BufferPool } from '../../base/reused-blocks.ts';
 import { DrainWaiters } from '../../base/wire/drain-waiters.ts';
 import {
   type Channel,
@@ -38,7 +38,7 @@ const AT_ONCE_FRAMES = 4;
 /** Less is copied into one piece as quickly. */
 const LEAST_GATHERED_BYTES = 16 * 1024;
 /** For all connections of the process. */
-const blocks = new ReusedBlocks(TURN_BYTES, 4);
+const blocks = new BufferPool(TURN_BYTES, 4);
 
 interface FrameOnItsWay {
   /** Where it ends, in bytes since the connection's beginning. */

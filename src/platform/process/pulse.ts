@@ -5,9 +5,9 @@
 const PULSE = 'pulse';
 /** Twice between two looks of the watchdog. */
 const PULSE_INTERVAL_MS = 250;
-const MAX_LAST_WORDS_LENGTH = 500;
+const MAX_EXIT_REASON_LENGTH = 500;
 
-interface LastWords {
+interface ExitNotice {
   readonly lastWords: string;
 }
 
@@ -27,11 +27,11 @@ export function sendPulses(): void {
 }
 
 /** Right before the process ends: status shows it, where the log of the host may lie on the same dead disk. */
-export function sendLastWords(reason: string): void {
-  const said: LastWords = { lastWords: reason.slice(0, MAX_LAST_WORDS_LENGTH).replace(/\.$/, '') };
+export function sendExitReason(reason: string): void {
+  const said: ExitNotice = { lastWords: reason.slice(0, MAX_EXIT_REASON_LENGTH).replace(/\.$/, '') };
   if (process.connected) process.send?.(said, () => undefined); // the service may be gone, and the log has it too
 }
 
-export function lastWordsIn(message: unknown): string | undefined {
-  return (message as Partial<LastWords> | null)?.lastWords;
+export function exitReasonIn(message: unknown): string | undefined {
+  return (message as Partial<ExitNotice> | null)?.lastWords;
 }

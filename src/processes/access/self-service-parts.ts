@@ -1,5 +1,5 @@
 /** What the self-service page of an access process needs of its host and of the other hosts. */
-import { unlessSilent } from '../../admin/each-storage-group.ts';
+import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -13,7 +13,7 @@ import { readPage } from '../../web/server/page-files.ts';
 import { SecurityKeys } from '../../web/server/security-keys.ts';
 import { type SelfServiceOptions, selfServicePage } from '../../web/server/self-service/self-service-app.ts';
 import type { HostLinks } from '../common/host-links.ts';
-import { notedSettings } from '../common/register-notes.ts';
+import { localSettings } from '../common/register-notes.ts';
 import { countLogin, type LoginCounts } from './counted-logins.ts';
 
 interface HostParts extends LoginCounts {
@@ -29,7 +29,7 @@ export function selfServiceParts(
 ): Omit<SelfServiceOptions, 'site'> {
   const { config, authenticator, groups, logger } = parts;
   const machine = { clock: machineClock, random: machineRandom };
-  const imap = notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
+  const imap = localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
   return {
     authenticator,
     finders: groups.finders,
@@ -39,9 +39,9 @@ export function selfServiceParts(
     watch: (login, end) => parts.sessions.watch(login, end),
     recentLogins: (account) => {
       const hosts = config.hosts.filter(({ roles }) => roles.includes('hub') || roles.includes('access'));
-      return Promise.all(hosts.map(({ name }) => unlessSilent(links.ask(name, recentLoginsMethod, account))));
+      return Promise.all(hosts.map(({ name }) => orUndefinedOnProblem(links.ask(name, recentLoginsMethod, account))));
     },
-    settings: notedSettings(hostFiles.selfService(dataFolder), defaultSelfServiceSettings, machineClock),
+    settings: localSettings(hostFiles.selfService(dataFolder), defaultSelfServiceSettings, machineClock),
     files: readPage(selfServicePage.name),
     ...machine,
     logger,

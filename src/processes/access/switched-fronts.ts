@@ -12,7 +12,7 @@ import {
   switchedPortsOf,
   withOpenPorts,
 } from '../../settings/switched-protocols.ts';
-import { notedSettings } from '../common/register-notes.ts';
+import { localSettings } from '../common/register-notes.ts';
 
 interface SwitchedFrontsOptions extends Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> {
   readonly loginsBy: (protocol: string) => FrontOptions['verify'];
@@ -25,7 +25,7 @@ interface SwitchedFrontsOptions extends Omit<FrontOptions, 'protocol' | 'listene
 /** None listens before its `follow`. `openPorts`: all of this host that are to be open now. */
 export function switchedFronts({ dataFolder, clients, loginsBy, ...shared }: SwitchedFrontsOptions) {
   const noted = (name: SwitchedProtocol) =>
-    notedSettings(hostFiles[name](dataFolder), defaultSwitchedSettings, shared.clock);
+    localSettings(hostFiles[name](dataFolder), defaultSwitchedSettings, shared.clock);
   const settings = { pop: noted('pop'), manageSieve: noted('manageSieve') };
   const selfService = noted('selfService');
   const front = (name: keyof typeof settings, own: Pick<FrontOptions, 'protocol' | 'listeners'>) => {

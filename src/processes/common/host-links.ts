@@ -9,7 +9,7 @@ import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
-import { withinTime } from '../../cluster/within-time.ts';
+import { withDeadline } from '../../cluster/within-time.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
 /** The other host ends a handshake after this time. */
@@ -54,8 +54,8 @@ export class HostLinks {
   }
 
   /** Problem('Unreachable'), and as `call`. */
-  async ask<Q, A>(host: string, method: Method<Q, A>, question: NoInfer<Q>, timeoutMs?: number): Promise<A> {
-    return await call(await this.#rpc(host), method, question, timeoutMs);
+  async ask<Q, A>(host: string, method: Method<Q, A>, request: NoInfer<Q>, timeoutMs?: number): Promise<A> {
+    return await call(await this.#rpc(host), method, request, timeoutMs);
   }
 
   async answers(host: string, timeoutMs: number): Promise<boolean> {
@@ -100,7 +100,7 @@ export class HostLinks {
   async askLong<Q, A>(
     host: string,
     method: Method<Q, A>,
-    question: NoInfer<Q>,
+    request: NoInfer<Q>,
     onProgress: (line: string) => void,
     timeoutMs?: number,
   ): Promise<A> {
@@ -110,7 +110,7 @@ export class HostLinks {
       notices: { [progressNoticeOf(method)]: (line) => onProgress(line.toString('utf8')) },
     });
     try {
-      return await call(rpc, method, question, timeoutMs);
+      return await call(rpc, method, request, timeoutMs);
     } finally {
       channel.close('done');
     }
@@ -127,7 +127,7 @@ export class HostLinks {
     if (this.timeoutScale() === 1) return link.connecting;
     // A slow handshake goes on for the next caller. This one may be a status command, which must not wait.
     const deadlineMs = this.#clock.monotonicMs() + CONNECT_TIMEOUT_MS;
-    return withinTime(this.#clock, deadlineMs, `reach ${host}`, link.connecting).catch((error: unknown) => {
+    return withDeadline(this.#clock, deadlineMs, `reach ${host}`, link.connecting).catch((error: unknown) => {
       if (!isProblem(error, 'TimedOut')) throw error;
       throw temporaryProblem('Unreachable', `Cannot reach ${host}: no answer within ${CONNECT_TIMEOUT_MS} ms`);
     });

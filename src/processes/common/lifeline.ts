@@ -14,11 +14,11 @@ import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
 import { endProcess } from '../../platform/process/end-process.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { sendLastWords } from '../../platform/process/pulse.ts';
+import { sendExitReason } from '../../platform/process/pulse.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
 import { rereadSettings } from './register-notes.ts';
 
-export interface ReadQuestion {
+export interface ReadRequest {
   readonly storageGroup: string;
   readonly limitMs: number;
 }
@@ -53,11 +53,11 @@ export interface RoleNotices {
 }
 
 /** What the service asks a front end. */
-export interface RoleQuestions {
+export interface RoleRequests {
   readonly isThere: () => true;
   readonly report: () => RoleReport;
   /** Resolves with why it cannot; null: it has read. */
-  readonly read: (question: ReadQuestion) => Promise<string | null>;
+  readonly read: (request: ReadRequest) => Promise<string | null>;
   /** Resolves when its disk has synced. */
   readonly probe: () => Promise<void>;
   readonly lastLogins: (addresses: readonly string[]) => readonly (LastLogin | null)[];
@@ -69,17 +69,17 @@ export interface RoleQuestions {
 }
 
 /** Only a hub has a disk that somebody waits for, and only access shows the cluster. */
-export interface RoleDuties
+export interface RoleHandlers
   extends Omit<RoleNotices, 'onClusterNews'>,
-    Pick<RoleQuestions, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
-    Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe' | 'testAlert'>> {
+    Pick<RoleRequests, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
+    Partial<Pick<RoleNotices & RoleRequests, 'onClusterNews' | 'probe' | 'testAlert'>> {
   /** After the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
 }
 
 /** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */
-export function endWithService(logger: Logger, duties: RoleDuties): void {
+export function endWithService(logger: Logger, duties: RoleHandlers): void {
   let isStopping = false;
   answerService(duties);
   const end = (why: string, code: number): void => {
@@ -102,12 +102,12 @@ export function endWithService(logger: Logger, duties: RoleDuties): void {
   });
 }
 
-function answerService(duties: RoleDuties): void {
+function answerService(duties: RoleHandlers): void {
   const { report, read, lastLogins, recentLogins, probe, onHostsChanged, onAddresses, onClusterNews } = duties;
   const turns = new TurnWatch();
   new Rpc(new IpcChannel(process, 'service'), {
     clock: machineClock,
-    handlers: handlersFor<RoleQuestions>({
+    handlers: handlersFor<RoleRequests>({
       isThere: () => true,
       report: () => ({ ...report(), turns: turns.report() }),
       probe: async () => probe?.(),
@@ -129,7 +129,7 @@ function answerService(duties: RoleDuties): void {
 export function endOnInternalError(logger: Logger, tell: (error: unknown) => void = () => undefined): void {
   const end = (error: unknown): void => {
     tell(error);
-    sendLastWords(messageOf(error));
+    sendExitReason(messageOf(error));
     logger.error(
       { reason: error instanceof Error ? (error.stack ?? error.message) : String(error) },
       'internal error: the process ends',

@@ -8,7 +8,7 @@ import { setPostmaster, setTransport } from '../../cluster/register/configuratio
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { defaultTransportSettings } from '../../settings/transport-settings.ts';
-import { notedSettings, RegisterNotes, readPostmaster, rereadSettings } from './register-notes.ts';
+import { LocalSettingsWriter, localSettings, readPostmaster, rereadSettings } from './register-notes.ts';
 
 const server = {
   storageGroups: [],
@@ -30,12 +30,15 @@ function story(t: TestContext) {
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
   const warnings: string[] = [];
-  const notes = new RegisterNotes(folder, clock, { ...silentLogger, warn: (_, line) => void warnings.push(line) });
+  const notes = new LocalSettingsWriter(folder, clock, {
+    ...silentLogger,
+    warn: (_, line) => void warnings.push(line),
+  });
   const see = (...documents: RegisterDocument[]) => {
     for (const document of documents) notes.seen(document);
     return notes.written;
   };
-  const settings = notedSettings(hostFiles.transport(folder), defaultTransportSettings, clock);
+  const settings = localSettings(hostFiles.transport(folder), defaultTransportSettings, clock);
   return { folder, clock, warnings, see, settings };
 }
 

@@ -22,7 +22,7 @@ const FRESH_MS = 1_000;
 const LOOK_MS = 2_500;
 
 /** The service's end. It syncs on libuv's pool: a slow disk must not cost a lease. */
-export class RegisterNotes {
+export class LocalSettingsWriter {
   readonly #options: {
     readonly dataFolder: string;
     readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -95,7 +95,7 @@ export function notedAdministrators(dataFolder: string): Administrators {
 const freshUntilMs = new Map<() => unknown, number>();
 
 /** They may be asked for with every message, and are read once a second at most. */
-export function notedSettings<T extends object>(
+export function localSettings<T extends object>(
   path: string,
   byDefault: T,
   clock: Pick<Clock, 'monotonicMs'>,

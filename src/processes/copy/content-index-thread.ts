@@ -15,7 +15,7 @@ import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { BodyPlace } from '../../store/bodies/packs.ts';
 import { openReader } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
-import { IndexPace } from '../../store/index/index-pace.ts';
+import { IndexRate } from '../../store/index/index-pace.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
 import { BackgroundRest, beginBackgroundWork, LOOK_INTERVAL_MS } from './background-rest.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';
@@ -40,7 +40,7 @@ interface Parts {
   readonly reader: DatabaseSync;
   readonly packs: PackReader;
   readonly indexer: SearchIndexer;
-  readonly pace: IndexPace;
+  readonly pace: IndexRate;
 }
 
 class Crawler {
@@ -200,7 +200,7 @@ function openParts(isCompared: boolean): Parts {
       readBody,
       isCompared,
     });
-    return { indexes, reader, packs, indexer, pace: new IndexPace() };
+    return { indexes, reader, packs, indexer, pace: new IndexRate() };
   } catch (error) {
     reader.close();
     throw error;

@@ -135,8 +135,8 @@ class World {
   }
 
   async ask(text: string): Promise<{ found: number[]; open: number[] } | undefined> {
-    const answer = await this.index.search(this.folderId, [{ field: 'body', text }]);
-    const only = answer?.answers[0];
+    const response = await this.index.search(this.folderId, [{ field: 'body', text }]);
+    const only = response?.answers[0];
     return only && { found: [...only.found], open: [...only.open] };
   }
 
@@ -145,8 +145,8 @@ class World {
     this.#client ??= await this.#connect();
     const client = this.#client;
     await client.say('s SELECT INBOX');
-    const answer = await client.say(`u UID SEARCH CHARSET UTF-8 ${criteria}`);
-    return /^\* SEARCH ?(.*)$/m.exec(answer)?.[1] ?? answer;
+    const response = await client.say(`u UID SEARCH CHARSET UTF-8 ${criteria}`);
+    return /^\* SEARCH ?(.*)$/m.exec(response)?.[1] ?? response;
   }
 }
 
@@ -241,8 +241,8 @@ test('content index: moved, copied and expunged messages: answers follow the fol
   await world.store.expunge(world.folderId);
   await world.commit();
   assert.equal(await world.search('BODY alpha'), '');
-  const answer = await world.index.search(drafts, [{ field: 'body', text: 'alpha' }]);
-  assert.deepEqual([...(answer?.answers[0]?.found ?? [])], [1]);
+  const response = await world.index.search(drafts, [{ field: 'body', text: 'alpha' }]);
+  assert.deepEqual([...(response?.answers[0]?.found ?? [])], [1]);
 });
 
 test('content index: restarted: goes on where it was; damaged or gone: is rebuilt', async (context) => {
@@ -316,11 +316,11 @@ test('content index: stopped while it is rebuilt: goes on where it was, and the 
     assert.ok(index.lastBodyId === lastBodyId && former !== undefined);
     while (index.lastBodyId === lastBodyId) indexer.step();
     lastBodyId = index.lastBodyId;
-    const answer = indexer.search(world.folderId, [{ field: 'body', text: 'number 4' }])?.answers[0];
-    const likely = answer?.open.filter((uid) => !answer.unlikely.includes(uid));
+    const response = indexer.search(world.folderId, [{ field: 'body', text: 'number 4' }])?.answers[0];
+    const likely = response?.open.filter((uid) => !response.unlikely.includes(uid));
     const wanted = numbers.filter((number) => String(number).startsWith('4'));
     assert.deepEqual([...(likely ?? [])], wanted);
-    assert.equal(answer?.open.length, count - lastBodyId + wanted.filter((uid) => uid <= lastBodyId).length);
+    assert.equal(response?.open.length, count - lastBodyId + wanted.filter((uid) => uid <= lastBodyId).length);
     assert.ok(connection.isTransaction, 'more is waiting, so that search saw what is not committed');
     index.change(() => undefined);
     connection.close();

@@ -13,13 +13,13 @@ import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { databaseIn } from '../../platform/disk/database-location.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
-import type { ContentIndex, ContentIndexStatus, FolderAnswer, TextQuestion } from '../../store/index/content-index.ts';
+import type { ContentIndex, ContentIndexStatus, FolderMatches, TextQuery } from '../../store/index/content-index.ts';
 
 export const CONTENT_INDEX_NAME = 'content-index.sqlite';
 
 /** Its work is a few messages at a time; SQLite's memory is not V8's. */
 const INDEXER_HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 48 };
-const ANSWER_LIMIT_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 export const INDEX_REST_AFTER_MS = 30_000;
 const CLOSE_LIMIT_MS = 5_000;
 /** Doubled with every death without a success between. */
@@ -50,13 +50,13 @@ export type ToContentIndex =
       readonly type: 'search';
       readonly id: number;
       readonly folderId: number;
-      readonly questions: readonly TextQuestion[];
+      readonly questions: readonly TextQuery[];
     };
 
 export type FromContentIndex =
   | { readonly type: 'status'; readonly status: ContentIndexStatus }
   | { readonly type: 'event'; readonly level: 'info' | 'error'; readonly event: string; readonly fields: object }
-  | { readonly type: 'answer'; readonly id: number; readonly answer: FolderAnswer | undefined };
+  | { readonly type: 'answer'; readonly id: number; readonly answer: FolderMatches | undefined };
 
 const CLOSE: ToContentIndex = { type: 'close' };
 
@@ -78,7 +78,7 @@ export interface ThreadContentIndexOptions {
   readonly logger: Logger;
 }
 
-type Answered = (answer: FolderAnswer | undefined) => void;
+type Answered = (response: FolderMatches | undefined) => void;
 
 export class ThreadContentIndex implements ContentIndex {
   readonly #options: ThreadContentIndexOptions;
@@ -121,15 +121,15 @@ export class ThreadContentIndex implements ContentIndex {
     return this.#status;
   }
 
-  search(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined> {
+  search(folderId: number, questions: readonly TextQuery[]): Promise<FolderMatches | undefined> {
     if (!this.#isThere) return Promise.resolve(undefined);
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve) => {
-      const cancel = this.#options.clock.after(ANSWER_LIMIT_MS, () => this.#answer(id, undefined));
-      this.#asked.set(id, (answer) => {
+      const cancel = this.#options.clock.after(RESPONSE_TIMEOUT_MS, () => this.#answer(id, undefined));
+      this.#asked.set(id, (response) => {
         cancel();
-        resolve(answer);
+        resolve(response);
       });
       this.#send({ type: 'search', id, folderId, questions });
     });
@@ -214,10 +214,10 @@ export class ThreadContentIndex implements ContentIndex {
     });
   }
 
-  #answer(id: number, answer: FolderAnswer | undefined): void {
+  #answer(id: number, response: FolderMatches | undefined): void {
     const answered = this.#asked.get(id);
     this.#asked.delete(id);
-    answered?.(answer);
+    answered?.(response);
   }
 
   #send(message: ToContentIndex): void {

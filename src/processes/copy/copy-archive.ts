@@ -11,13 +11,13 @@ import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { gatherFromArchive } from '../../replication/archive/reading/seed-from-archive.ts';
 import { resultOf } from '../../transfer/merge/thread-result.ts';
-import { notedSettings } from '../common/register-notes.ts';
+import { localSettings } from '../common/register-notes.ts';
 import type { DrillOrder } from './archive-drill-thread.ts';
 
 /** `root`: the copy's folder. */
 export function notedArchive(dataFolder: string, root: string): () => ArchiveSetup | undefined {
-  const noted = notedSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
-  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
+  const noted = localSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
+  const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
   let lastDrill: Promise<unknown> = Promise.resolve();
   const setupOf = ({ history, keepMs, drillIntervalMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({

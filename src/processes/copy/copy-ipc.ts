@@ -2,7 +2,7 @@
  * The port between the cluster service and a copy (cluster/copy-control.ts), spoken between two processes of one host:
  * the service's end looks to it like the copy, the copy's end looks to it like the service.
  */
-import type { LessonCounts } from '../../access/spam-teacher.ts';
+import type { TrainingCounts } from '../../access/spam-teacher.ts';
 import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
@@ -30,7 +30,7 @@ import type { BackupTaken } from '../../replication/backup/backup-note.ts';
 import type { RestorePoint } from '../../replication/backup/time-search.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import type { CopyParts } from '../../replication/copy-parts.ts';
-import type { CopyUpkeep, UpkeepFacts } from '../../replication/maintenance/copy-upkeep.ts';
+import type { CopyHousekeeping, HousekeepingFacts } from '../../replication/maintenance/copy-upkeep.ts';
 import type { LogFileNeed } from '../../replication/maintenance/explain-truncation.ts';
 import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import type { Quarantine } from '../../replication/passive/quarantine.ts';
@@ -63,7 +63,7 @@ export interface ControlledCopy extends CopyControl {
   logFileNeeds(): readonly LogFileNeed[];
   readonly quarantine: Pick<Quarantine, 'changes' | 'order'>;
   readonly parts: Pick<CopyParts, 'setBack'>;
-  readonly upkeep: Pick<CopyUpkeep, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex' | 'archiving'>;
+  readonly upkeep: Pick<CopyHousekeeping, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex' | 'archiving'>;
 }
 
 /** The part of a copy's maintenance that administrators ask. */
@@ -78,9 +78,9 @@ export interface CopyNews {
   readonly view: CopyView;
   readonly logs: LogMarks | null;
   readonly maintenance: CopyMaintenanceReport | null;
-  readonly upkeep: UpkeepFacts | null;
+  readonly upkeep: HousekeepingFacts | null;
   readonly turns: TurnTimes | null;
-  readonly lessons: LessonCounts | null;
+  readonly lessons: TrainingCounts | null;
 }
 
 export const NO_NEWS: CopyNews = {
@@ -296,7 +296,7 @@ interface ServiceLinkOptions extends Pick<RpcOptions, 'clock' | 'onClose' | 'onI
 /** The copy's end: carries out what the service asks, and carries the copy's requests to it. */
 export class ServiceLink implements CopyRequests {
   /** What the spam filter was to be taught. */
-  lessons: () => LessonCounts | null = () => null;
+  lessons: () => TrainingCounts | null = () => null;
   readonly #rpc: Rpc;
   readonly #clock: Clock;
   readonly #end: CopyEnd = { opened: deferred() };

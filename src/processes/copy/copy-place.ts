@@ -17,7 +17,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import type { storageMethods } from '../../admin/host-methods.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { errorCode, messageOf, Problem } from '../../base/problem.ts';
-import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { markShared, SHARED_MARK } from '../../platform/disk/database-location.ts';
@@ -28,9 +28,9 @@ import { isPortFree } from '../../platform/network/own-address.ts';
 import { runStorageStep } from './attach-storage.ts';
 import { LOCK_TRIAL_NAME } from './storage-lock.ts';
 
-export type CopyPlaceOrder = QuestionOf<typeof storageMethods.prepare>;
+export type CopyPlaceOrder = RequestOf<typeof storageMethods.prepare>;
 
-export type CopyPlace = AnswerOf<typeof storageMethods.prepare>;
+export type CopyPlace = ResponseOf<typeof storageMethods.prepare>;
 
 /** The file system's own, and what an interrupted command left. */
 const NOBODYS_FILES: readonly string[] = ['lost+found', SHARED_MARK, LOCK_TRIAL_NAME];

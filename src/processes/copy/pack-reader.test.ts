@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import { headerOf } from '../../mail/message/message-bytes.ts';
 import { decodedText } from '../../mail/search/decoded-text.ts';
 import { PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
@@ -32,7 +32,7 @@ test('pack reader: a large message: header and text are those of the whole, and 
   const body = readerOf(t, BODY).reader.body(PLACE) ?? assert.fail();
   const subarray = t.mock.method(body, 'subarray');
   assert.equal(decodedText(body), 'before\0subject: inner\0behind the picture');
-  assert.ok(subarray.mock.calls.every(({ result }) => (result?.length ?? 0) < 1.01 * BYTES_A_TURN));
+  assert.ok(subarray.mock.calls.every(({ result }) => (result?.length ?? 0) < 1.01 * BYTES_PER_TURN));
   assert.equal(headerOf(body).toString(), HEADER);
 });
 
@@ -40,7 +40,7 @@ test('pack reader: a large message has a wrong byte far behind, or its pack ends
   const wrong = Buffer.from(BODY).fill('!', BODY.length - 3, BODY.length - 2);
   assert.equal(readerOf(t, wrong).reader.body(PLACE), undefined);
   const { reader, path } = readerOf(t, BODY);
-  for (const length of [2 * BYTES_A_TURN, 100]) {
+  for (const length of [2 * BYTES_PER_TURN, 100]) {
     truncateSync(path, length);
     assert.equal(reader.body(PLACE), undefined);
   }

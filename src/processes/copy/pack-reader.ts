@@ -5,7 +5,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from '../../base/checksum.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { MessageBytes } from '../../mail/message/message-bytes.ts';
 import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
 
@@ -36,10 +36,10 @@ export class PackReader {
       const position = place.position + PACK_HEAD_BYTES + start;
       return filled(descriptor, position, memory?.subarray(0, length) ?? this.#memory(length));
     };
-    const first = subarray(0, BYTES_A_TURN);
+    const first = subarray(0, BYTES_PER_TURN);
     let [checksum, seenBytes] = [crc32(first), first.length];
-    for (let at = BYTES_A_TURN; at < sizeBytes && seenBytes === at; at += BYTES_A_TURN) {
-      const piece = subarray(at, at + BYTES_A_TURN, first);
+    for (let at = BYTES_PER_TURN; at < sizeBytes && seenBytes === at; at += BYTES_PER_TURN) {
+      const piece = subarray(at, at + BYTES_PER_TURN, first);
       checksum = crc32(piece, checksum);
       seenBytes += piece.length;
     }

@@ -5,7 +5,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
 import type { MessageBytes } from '../../mail/message/message-bytes.ts';
-import { type ContentQuestion, searchInBytes } from '../../mail/search/search-in-bytes.ts';
+import { type ContentQuery, searchInBytes } from '../../mail/search/search-in-bytes.ts';
 
 export interface SearchReaderSettings {
   readonly piece: SharedArrayBuffer;
@@ -13,7 +13,7 @@ export interface SearchReaderSettings {
   readonly isThere: SharedArrayBuffer;
 }
 
-export interface ToSearchReader extends ContentQuestion {
+export interface ToSearchReader extends ContentQuery {
   readonly sizeBytes: number;
 }
 
@@ -37,11 +37,11 @@ function fill(memory: Buffer, start: number): Buffer {
   return memory;
 }
 
-port.on('message', ({ sizeBytes, ...question }: ToSearchReader) => {
+port.on('message', ({ sizeBytes, ...request }: ToSearchReader) => {
   const subarray: MessageBytes['subarray'] = (start, end, memory) => {
     const length = Math.max(0, Math.min(end, sizeBytes) - start);
     return fill(memory?.subarray(0, length) ?? Buffer.allocUnsafe(length), start);
   };
-  const found = searchInBytes({ length: sizeBytes, subarray }, question);
+  const found = searchInBytes({ length: sizeBytes, subarray }, request);
   port.postMessage({ type: 'found', found } satisfies FromSearchReader);
 });

@@ -4,7 +4,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { ContentKey } from '../../mail/search/search.ts';
 import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
-import type { ReaderQuestion } from '../../mailbox/account/large-message-search.ts';
+import type { ReaderRequest } from '../../mailbox/account/large-message-search.ts';
 import { searchReaderLimits, ThreadSearchReader } from './search-reader.ts';
 
 const MESSAGE = 'Subject: =?utf-8?q?B=C3=A4r?=\r\n\r\nthe quick brown fox\r\n';
@@ -14,7 +14,7 @@ const KEYS: readonly ContentKey[] = [
   { key: 'text', text: 'Quick' },
 ];
 
-function question(mailboxId: number, onRead = (): unknown => undefined, keys = KEYS): ReaderQuestion {
+function question(mailboxId: number, onRead = (): unknown => undefined, keys = KEYS): ReaderRequest {
   const read = async (offset: number, length: number): Promise<Buffer> => {
     onRead();
     return Buffer.from(MESSAGE).subarray(offset, offset + length);
@@ -26,9 +26,11 @@ test('search reader: one person asks in many sessions: another one is next but o
   const clock = new ManualClock();
   const { search } = new ThreadSearchReader(clock, silentLogger);
   const order: number[] = [];
-  const answers = await Promise.all([1, 1, 1, 1, 2].map((who) => search(question(who)).finally(() => order.push(who))));
+  const responses = await Promise.all(
+    [1, 1, 1, 1, 2].map((who) => search(question(who)).finally(() => order.push(who))),
+  );
   assert.deepEqual(order, [1, 2, 1, 1, 1]);
-  for (const answer of answers) assert.deepEqual(answer, [true, false, true]);
+  for (const response of responses) assert.deepEqual(response, [true, false, true]);
   await clock.advance(searchReaderLimits.idleMs);
 });
 

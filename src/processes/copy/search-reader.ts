@@ -6,12 +6,12 @@
 import type { Worker } from 'node:worker_threads';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
-import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
+import { KeyedSemaphore } from '../../base/keyed-turnstile.ts';
 import type { Logger } from '../../base/logger.ts';
 import { filled } from '../../base/pieces.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
-import type { ReaderQuestion, SearchReader } from '../../mailbox/account/large-message-search.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
+import type { ReaderRequest, SearchReader } from '../../mailbox/account/large-message-search.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
 
@@ -25,8 +25,8 @@ export const searchReaderLimits = {
 /** Messages live outside of V8's heap, and their texts inside. */
 const HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 192 };
 
-interface OpenQuestion {
-  readonly read: ReaderQuestion['message']['read'];
+interface OpenRequest {
+  readonly read: ReaderRequest['message']['read'];
   readonly answer: Deferred<readonly boolean[]>;
 }
 
@@ -34,9 +34,9 @@ export class ThreadSearchReader {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By mailbox. */
-  readonly #turnstile = new KeyedTurnstile<number>(1);
+  readonly #turnstile = new KeyedSemaphore<number>(1);
   #worker: Worker | undefined;
-  #open: OpenQuestion | undefined;
+  #open: OpenRequest | undefined;
   #cancelEnd: Cancel = () => undefined;
 
   constructor(clock: Clock, logger: Logger) {
@@ -44,9 +44,9 @@ export class ThreadSearchReader {
     this.#logger = logger;
   }
 
-  readonly search: SearchReader = (question) => this.#turnstile.pass(question.mailboxId, () => this.#ask(question));
+  readonly search: SearchReader = (request) => this.#turnstile.pass(request.mailboxId, () => this.#ask(request));
 
-  #ask({ keys, internalDateMs, message: { sizeBytes, read } }: ReaderQuestion): Promise<readonly boolean[]> {
+  #ask({ keys, internalDateMs, message: { sizeBytes, read } }: ReaderRequest): Promise<readonly boolean[]> {
     this.#worker ??= this.#start();
     this.#open = { read, answer: deferred() };
     this.#endAfter(searchReaderLimits.answerMs);
@@ -57,7 +57,7 @@ export class ThreadSearchReader {
 
   #start(): Worker {
     const workerData: SearchReaderSettings = {
-      piece: new SharedArrayBuffer(BYTES_A_TURN),
+      piece: new SharedArrayBuffer(BYTES_PER_TURN),
       isThere: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
     };
     const thread = new URL('./search-reader-thread.ts', import.meta.url);
@@ -81,7 +81,7 @@ export class ThreadSearchReader {
   }
 
   async #hand(
-    open: OpenQuestion,
+    open: OpenRequest,
     { offset, length }: { readonly offset: number; readonly length: number },
     { piece, isThere }: SearchReaderSettings,
   ): Promise<void> {

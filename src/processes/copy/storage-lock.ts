@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { storageMethods } from '../../admin/host-methods.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { type FolderLock, lockFolder } from '../../platform/disk/folder-lock.ts';
 
 export const LOCK_TRIAL_NAME = 'lock-trial';
@@ -16,9 +16,9 @@ export const LOCK_TRIAL_NAME = 'lock-trial';
 /** Whoever carries out the command may die: then the lock goes by itself. The folder stays for the next trial. */
 const HOLD_LIMIT_MS = 30_000;
 
-export type StorageLockOrder = QuestionOf<typeof storageMethods.lockStorage>;
+export type StorageLockOrder = RequestOf<typeof storageMethods.lockStorage>;
 
-export interface StorageLockAnswer {
+export interface StorageLockResponse {
   /** hold, release: this host holds it, or held it until now. try: it is held by somebody. */
   readonly isHeld: boolean;
 }
@@ -37,7 +37,7 @@ export class StorageLocks {
   }
 
   /** Problem('DiskFull' | 'DiskFailed' | …): no locks can be had there */
-  run({ folder, step }: StorageLockOrder): StorageLockAnswer {
+  run({ folder, step }: StorageLockOrder): StorageLockResponse {
     if (step === 'hold') return this.#hold(folder);
     if (step === 'try') return { isHeld: isTaken(folder) };
     const isHeld = this.#release(folder);
@@ -46,7 +46,7 @@ export class StorageLocks {
   }
 
   /** Problem('LockTrialRuns') */
-  #hold(folder: string): StorageLockAnswer {
+  #hold(folder: string): StorageLockResponse {
     // Two commands may try it at once: between a release and a new lock another host would rightly get one.
     const held = this.#held.get(folder);
     held?.cancelLimit();

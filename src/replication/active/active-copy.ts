@@ -252,9 +252,9 @@ export class ActiveCopy implements Journal {
 
   committed(lsn: number): Promise<void> {
     if (this.#ended !== undefined) return Promise.reject(notActive(this.#ended));
-    const answer = this.#waiters.add(lsn, this.#commit.committed);
+    const response = this.#waiters.add(lsn, this.#commit.committed);
     this.#heldBack.soon();
-    return answer;
+    return response;
   }
 
   mayEnterDatabase(lsn: number): Promise<boolean> {

@@ -22,9 +22,9 @@ export function publishHint({ requests, storageGroup, logger }: Publisher, epoch
  */
 export async function publishFirstHint(publisher: Publisher, epoch: number, hint: LogPosition): Promise<void> {
   const { requests, storageGroup } = publisher;
-  const answer = requests.publishHint(storageGroup, epoch, hint);
+  const response = requests.publishHint(storageGroup, epoch, hint);
   requests.nudge();
-  if ((await answer) === 'changed') return;
+  if ((await response) === 'changed') return;
   throw new Problem(
     'CannotActivate',
     `Cannot activate this copy under epoch ${epoch}: the register has not heard of its log. It is tried again.`,

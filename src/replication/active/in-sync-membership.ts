@@ -6,7 +6,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import type { CopyRequests, RequestAnswer } from '../../cluster/copy-control.ts';
+import type { CopyRequests, RequestResult } from '../../cluster/copy-control.ts';
 import { decideGrow, type GrowStep } from '../../cluster/decisions/grow.ts';
 import { type CopyDelay, decideShrink } from '../../cluster/decisions/shrink.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
@@ -178,7 +178,7 @@ export class InSyncMembership {
     this.#begin(host, smaller, () => requests.requestShrink(storageGroup, epoch, smaller));
   }
 
-  #begin(host: string, inSync: readonly string[], request: () => Promise<RequestAnswer>): void {
+  #begin(host: string, inSync: readonly string[], request: () => Promise<RequestResult>): void {
     this.#commit.setUndecided(host);
     this.#toldMeanwhile = undefined;
     this.#change = this.#decide(host, inSync, request).finally(() => {
@@ -186,21 +186,21 @@ export class InSyncMembership {
     });
   }
 
-  async #decide(host: string, inSync: readonly string[], request: () => Promise<RequestAnswer>): Promise<void> {
+  async #decide(host: string, inSync: readonly string[], request: () => Promise<RequestResult>): Promise<void> {
     const { clock, logger, hasEnded, onLost, onCommitted, onDecided } = this.#options;
-    let answer: RequestAnswer = 'unknown';
+    let response: RequestResult = 'unknown';
     try {
-      answer = await request();
+      response = await request();
     } catch (error) {
       logger.warn({ peer: host, reason: messageOf(error) }, 'the in-sync set could not be changed');
     }
     const nowMs = clock.monotonicMs();
     this.#retryAtMs = nowMs + replicationLimits.membershipRetryMs;
-    if (answer === 'refused') this.#refusedUntilMs.set(host, nowMs + replicationLimits.refusedJoinMs);
-    if (hasEnded() || answer === 'unknown') return;
-    const now = this.#toldMeanwhile ?? (answer === 'changed' ? inSync : this.#commit.inSync);
+    if (response === 'refused') this.#refusedUntilMs.set(host, nowMs + replicationLimits.refusedJoinMs);
+    if (hasEnded() || response === 'unknown') return;
+    const now = this.#toldMeanwhile ?? (response === 'changed' ? inSync : this.#commit.inSync);
     if (!now.includes(this.#options.host)) return onLost(NOT_IN_SYNC);
-    if (answer === 'changed') logger.info({ inSync }, 'the in-sync set has changed');
+    if (response === 'changed') logger.info({ inSync }, 'the in-sync set has changed');
     if (this.#commit.inSyncRecorded(now)) onCommitted();
     onDecided();
   }

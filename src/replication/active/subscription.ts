@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
-import { Pace } from '../../base/pace.ts';
+import { Throttle } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
@@ -66,7 +66,7 @@ export class Subscription {
   readonly #underWay: { lsn: number; position: number }[] = [];
   #appliedPosition = 0;
   #sentProgress: SourceProgress | undefined;
-  readonly #progressPace: Pace;
+  readonly #progressPace: Throttle;
   #closed = false;
   /** True while the copy is fed from memory: it has everything but what was appended just now. */
   caughtUp = false;
@@ -77,7 +77,7 @@ export class Subscription {
   constructor(options: SubscriptionOptions) {
     this.#options = options;
     this.host = options.copy;
-    this.#progressPace = new Pace(options.clock, replicationLimits.progressPaceMs, () => this.#sendProgress());
+    this.#progressPace = new Throttle(options.clock, replicationLimits.progressPaceMs, () => this.#sendProgress());
     options.channel.onFrame((frame) => this.#onFrame(frame));
     options.channel.onClose((reason) => this.#onClose(reason));
   }

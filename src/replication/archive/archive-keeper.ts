@@ -7,7 +7,7 @@
 import { present } from '../../base/assert.ts';
 import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
 import { checkActive, checkMayRemove, type Sending } from './archived-copy.ts';
 import type { LogSender } from './log-sender.ts';
@@ -49,7 +49,7 @@ export class ArchiveKeeper {
   /** The result of a drill, until the store has taken it. */
   #unsavedDrill: DrillRecord | undefined;
   readonly #ages = new BaseAges();
-  readonly #turns = new Turnstile({ maxInside: 1, maxInsideBytes: 0 });
+  readonly #turns = new Semaphore({ maxInside: 1, maxInsideBytes: 0 });
 
   constructor(sending: Sending, setup: ArchiveSetup, sender: LogSender, epoch: number) {
     this.#sending = sending;

@@ -4,7 +4,7 @@
  */
 import type { Cancel } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import { quarantineAbandoned } from './abandoned-log.ts';
 import type { Archive } from './archive.ts';
@@ -115,7 +115,7 @@ export class CopyArchiving {
     const run = this.#run;
     if (run?.servedLsn !== undefined) {
       const { lastSendMs: limitMs, lastSendLookMs: pauseMs, retryMs } = run.setup.limits ?? archiveLimits;
-      await lookUntil(this.#copy.clock, { limitMs, pauseMs }, () => {
+      await pollUntil(this.#copy.clock, { limitMs, pauseMs }, () => {
         this.#drive(run, retryMs);
         return run.servedLsn === undefined || run.sendingJob.failure !== null;
       });

@@ -3,7 +3,7 @@
  * holds the log. With circular logging off, log files go only below that. Whoever took a backup tells every copy of the
  * storage group; a copy that was away keeps its log until the next one, which costs space and nothing else.
  */
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import type { Disk } from '../../log/disk.ts';
 import type { BackupType } from './backup-manifest.ts';
 
@@ -54,7 +54,7 @@ export class BackupNote {
 
   /** Also when the file was damaged while this copy is open. */
   async rewrite(): Promise<void> {
-    await this.#disk.writeAtomically(BACKUP_FILE, encodeNote({ ...this.#times }));
+    await this.#disk.writeAtomically(BACKUP_FILE, encodeCheckedJson({ ...this.#times }));
   }
 
   /** Keeps the log behind `lsn`; returns the undo. */
@@ -75,7 +75,7 @@ export class BackupNote {
 /** A note that is damaged says as much as none: that no backup was taken. */
 function parse(bytes: Buffer): BackupTimes {
   const number = (value: unknown): number | null => (typeof value === 'number' && value >= 0 ? value : null);
-  const { latestFullMs, latestIncrementalMs, throughLsn } = decodeNote(bytes) ?? {};
+  const { latestFullMs, latestIncrementalMs, throughLsn } = decodeCheckedJson(bytes) ?? {};
   return {
     latestFullMs: number(latestFullMs),
     latestIncrementalMs: number(latestIncrementalMs),

@@ -3,7 +3,7 @@
  * prove a fork (C17): a power loss takes the database back to its last checkpoint, and a standby's is late on purpose.
  * Nothing waits for the note, and one that is missing or damaged only proves less.
  */
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
@@ -25,7 +25,7 @@ export class CommitNote {
   async read(): Promise<number> {
     try {
       const size = await this.#disk.size(COMMIT_FILE);
-      const lsn = size === undefined ? 0 : decodeNote(await this.#disk.read(COMMIT_FILE, 0, size))?.['lsn'];
+      const lsn = size === undefined ? 0 : decodeCheckedJson(await this.#disk.read(COMMIT_FILE, 0, size))?.['lsn'];
       this.#writtenLsn = typeof lsn === 'number' ? lsn : 0;
     } catch (error) {
       this.#noteFailure(error);
@@ -44,7 +44,7 @@ export class CommitNote {
 
   async #store(lsn: number): Promise<void> {
     try {
-      await this.#disk.writeAtomically(COMMIT_FILE, encodeNote({ lsn }));
+      await this.#disk.writeAtomically(COMMIT_FILE, encodeCheckedJson({ lsn }));
       this.#writtenLsn = lsn;
       this.#hasFailed = false;
     } catch (error) {

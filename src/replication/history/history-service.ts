@@ -7,7 +7,7 @@ import * as b from '../../base/binary.ts';
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
-import { answering, BYTES, type Checked, defineMethod, handlersOf } from '../../base/wire/method.ts';
+import { BYTES, type Checked, defineMethod, handler, handlersOf } from '../../base/wire/method.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { count } from '../../base/wire/schemas.ts';
@@ -64,7 +64,7 @@ export interface HistorySource {
 }
 
 const handlers = [
-  answering(historyMethods.describe, async (_nothing, { files, describe }: HistorySource) => {
+  handler(historyMethods.describe, async (_nothing, { files, describe }: HistorySource) => {
     // Between two turns the log is never closed for a cut. The other requests see durable records only.
     const { described, durable } = await files.takeTurn(() => ({
       described: describe(),
@@ -73,8 +73,8 @@ const handlers = [
     await durable;
     return described;
   }),
-  answering(historyMethods.chainAt, (lsn, { files }: HistorySource) => chainAt(openLog(files), lsn)),
-  answering(historyMethods.readAfter, (lsn, { files }: HistorySource) => readBatch(openLog(files), lsn)),
+  handler(historyMethods.chainAt, (lsn, { files }: HistorySource) => chainAt(openLog(files), lsn)),
+  handler(historyMethods.readAfter, (lsn, { files }: HistorySource) => readBatch(openLog(files), lsn)),
 ];
 
 /** The listener has checked the caller's role. */

@@ -144,14 +144,14 @@ export class CopyRepair {
 
   async #isActive(host: string): Promise<boolean> {
     const { network, storageGroup, clock, hello } = this.#options;
-    const answer = deferred<boolean>();
+    const response = deferred<boolean>();
     try {
       const channel = await network.connect(`${host}/copy/${storageGroup}`, replicationLimits.connectTimeoutMs);
-      channel.onClose(() => answer.resolve(false));
-      channel.onFrame((frame) => answer.resolve(decodeSourceFrame(frame).epoch >= hello().epoch));
+      channel.onClose(() => response.resolve(false));
+      channel.onFrame((frame) => response.resolve(decodeSourceFrame(frame).epoch >= hello().epoch));
       channel.send(Buffer.from(JSON.stringify(hello())));
-      void sleep(clock, replicationLimits.connectTimeoutMs).then(() => answer.resolve(false));
-      const isActive = await answer.promise;
+      void sleep(clock, replicationLimits.connectTimeoutMs).then(() => response.resolve(false));
+      const isActive = await response.promise;
       channel.close('that was all');
       return isActive;
     } catch (error) {

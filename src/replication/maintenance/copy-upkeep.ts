@@ -23,9 +23,9 @@ import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import type { Quarantine, QuarantineFacts } from '../passive/quarantine.ts';
 import type { SeedReport } from '../seeding/seed-progress.ts';
-import { type RoomFacts, RoomWatch } from './room-watch.ts';
+import { type DiskSpaceFacts, RoomWatch } from './room-watch.ts';
 
-export interface UpkeepFacts {
+export interface HousekeepingFacts {
   readonly backups: BackupTimes;
   /** Null where there is no index. */
   readonly contentIndex: ContentIndexStatus | null;
@@ -36,7 +36,7 @@ export interface UpkeepFacts {
   /** Null on a passive copy. */
   readonly commitTimes: CommitTimeFacts | null;
   readonly quarantine: QuarantineFacts;
-  readonly room: RoomFacts;
+  readonly room: DiskSpaceFacts;
   /** For how long the storage group was in service (deleted-item-purge.ts). Null on a passive copy. */
   readonly servedMs: number | null;
   /** Null without an archive. */
@@ -64,7 +64,7 @@ export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceS
   readonly servedMs?: () => number | null;
 }
 
-export class CopyUpkeep {
+export class CopyHousekeeping {
   readonly #options: CopyUpkeepOptions;
   readonly room: RoomWatch;
   readonly archiving: CopyArchiving;
@@ -159,7 +159,7 @@ export class CopyUpkeep {
     this.#options.storage.contentIndex?.rebuild();
   }
 
-  facts(): UpkeepFacts {
+  facts(): HousekeepingFacts {
     const { files, storage, seed, active, quarantine, servedMs } = this.#options;
     return {
       backups: files.backups.times,

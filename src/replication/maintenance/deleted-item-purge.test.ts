@@ -11,12 +11,12 @@ const { purgeIntervalMs } = replicationLimits;
 test('purge of deleted items: at every commit while some are due, then only after the interval', async () => {
   const clock = new ManualClock();
   const purge = new DeletedItemPurge({ clock, logger: silentLogger });
-  const answers = [2_000, 5, 0, 7];
+  const responses = [2_000, 5, 0, 7];
   let looks = 0;
   const items = {
     timePassed: async () => undefined,
     servedMs: () => 0,
-    purgeExpired: async () => answers[looks++] ?? 0,
+    purgeExpired: async () => responses[looks++] ?? 0,
   };
   for (let commit = 0; commit < 6; commit++) await purge.run(items);
   assert.equal(looks, 3);

@@ -3,19 +3,19 @@
  * the log the copy must not lead by itself, whatever the register says: that may still name it in sync, from the time
  * of another disk, and its last hint may lie before what the backup does not have (C10).
  */
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import type { Disk } from '../../log/disk.ts';
 
 export const LACK_FILE = 'damaged.json';
 
 /** Durable, before anything is received: a part of the log must not pass for the whole. */
 export async function noteLack(disk: Disk, lsn: number, reason: string): Promise<void> {
-  await disk.writeAtomically(LACK_FILE, encodeNote({ lsn, reason }));
+  await disk.writeAtomically(LACK_FILE, encodeCheckedJson({ lsn, reason }));
 }
 
 /** What is here is whole and ends at `lsn`; an administrator may let it lead all the same. */
 export async function noteRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: number): Promise<void> {
-  await disk.writeAtomically(LACK_FILE, encodeNote({ lsn, reason: 'it comes from a backup', restored: true }));
+  await disk.writeAtomically(LACK_FILE, encodeCheckedJson({ lsn, reason: 'it comes from a backup', restored: true }));
 }
 
 export class LackNote {
@@ -38,7 +38,7 @@ export class LackNote {
   async load(): Promise<void> {
     const size = await this.#disk.size(LACK_FILE);
     if (size === undefined) return;
-    const note = decodeNote(await this.#disk.read(LACK_FILE, 0, size));
+    const note = decodeCheckedJson(await this.#disk.read(LACK_FILE, 0, size));
     this.#state = note?.['restored'] === true ? 'restored' : 'damaged';
   }
 

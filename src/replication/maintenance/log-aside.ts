@@ -3,7 +3,7 @@
  * active copy goes on: so the whole log is put aside, file by file and oldest first, and the copy begins a new one from
  * there, as a copy does that was seeded. Until it holds everything again, a note on its disk keeps it from leading.
  */
-import { encodeNote } from '../../base/checked-note.ts';
+import { encodeCheckedJson } from '../../base/checked-note.ts';
 import { type Disk, joinName } from '../../log/disk.ts';
 import { LOG_FOLDER, listLogFiles } from '../../log/folder.ts';
 import { freshQuarantine, logFileNames } from '../seeding/seed-place.ts';
@@ -18,7 +18,7 @@ export async function putLogAside(disk: Disk, reason: string): Promise<string> {
     ?.signature;
   if (signature !== undefined) {
     const seeded = { lsn: 0, signature: signature.toString('hex') };
-    await disk.writeAtomically(SEEDED_FILE, encodeNote(seeded));
+    await disk.writeAtomically(SEEDED_FILE, encodeCheckedJson(seeded));
   }
   const aside = await freshQuarantine(disk, 'damaged-log');
   await disk.makeFolder(aside);

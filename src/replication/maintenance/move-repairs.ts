@@ -3,7 +3,7 @@
  * restore writes no records itself: the old site has used the LSNs behind the restored log. So the copy does it in its
  * first epoch, before it has clients or followers.
  */
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -26,7 +26,7 @@ export interface RepairParts {
 /** It replaces what an earlier attempt of the restore has noted. */
 export async function noteMoveRepairs(disk: Disk, repairs: readonly MoveRepair[]): Promise<void> {
   if (repairs.length === 0) await disk.remove(MOVES_FILE);
-  else await disk.writeAtomically(MOVES_FILE, encodeNote({ repairs }));
+  else await disk.writeAtomically(MOVES_FILE, encodeCheckedJson({ repairs }));
 }
 
 /** The epoch has begun, and all is applied. It may be interrupted anywhere. */
@@ -34,7 +34,7 @@ export async function repairMoves(files: CopyFiles, parts: RepairParts): Promise
   const { disk } = parts.storage;
   const size = await disk.size(MOVES_FILE);
   if (size === undefined) return;
-  const repairs = decodeNote(await disk.read(MOVES_FILE, 0, size))?.['repairs'] as MoveRepair[] | undefined;
+  const repairs = decodeCheckedJson(await disk.read(MOVES_FILE, 0, size))?.['repairs'] as MoveRepair[] | undefined;
   if (repairs === undefined)
     parts.logger.error({ file: MOVES_FILE }, "a note is damaged: check the moved mailboxes of the restore's report");
   for (const repair of repairs ?? []) await carryOut(files, repair, parts);

@@ -31,7 +31,7 @@ export interface RoomWatchOptions {
  */
 export type Shortage = 'none' | 'new' | 'lasting';
 
-export interface RoomFacts {
+export interface DiskSpaceFacts {
   /** Null: the disk does not tell, or was not asked yet. */
   readonly freeBytes: number | null;
   /** The next log file could not be made. */
@@ -54,7 +54,7 @@ export class RoomWatch {
     this.#files = files;
   }
 
-  get facts(): RoomFacts {
+  get facts(): DiskSpaceFacts {
     return { freeBytes: this.#freeBytes, isLogFull: this.#isLogFull, isShort: this.isShort };
   }
 

@@ -11,7 +11,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Pace } from '../../base/pace.ts';
+import { Throttle } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import { type Channel, isSilenceReason, type Network } from '../../base/wire/network.ts';
@@ -120,7 +120,7 @@ export class Follower {
   #applyFailure: string | null = null;
   #seedNeed: FollowerSeedNeed | undefined;
   readonly #applyWanted = new Signal();
-  readonly #applyPace: Pace;
+  readonly #applyPace: Throttle;
   /** Of records that have come since replay last began. */
   #gatheredBytes = 0;
   #applying: Promise<void> | undefined;
@@ -133,7 +133,7 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#options = options;
-    this.#applyPace = new Pace(options.clock, replicationLimits.progressPaceMs, () => this.#applyWanted.raise());
+    this.#applyPace = new Throttle(options.clock, replicationLimits.progressPaceMs, () => this.#applyWanted.raise());
   }
 
   get state(): FollowerState {

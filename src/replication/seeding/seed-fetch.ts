@@ -126,8 +126,8 @@ export class SeedFetch {
     channel.send(Buffer.from(JSON.stringify({ service: SEED_SERVICE, storageGroup, ...introduction })));
     try {
       onProgress('taking a snapshot of the active copy');
-      const answer = await rpc.ask(MANIFEST, Buffer.alloc(0), MANIFEST_TIMEOUT_MS);
-      const manifest = parseManifest(answer.toString('utf8'));
+      const response = await rpc.ask(MANIFEST, Buffer.alloc(0), MANIFEST_TIMEOUT_MS);
+      const manifest = parseManifest(response.toString('utf8'));
       await this.#place.begin(manifest);
       await this.#checkRoom(manifest);
       await this.#gather(manifest);

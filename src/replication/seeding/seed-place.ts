@@ -10,7 +10,7 @@
  * it is finished by whoever opens the copy next, and every step may be repeated. A file that is not on the list stays.
  */
 
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import { discard } from '../../base/discard.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
@@ -170,7 +170,7 @@ export class SeedPlace {
   async install(manifest: SeedManifest, oldLog: OldLog): Promise<string | undefined> {
     const disk = this.#disk;
     const { lsn, signature } = manifest;
-    if (!oldLog.keep) await disk.writeAtomically(joinName(SEEDING, SEEDED_FILE), encodeNote({ lsn, signature }));
+    if (!oldLog.keep) await disk.writeAtomically(joinName(SEEDING, SEEDED_FILE), encodeCheckedJson({ lsn, signature }));
     await disk.syncFolder(joinName(SEEDING, PACKS));
     await disk.syncFolder(SEEDING);
     const { commonLsn: behindLsn, fork, surplus } = oldLog;
@@ -180,7 +180,7 @@ export class SeedPlace {
     if (aside !== undefined && note !== undefined) await noteTail(disk, aside, note);
     const { moves, removes } = await this.#plan(manifest, oldLog, aside);
     const keeps = fork?.note.exportedLsn === undefined ? {} : { keeps: await this.#planKeeping(fork.folder) };
-    await disk.writeAtomically(COMPLETE, encodeNote({ ...keeps, moves, removes }));
+    await disk.writeAtomically(COMPLETE, encodeCheckedJson({ ...keeps, moves, removes }));
     await finishSeed(disk);
     return aside;
   }
@@ -256,7 +256,7 @@ async function keepOldFiles(disk: Disk, keeps: Exchange['moves']): Promise<void>
 }
 
 function parseExchange(bytes: Buffer): Exchange {
-  const { keeps = [], moves, removes } = (decodeNote(bytes) ?? {}) as Partial<Exchange>;
+  const { keeps = [], moves, removes } = (decodeCheckedJson(bytes) ?? {}) as Partial<Exchange>;
   if (Array.isArray(moves) && Array.isArray(removes)) return { keeps, moves, removes };
   throw new Problem(
     'SeedDamaged',

@@ -17,10 +17,10 @@ function twoHosts(t: TestContext) {
   const [clock, away, warnings] = [new ManualClock(), new Set<string>(), [] as string[]];
   const logs: Record<string, AuditLog> = {};
   const start = (host: string): AuditLog => {
-    const ask: AuditLogOptions['ask'] = async (other, method, question) => {
+    const ask: AuditLogOptions['ask'] = async (other, method, request) => {
       if (away.has(other)) throw new Problem('Unreachable', `${other} is away`);
       const { carryOut } = logs[other]?.answers.find((each) => each.method.name === method.name) ?? assert.fail();
-      return (await carryOut(question, { caller: host })) as never;
+      return (await carryOut(request, { caller: host })) as never;
     };
     logs[host] = new AuditLog({
       folder: join(parent, host),

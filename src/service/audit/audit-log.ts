@@ -10,8 +10,8 @@ import { AgeLedger } from '../../base/age/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type Answering, answering, type Method } from '../../base/wire/method.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { handler, type Method, type MethodHandler } from '../../base/wire/method.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { ageFileOf } from '../../platform/config/age-file.ts';
 import { AuditFiles, dayOf } from './audit-files.ts';
 
@@ -31,7 +31,7 @@ export interface AuditLogOptions {
   readonly folder: string;
   /** The other hosts that run commands, as they are now. */
   readonly others: () => readonly string[];
-  readonly ask: <Q, A>(host: string, method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+  readonly ask: <Q, A>(host: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -54,11 +54,11 @@ export class AuditLog {
     this.#ages = new AgeLedger({ ...options, file: ageFileOf(options.folder) });
   }
 
-  get answers(): readonly Answering<{ readonly caller: string }>[] {
+  get answers(): readonly MethodHandler<{ readonly caller: string }>[] {
     return [
-      answering(auditMethods.keep, (records) => orProblem(this.#files.add(records))),
-      answering(auditMethods.search, (query) => orProblem(this.#files.search(query))),
-      answering(auditMethods.compare, async (theirs, { caller }: { readonly caller: string }) => {
+      handler(auditMethods.keep, (records) => orProblem(this.#files.add(records))),
+      handler(auditMethods.search, (query) => orProblem(this.#files.search(query))),
+      handler(auditMethods.compare, async (theirs, { caller }: { readonly caller: string }) => {
         const own = await orProblem(this.#files.digests());
         if (this.#differingDays(own, theirs).length > 0) this.#equalUntilMs.delete(caller);
         return own;
@@ -66,7 +66,7 @@ export class AuditLog {
     ];
   }
 
-  start(): Periodical {
+  start(): PeriodicTask {
     const period = { ...this.#options, name: 'audit log', intervalMs: auditLimits.retryMs };
     return runPeriodically(period, () => this.catchUpOthers());
   }

@@ -91,9 +91,9 @@ export async function audited<T>(auditing: Auditing, change: Change, run: Run<T>
       warn('Warning: no host has written this command to its audit log yet. Check their disks');
   };
   try {
-    const answer = await run((guid) => guids.add(guid));
+    const response = await run((guid) => guids.add(guid));
     await end({ result: 'Succeeded' });
-    return answer;
+    return response;
   } catch (error) {
     // A message may quote what was given.
     const hasSecret = Object.values(begun.parameters).some((value) => value.includes(HIDDEN));

@@ -8,7 +8,7 @@ import { member, type RegisterDocument } from '../../cluster/register/register-d
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { REPORT_TIMEOUT_MS } from './cluster-reports.ts';
 
-interface CopyQuestion<Q, A> {
+interface CopyRequest<Q, A> {
   readonly storageGroup: string;
   readonly method: Method<Q, A>;
   readonly question: Q;
@@ -20,7 +20,7 @@ interface CopyQuestion<Q, A> {
 export async function askActiveCopy<Q, A>(
   { network, clock }: { readonly network: Network; readonly clock: Clock },
   document: RegisterDocument,
-  { storageGroup, method, question, leastMs = 0 }: CopyQuestion<Q, A>,
+  { storageGroup, method, question, leastMs = 0 }: CopyRequest<Q, A>,
 ): Promise<A> {
   const { active = null, mounted = true } = member(document.storageGroups, storageGroup) ?? {};
   if (!mounted) throw new Problem('NotActive', `Cannot ask ${storageGroup}: it is dismounted. See Mount-Database.`);

@@ -4,7 +4,7 @@
 import type { hostMethods, storageMethods } from '../../admin/host-methods.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { MAX_SECURITY_KEYS } from '../../cluster/limits.ts';
 import { addSecurityKey } from '../../cluster/register/administrators.ts';
@@ -15,7 +15,7 @@ import type { HostCopies } from '../supervision/host-copies.ts';
 
 /** The HTTP interface has seen it sign. Problem('KeyRefused' | 'NoQuorum' | 'OutcomeUnknown') */
 export async function keepSecurityKey(
-  given: QuestionOf<typeof hostMethods.keepSecurityKey>,
+  given: RequestOf<typeof hostMethods.keepSecurityKey>,
   change: (decide: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>,
 ): Promise<void> {
   if (await change((document) => addSecurityKey(document, given))) return;
@@ -30,18 +30,18 @@ export interface RestoreParts {
   readonly logger: Logger;
 }
 
-export type RestoreQuestion = QuestionOf<typeof storageMethods.activate>;
+export type RestoreRequest = RequestOf<typeof storageMethods.activate>;
 
 /**
  * Makes a copy on this host the active one, whatever it lacks; while another one on this host leads, that gives it
  * everything before. A copy that was suspended is resumed: it leads from now on.
  * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
  */
-export async function restoreCopy(parts: RestoreParts, question: RestoreQuestion): Promise<void> {
+export async function restoreCopy(parts: RestoreParts, request: RestoreRequest): Promise<void> {
   const { config, copies, logger } = parts;
-  const { storageGroup, copy = config.host, restorePoint } = question;
+  const { storageGroup, copy = config.host, restorePoint } = request;
   logger.warn({ storageGroup, restorePoint, event: 'forced' }, 'an administrator makes this copy the active one');
-  await copies.whenSeen(question.version ?? 0);
+  await copies.whenSeen(request.version ?? 0);
   if (restorePoint === undefined) return activateCopy(parts, storageGroup, copy);
   const point = parseRestorePoint(restorePoint);
   const remote = copies.remote(storageGroup, copy);
@@ -60,17 +60,19 @@ async function activateCopy(parts: RestoreParts, storageGroup: string, copy: str
   const { document, resources } = cluster.status();
   const isPlanned = resources.get(storageGroup)?.activeEpoch !== null;
   const wasSuspended = Object.hasOwn(member(document?.storageGroups ?? {}, storageGroup)?.suspended ?? {}, copy);
-  const answer = await (isPlanned ? cluster.handOff(storageGroup, copy) : cluster.force(storageGroup, copy, isSetBack));
-  if (answer.kind !== 'moved') {
+  const response = await (isPlanned
+    ? cluster.handOff(storageGroup, copy)
+    : cluster.force(storageGroup, copy, isSetBack));
+  if (response.kind !== 'moved') {
     const cannot = `activate the copy of ${storageGroup} on ${copy}`;
-    throw answer.kind === 'unknown'
+    throw response.kind === 'unknown'
       ? new Problem(
           'OutcomeUnknown',
-          `Cannot tell whether it was possible to ${cannot}: ${answer.reason}. Check, then try again.`,
+          `Cannot tell whether it was possible to ${cannot}: ${response.reason}. Check, then try again.`,
         )
       : new Problem(
           'ActivationRefused',
-          `Cannot ${cannot}: ${answer.reason}. Get-ClusteredMailboxServerStatus says more.`,
+          `Cannot ${cannot}: ${response.reason}. Get-ClusteredMailboxServerStatus says more.`,
         );
   }
   if (isPlanned) {

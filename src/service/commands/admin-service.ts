@@ -21,16 +21,16 @@ import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
 import { openSessionsMethod } from '../../admin/recipients/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
 import { pinningRecipients } from '../../admin/recipients/pinned-recipients.ts';
-import { type AdminAnswer, execute, isAllowed } from '../../admin/registry.ts';
+import { type AdminResponse, execute, isAllowed } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
 import { present } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { Gate } from '../../base/wire/callers.ts';
 import type { Method } from '../../base/wire/method.ts';
-import { type Answering, answering, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
+import { handler, handlersOf, type MethodHandler, type RequestOf } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
@@ -52,7 +52,7 @@ import { sealSetting } from '../../platform/config/sealed-setting.ts';
 import { FileDirectoryCache } from '../../platform/disk/directory-cache.ts';
 import { machineRandom } from '../../platform/process/machine.ts';
 import { progressNoticeOf } from '../../processes/common/host-links.ts';
-import type { RegisterNotes } from '../../processes/common/register-notes.ts';
+import type { LocalSettingsWriter } from '../../processes/common/register-notes.ts';
 import { StorageLocks } from '../../processes/copy/storage-lock.ts';
 import { ArrivalKeeper } from '../../transfer/arrival-keeper.ts';
 import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
@@ -71,19 +71,19 @@ import type { HostAddresses } from '../network/host-addresses.ts';
 import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
 import { ReferenceKeeper } from '../organisation/reference-keeper.ts';
 import { HostPlacement } from '../placement/host-placement.ts';
-import { forcedQuorumAnswers } from '../register/forced-quorum.ts';
-import { etcdAnswers, type VoteOrderOptions, voteOrders } from '../register/vote-orders.ts';
+import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
+import { etcdHandlers, type VoteOrderOptions, voteOrders } from '../register/vote-orders.ts';
 import { otherCommandHosts, takesCommands } from '../security/host-callers.ts';
 import type { CopyMoves } from '../supervision/copy-moves.ts';
 import type { HostConditions } from '../supervision/host-conditions.ts';
 import { evicted, onlyVotes } from '../supervision/host-problems.ts';
-import { trackingAnswers } from '../tracking/host-tracking.ts';
+import { trackingHandlers } from '../tracking/host-tracking.ts';
 import { askActiveCopy } from './active-copy-question.ts';
 import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
-import { archiveAnswers } from './archive-handlers.ts';
+import { archiveHandlers } from './archive-handlers.ts';
 import { backUpCopy } from './backup-orders.ts';
 import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
-import { type CommandWay, callerIn } from './command-caller.ts';
+import { type CommandSource, callerIn } from './command-caller.ts';
 import { exportMessage } from './export-message-order.ts';
 import { HandOffs } from './hand-offs.ts';
 import type { MailboxImports } from './import-orders.ts';
@@ -100,7 +100,7 @@ const REGISTER_WAIT = { limitMs: 90_000, pauseMs: 200 };
 const OBEYED_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
 
 /** Of the other end of a channel, as far as it is known. */
-export type ShellFacts = Pick<CommandWay, 'address' | 'user'>;
+export type ShellFacts = Pick<CommandSource, 'address' | 'user'>;
 
 interface Asked {
   /** The host that asks. */
@@ -108,7 +108,7 @@ interface Asked {
   readonly shell?: ShellFacts;
   readonly onProgress: (line: string) => void;
 }
-type HostAnswer = Answering<Asked>;
+type HostResponse = MethodHandler<Asked>;
 
 export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOptions {
   readonly dataFolder: string;
@@ -120,7 +120,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOpt
   readonly conditions: HostConditions;
   readonly hostList: HostList;
   readonly addresses: Pick<HostAddresses, 'handlers'>;
-  readonly notes: RegisterNotes;
+  readonly notes: LocalSettingsWriter;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
   readonly onChanged: (document: RegisterDocument) => void;
 }
@@ -136,7 +136,7 @@ export class AdminService {
   readonly #options: AdminServiceOptions;
   readonly #probes: AdminContext['internet'];
   readonly #watch: ClusterWatch;
-  readonly #answers: readonly HostAnswer[];
+  readonly #answers: readonly HostResponse[];
   readonly #passwords: OwnPasswords;
   readonly #storageTrials: AdminContext['storageTrials'] = new Map();
   readonly #reports: ClusterReports;
@@ -174,18 +174,18 @@ export class AdminService {
     const handOffs = new HandOffs(options, this.#reports);
     this.placement = new HostPlacement({ ...options, context: () => this.#watchingContext() });
     const further = [
-      answering(hostMethods.handOff, async (order) => handOffs.server(await this.#readRegister(), order)),
-      answering(hostMethods.handOffGroup, (order) => handOffs.storageGroup(order)),
+      handler(hostMethods.handOff, async (order) => handOffs.server(await this.#readRegister(), order)),
+      handler(hostMethods.handOffGroup, (order) => handOffs.storageGroup(order)),
       this.placement.answer,
       ...this.internet.answers,
       ...this.audit.answers,
-      ...trackingAnswers(dataFolder),
+      ...trackingHandlers(dataFolder),
       describeHostAnswer(options),
       ...frontEndAnswers(options.frontEnds),
-      ...etcdAnswers(options),
-      ...forcedQuorumAnswers(options),
+      ...etcdHandlers(options),
+      ...forcedQuorumHandlers(options),
     ];
-    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveAnswers(options), ...further];
+    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveHandlers(options), ...further];
   }
 
   /** For the condition of this host. */
@@ -208,7 +208,7 @@ export class AdminService {
   /** For one channel. `notify`: a notice on it. */
   handlers(gate: Gate, notify: (notice: string, line: string) => void, shell: ShellFacts): Record<string, RpcHandler> {
     const partsOf =
-      ({ method }: HostAnswer) =>
+      ({ method }: HostResponse) =>
       (caller: string): Asked => ({
         caller,
         shell,
@@ -217,117 +217,117 @@ export class AdminService {
     return Object.assign({}, ...this.#answers.map((each) => handlersOf([each], gate, partsOf(each))));
   }
 
-  #hostAnswers(): readonly HostAnswer[] {
+  #hostAnswers(): readonly HostResponse[] {
     const options = this.#options;
     const { cluster, hostList, config, clock } = options;
     return [
-      answering(hostMethods.command, (body, { caller: from, shell, onProgress }: Asked) =>
+      handler(hostMethods.command, (body, { caller: from, shell, onProgress }: Asked) =>
         this.command(body, { from, source: 'Shell', ...shell }, onProgress),
       ),
-      answering(hostMethods.picture, () => this.#watch.picture()),
-      answering(hostMethods.keepSecurityKey, ({ address = null, ...given }) => {
+      handler(hostMethods.picture, () => this.#watch.picture()),
+      handler(hostMethods.keepSecurityKey, ({ address = null, ...given }) => {
         const change = { command: 'Add security key', parameters: { Identity: given.name, Title: given.key.title } };
         const auditing = this.#auditing({ caller: given.name, source: 'Console', address });
         return audited(auditing, change, () => keepSecurityKey(given, (decide) => this.#changeRegister(decide)));
       }),
-      answering(hostMethods.ping, () => ({
+      handler(hostMethods.ping, () => ({
         links: options.networks.status(),
         wallMs: clock.wallMs(),
         storageGroups: config.clusteredMailboxServer.storageGroups,
         highestLevel: HIGHEST_LEVEL,
       })),
       ...options.addresses.handlers(),
-      answering(hostMethods.nudge, () => cluster.nudge()),
-      answering(hostMethods.copyReports, () => this.#reports.local()),
-      answering(hostMethods.condition, () => options.conditions.own()),
-      answering(hostMethods.probe, (storageGroups) => this.#reports.localProbe(storageGroups)),
-      answering(hostMethods.runDrill, (wish, { onProgress }: Asked) => runDrill(config, wish, onProgress)),
-      answering(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
+      handler(hostMethods.nudge, () => cluster.nudge()),
+      handler(hostMethods.copyReports, () => this.#reports.local()),
+      handler(hostMethods.condition, () => options.conditions.own()),
+      handler(hostMethods.probe, (storageGroups) => this.#reports.localProbe(storageGroups)),
+      handler(hostMethods.runDrill, (wish, { onProgress }: Asked) => runDrill(config, wish, onProgress)),
+      handler(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
         cachedAmong(
           await new FileDirectoryCache(hostFiles.recipients(options.dataFolder)).load(),
           storageGroup,
           addresses,
         ),
       ),
-      answering(hostMethods.settleOrganisation, async () => this.organisation.settle(await this.#readRegister())),
-      answering(hostMethods.askDirectory, (question) => askDirectory(question, clock)),
+      handler(hostMethods.settleOrganisation, async () => this.organisation.settle(await this.#readRegister())),
+      handler(hostMethods.askDirectory, (request) => askDirectory(request, clock)),
 
-      answering(descriptionMethods.addHost, (order) => hostList.add(order as AddHostOrder)),
-      answering(descriptionMethods.removeHost, (order) => hostList.remove(order)),
-      answering(descriptionMethods.changeNetworks, (change) => hostList.changeNetworks(change)),
-      answering(descriptionMethods.changeStorageGroups, (list) => hostList.changeStorageGroups(list)),
-      answering(descriptionMethods.changeDomains, (change) => hostList.changeDomains(change)),
-      answering(descriptionMethods.learnDescription, () => learnDescription(options)),
-      answering(descriptionMethods.learnHosts, () => learnHosts(options)),
-      answering(descriptionMethods.learnSettings, async () => {
+      handler(descriptionMethods.addHost, (order) => hostList.add(order as AddHostOrder)),
+      handler(descriptionMethods.removeHost, (order) => hostList.remove(order)),
+      handler(descriptionMethods.changeNetworks, (change) => hostList.changeNetworks(change)),
+      handler(descriptionMethods.changeStorageGroups, (list) => hostList.changeStorageGroups(list)),
+      handler(descriptionMethods.changeDomains, (change) => hostList.changeDomains(change)),
+      handler(descriptionMethods.learnDescription, () => learnDescription(options)),
+      handler(descriptionMethods.learnHosts, () => learnHosts(options)),
+      handler(descriptionMethods.learnSettings, async () => {
         options.onChanged(await this.#watchingContext().register());
         await Promise.all([options.notes.written, this.internet.filesWritten()]);
         await Promise.all([options.frontEnds.rereadSettings(), options.copies.rereadSettings()]);
         options.conditions.forget();
       }),
-      answering(descriptionMethods.mailScope, () => learnMailScope(options)),
+      handler(descriptionMethods.mailScope, () => learnMailScope(options)),
 
-      answering(transferMethods.restoreMailbox, (order, { onProgress }: Asked) =>
+      handler(transferMethods.restoreMailbox, (order, { onProgress }: Asked) =>
         options.mailboxRestores.run(order, onProgress),
       ),
-      answering(transferMethods.importMailbox, (order, { onProgress }: Asked) =>
+      handler(transferMethods.importMailbox, (order, { onProgress }: Asked) =>
         options.mailboxImports.run(order, onProgress),
       ),
-      answering(transferMethods.exportMailbox, (order, { onProgress }: Asked) =>
+      handler(transferMethods.exportMailbox, (order, { onProgress }: Asked) =>
         options.mailboxImports.export(order, onProgress),
       ),
-      answering(transferMethods.moveMailbox, (order, { onProgress }: Asked) =>
+      handler(transferMethods.moveMailbox, (order, { onProgress }: Asked) =>
         options.mailboxMoves.run(order, onProgress),
       ),
-      answering(transferMethods.exportMessage, (order) => exportMessage(options, order)),
-      answering(transferMethods.copySendingSettings, (order) => copySendingSettings(options, order)),
+      handler(transferMethods.exportMessage, (order) => exportMessage(options, order)),
+      handler(transferMethods.copySendingSettings, (order) => copySendingSettings(options, order)),
     ];
   }
 
-  #storageAnswers(): readonly HostAnswer[] {
+  #storageAnswers(): readonly HostResponse[] {
     const options = this.#options;
     const { cluster, copies } = options;
     const storageLocks = new StorageLocks(options.clock);
-    const copyIn = ({ storageGroup, copy }: QuestionOf<typeof storageMethods.logFiles>) =>
+    const copyIn = ({ storageGroup, copy }: RequestOf<typeof storageMethods.logFiles>) =>
       copies.remote(storageGroup, copy);
     const resume = (storageGroup: string, copy: string) => this.#setSuspended(storageGroup, copy, null);
     const parts = { ...options, resume, readRegister: () => this.#readRegister() };
     return [
-      answering(
+      handler(
         storageMethods.release,
         async ({ storageGroup, copy }) => void (await cluster.release(storageGroup, copy)),
       ),
-      answering(storageMethods.kill, ({ storageGroup }) => copies.kill(storageGroup)),
-      answering(storageMethods.suspend, ({ storageGroup, host, comment }) =>
+      handler(storageMethods.kill, ({ storageGroup }) => copies.kill(storageGroup)),
+      handler(storageMethods.suspend, ({ storageGroup, host, comment }) =>
         this.#setSuspended(storageGroup, host, comment),
       ),
-      answering(storageMethods.resume, ({ storageGroup, host }) => resume(storageGroup, host)),
-      answering(storageMethods.suspended, (notice) => copyIn(notice).setSuspended(notice.comment)),
-      answering(storageMethods.activate, (order) => restoreCopy(options, order)),
-      answering(storageMethods.seed, (order, { onProgress }: Asked) => updateCopy(parts, order, onProgress)),
-      answering(storageMethods.prepare, (order) => prepareCopy(parts, order)),
-      answering(storageMethods.moveFiles, (order, { onProgress }: Asked) => options.copyMoves.run(order, onProgress)),
-      answering(storageMethods.lockStorage, (order) => storageLocks.run(order)),
-      answering(storageMethods.backUp, (order, { onProgress }: Asked) => backUpCopy(options, order, onProgress)),
-      answering(storageMethods.backupTaken, (notice) => copyIn(notice).noteBackup(notice.taken)),
-      answering(storageMethods.compare, (question) => copyIn(question).compare()),
-      answering(storageMethods.optimize, (order, { onProgress }: Asked) => copyIn(order).defragment(onProgress)),
-      answering(storageMethods.rebuildIndex, (order) => copyIn(order).rebuildContentIndex()),
-      answering(storageMethods.logFiles, (question) => copyIn(question).logFiles()),
-      answering(storageMethods.quarantinedChanges, (question) => copyIn(question).quarantinedChanges()),
-      answering(storageMethods.returnQuarantined, (order) => copyIn(order).returnQuarantined()),
+      handler(storageMethods.resume, ({ storageGroup, host }) => resume(storageGroup, host)),
+      handler(storageMethods.suspended, (notice) => copyIn(notice).setSuspended(notice.comment)),
+      handler(storageMethods.activate, (order) => restoreCopy(options, order)),
+      handler(storageMethods.seed, (order, { onProgress }: Asked) => updateCopy(parts, order, onProgress)),
+      handler(storageMethods.prepare, (order) => prepareCopy(parts, order)),
+      handler(storageMethods.moveFiles, (order, { onProgress }: Asked) => options.copyMoves.run(order, onProgress)),
+      handler(storageMethods.lockStorage, (order) => storageLocks.run(order)),
+      handler(storageMethods.backUp, (order, { onProgress }: Asked) => backUpCopy(options, order, onProgress)),
+      handler(storageMethods.backupTaken, (notice) => copyIn(notice).noteBackup(notice.taken)),
+      handler(storageMethods.compare, (request) => copyIn(request).compare()),
+      handler(storageMethods.optimize, (order, { onProgress }: Asked) => copyIn(order).defragment(onProgress)),
+      handler(storageMethods.rebuildIndex, (order) => copyIn(order).rebuildContentIndex()),
+      handler(storageMethods.logFiles, (request) => copyIn(request).logFiles()),
+      handler(storageMethods.quarantinedChanges, (request) => copyIn(request).quarantinedChanges()),
+      handler(storageMethods.returnQuarantined, (order) => copyIn(order).returnQuarantined()),
     ];
   }
 
   /** Of somebody who may give it, or who says as whom. */
-  async command(body: Buffer, way: CommandWay, onProgress: (line: string) => void): Promise<Buffer> {
+  async command(body: Buffer, way: CommandSource, onProgress: (line: string) => void): Promise<Buffer> {
     const { config } = this.#options;
     if (!takesCommands(config)) throw onlyVotes(config.host);
     const { request, caller, origin } = callerIn(JSON.parse(body.toString('utf8')), way);
     const by = caller.name === null ? {} : { administrator: caller.name };
     this.#options.logger.info({ from: way.from, ...by, ...loggedParts(request) }, 'command');
-    const answer = await withWarnings(onProgress, (report) => this.run(request, caller, origin, report));
-    return Buffer.from(JSON.stringify(answer));
+    const response = await withWarnings(onProgress, (report) => this.run(request, caller, origin, report));
+    return Buffer.from(JSON.stringify(response));
   }
 
   /** Every command of every way in passes here, and so into the audit log. */
@@ -336,7 +336,7 @@ export class AdminService {
     caller: ApiCaller,
     origin: CommandOrigin,
     report: (line: string) => void,
-  ): Promise<AdminAnswer> {
+  ): Promise<AdminResponse> {
     const isDenied = ({ permission }: Command): boolean => !isAllowed(permission, caller.permission);
     const whole = this.context(report);
     const context = { ...whole, askActiveCopy: pinningRecipients(whole.askActiveCopy.bind(whole)) };
@@ -365,7 +365,7 @@ export class AdminService {
       },
       register: () => this.#readRegister(),
       untilRegister: (isSo) => this.#untilRegister(isSo),
-      untilFacts: (isSo) => lookUntil(clock, OBEYED_WAIT, async () => isSo(await gatherFacts(this.#watchingContext()))),
+      untilFacts: (isSo) => pollUntil(clock, OBEYED_WAIT, async () => isSo(await gatherFacts(this.#watchingContext()))),
       copyReports: async () => this.#reports.ofCopies(await this.#readRegister()),
       hostReports: () => this.#reports.ofHosts(),
       probe: (hosts, storageGroups) => this.#reports.probe(hosts, storageGroups),
@@ -429,7 +429,7 @@ export class AdminService {
 
   #untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {
     const { register, clock } = this.#options;
-    return lookUntil(clock, REGISTER_WAIT, async () => {
+    return pollUntil(clock, REGISTER_WAIT, async () => {
       const peeked = await register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
       return peeked !== undefined && isSo(peeked.document);
     });
@@ -441,16 +441,16 @@ export class AdminService {
   async #askHost<Q, A>(copy: string, method: Method<Q, A>, asked: Q, onProgress: (line: string) => void): Promise<A> {
     const { config, links } = this.#options;
     const host = hostOf(copy);
-    const question = copy === host ? asked : { ...asked, copy };
+    const request = copy === host ? asked : { ...asked, copy };
     if (host === config.host) {
       const own = present(
         this.#answers.find((each) => each.method === method),
         'A host answers all of its methods',
       );
-      return (await own.carryOut(question, { caller: host, onProgress })) as A;
+      return (await own.carryOut(request, { caller: host, onProgress })) as A;
     }
-    if (method.timeoutMs === LONG_ORDER_MS) return await links.askLong(host, method, question, onProgress);
-    return await links.ask(host, method, question);
+    if (method.timeoutMs === LONG_ORDER_MS) return await links.askLong(host, method, request, onProgress);
+    return await links.ask(host, method, request);
   }
 
   async #setSuspended(storageGroup: string, copy: string, comment: string | null): Promise<void> {
@@ -467,9 +467,9 @@ export class AdminService {
       throw temporaryProblem('NoQuorum', `Cannot change the copy on ${copy}: ${outcome.reason}. Try again.`);
     }
     try {
-      const question = { storageGroup, copy, comment };
+      const request = { storageGroup, copy, comment };
       if (isOn(copy, config.host)) await copies.remote(storageGroup, copy).setSuspended(comment);
-      else await links.ask(hostOf(copy), storageMethods.suspended, question);
+      else await links.ask(hostOf(copy), storageMethods.suspended, request);
     } catch (error) {
       if (!isProblem(error)) throw error;
       // It reads the register when it starts; the order stands.
@@ -481,11 +481,11 @@ export class AdminService {
   }
 }
 
-function frontEndAnswers(frontEnds: AdminServiceOptions['frontEnds']): readonly HostAnswer[] {
+function frontEndAnswers(frontEnds: AdminServiceOptions['frontEnds']): readonly HostResponse[] {
   return [
-    answering(lastLoginsMethod, (addresses) => frontEnds.lastLogins(addresses)),
-    answering(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
-    answering(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
-    answering(testAlertMethod, () => frontEnds.testAlert()),
+    handler(lastLoginsMethod, (addresses) => frontEnds.lastLogins(addresses)),
+    handler(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
+    handler(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
+    handler(testAlertMethod, () => frontEnds.testAlert()),
   ];
 }

@@ -13,7 +13,7 @@ import { machineClock } from '../../platform/process/machine.ts';
 import { rereadSettings } from '../../processes/common/register-notes.ts';
 import { notedArchive } from '../../processes/copy/copy-archive.ts';
 import { keyFileText } from '../../replication/archive/archive-key.ts';
-import { archiveAnswers } from './archive-handlers.ts';
+import { archiveHandlers } from './archive-handlers.ts';
 
 const [KEY, OTHER_KEY] = [keyFileText(Buffer.alloc(32, 1)), keyFileText(Buffer.alloc(32, 2))];
 const DAY_MS = 86_400_000;
@@ -43,9 +43,9 @@ class Site extends FakeCluster {
     const told = await super.answerHost(host, method, body);
     const copies = { remote: () => assert.fail('no copy is asked') };
     const parts = { config: { cluster: this.identity }, dataFolder: this.root, clock: machineClock, copies };
-    const answer = archiveAnswers(parts).find((each) => each.method.name === method);
+    const response = archiveHandlers(parts).find((each) => each.method.name === method);
     const seen = host === 'mbx01-node2' && this.ownDisk !== undefined ? { ...body, to: this.ownDisk } : body;
-    return answer === undefined ? told : ((await answer.carryOut(seen, { onProgress: () => undefined })) ?? {});
+    return response === undefined ? told : ((await response.carryOut(seen, { onProgress: () => undefined })) ?? {});
   }
 
   async run(command: string, parameters: object = {}): Promise<void> {

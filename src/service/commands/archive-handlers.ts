@@ -2,7 +2,7 @@
 import { archiveMethods } from '../../admin/archive/archive-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
-import { type Answering, type AnswerOf, answering, type QuestionOf } from '../../base/wire/method.ts';
+import { handler, type MethodHandler, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
 import { accessOf } from '../../platform/archive/archive-access.ts';
 import { openForSending } from '../../platform/archive/open-archive.ts';
 import { openStore, prepareStore, probeStore } from '../../platform/archive/open-store.ts';
@@ -29,20 +29,20 @@ interface Asked {
   readonly onProgress: (line: string) => void;
 }
 
-export function archiveAnswers(parts: Parts): readonly Answering<Asked>[] {
+export function archiveHandlers(parts: Parts): readonly MethodHandler<Asked>[] {
   const { dataFolder, copies } = parts;
   return [
-    answering(archiveMethods.sealKey, ({ fileText, sealedKey }) => {
+    handler(archiveMethods.sealKey, ({ fileText, sealedKey }) => {
       const key = parseKeyFile(Buffer.from(fileText), '-KeyFile').toString('hex');
       const isSame = sealedKey !== null && openSetting(dataFolder, sealedKey) === key;
       return { sealedKey: sealSetting(dataFolder, key), isSame };
     }),
-    answering(archiveMethods.begin, (place) => beginHistory(parts, place)),
-    answering(archiveMethods.reach, (place) => reachHistory(parts, place)),
-    answering(archiveMethods.abandon, (place) =>
+    handler(archiveMethods.begin, (place) => beginHistory(parts, place)),
+    handler(archiveMethods.reach, (place) => reachHistory(parts, place)),
+    handler(archiveMethods.abandon, (place) =>
       removeHistory(openForSending(accessOf(place, dataFolder)), place.history),
     ),
-    answering(archiveMethods.drill, ({ storageGroup, copy }, { onProgress }: Asked) =>
+    handler(archiveMethods.drill, ({ storageGroup, copy }, { onProgress }: Asked) =>
       copies.remote(storageGroup, copy).testArchive(onProgress),
     ),
   ];
@@ -50,8 +50,8 @@ export function archiveAnswers(parts: Parts): readonly Answering<Asked>[] {
 
 async function beginHistory(
   { config, dataFolder, clock }: Parts,
-  place: QuestionOf<typeof archiveMethods.begin>,
-): Promise<AnswerOf<typeof archiveMethods.begin>> {
+  place: RequestOf<typeof archiveMethods.begin>,
+): Promise<ResponseOf<typeof archiveMethods.begin>> {
   const access = accessOf(place, dataFolder);
   await prepareStore(access.address, clock);
   const top = openForSending(access);
@@ -75,7 +75,7 @@ async function beginHistory(
 
 async function reachHistory(
   { dataFolder, clock }: Parts,
-  place: QuestionOf<typeof archiveMethods.reach>,
+  place: RequestOf<typeof archiveMethods.reach>,
 ): Promise<void> {
   const access = accessOf(place, dataFolder);
   if (!(await hasHistory(openForSending(access), place.history)))

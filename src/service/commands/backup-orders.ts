@@ -7,7 +7,7 @@ import { storageMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
-import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -20,9 +20,9 @@ import type { HostCopies } from '../supervision/host-copies.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 
-export type BackupOrder = QuestionOf<typeof storageMethods.backUp>;
+export type BackupOrder = RequestOf<typeof storageMethods.backUp>;
 
-export type BackupNotice = QuestionOf<typeof storageMethods.backupTaken>;
+export type BackupNotice = RequestOf<typeof storageMethods.backupTaken>;
 
 export interface BackupParts {
   readonly config: HostConfig;
@@ -38,7 +38,7 @@ export async function backUpCopy(
   parts: BackupParts,
   order: BackupOrder,
   onProgress: (line: string) => void,
-): Promise<AnswerOf<typeof storageMethods.backUp>> {
+): Promise<ResponseOf<typeof storageMethods.backUp>> {
   const { register, copies, logger } = parts;
   const { storageGroup, copy, path, type } = order;
   const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;

@@ -96,8 +96,8 @@ export class ClusterReports {
           };
         try {
           const askedMs = clock.wallMs();
-          const answer = await links.ask(name, hostMethods.ping, undefined);
-          const { wallMs, links: heard = [], storageGroups, highestLevel } = answer;
+          const response = await links.ask(name, hostMethods.ping, undefined);
+          const { wallMs, links: heard = [], storageGroups, highestLevel } = response;
           const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
           const listed = storageGroups === undefined ? {} : { storageGroups };
           return { host: name, reachable: true, roles, links: heard, highestLevel, ...clockAheadMs, ...listed };

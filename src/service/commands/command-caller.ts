@@ -4,7 +4,7 @@ import type { ApiCaller } from '../../web/server/sessions.ts';
 import type { CommandOrigin } from '../audit/audited-command.ts';
 
 /** The way by which a command has reached the service. */
-export interface CommandWay {
+export interface CommandSource {
   /** As its certificate says: an administrator, or the host whose HTTP interface has taken it. */
   readonly from: string;
   readonly source: 'Shell' | 'Join';
@@ -23,7 +23,7 @@ interface CalledCommand {
  * The HTTP interface says beside the command who gives it; it has checked his token or his session. Whoever shows the
  * certificate for administrators may give every command.
  */
-export function callerIn(body: unknown, way: CommandWay): CalledCommand {
+export function callerIn(body: unknown, way: CommandSource): CalledCommand {
   if (typeof body !== 'object' || body === null || !('caller' in body)) {
     const origin = { caller: way.user ?? way.from, source: way.source, address: way.address ?? null };
     return { request: body, caller: { name: null, permission: 'Server Administrator' }, origin };

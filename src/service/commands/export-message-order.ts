@@ -5,11 +5,11 @@
 import { open, rm } from 'node:fs/promises';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { call, type QuestionOf } from '../../base/wire/method.ts';
+import { call, type RequestOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-export type ExportMessageOrder = QuestionOf<typeof transferMethods.exportMessage>;
+export type ExportMessageOrder = RequestOf<typeof transferMethods.exportMessage>;
 
 /** Problem('FileUnwritable' | 'MessageNotFound' | 'NotActive' | …); then there is no file. */
 export async function exportMessage(

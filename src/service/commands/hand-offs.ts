@@ -2,9 +2,9 @@
  * Planned moves as the host carries them out that serves: it hands over, wakes the target, and waits until it serves.
  */
 import { hostMethods } from '../../admin/host-methods.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { recordMove } from '../../cluster/register/configuration-changes.ts';
 import type { Register } from '../../cluster/register/register.ts';
@@ -26,7 +26,7 @@ export class HandOffs {
   }
 
   /** All of its storage groups that are active here. Problem('MoveFailed' | 'MoveUnfinished') */
-  async server(document: RegisterDocument, order: QuestionOf<typeof hostMethods.handOff>): Promise<void> {
+  async server(document: RegisterDocument, order: RequestOf<typeof hostMethods.handOff>): Promise<void> {
     const { config, register, clock, logger } = this.#options;
     const { clusteredMailboxServer: name, target, comment } = order;
     const startedMs = clock.monotonicMs();
@@ -43,13 +43,13 @@ export class HandOffs {
   }
 
   /** Problem('MoveFailed' | 'MoveUnfinished') */
-  async storageGroup({ storageGroup, target }: QuestionOf<typeof hostMethods.handOffGroup>): Promise<void> {
+  async storageGroup({ storageGroup, target }: RequestOf<typeof hostMethods.handOffGroup>): Promise<void> {
     const { cluster, config, links } = this.#options;
-    const answer = await cluster.handOff(storageGroup, target);
-    if (answer.kind !== 'moved') {
+    const response = await cluster.handOff(storageGroup, target);
+    if (response.kind !== 'moved') {
       throw temporaryProblem(
         'MoveFailed',
-        `Cannot move ${storageGroup} to ${target}: ${answer.reason}. Get-ClusteredMailboxServerStatus says where it is now.`,
+        `Cannot move ${storageGroup} to ${target}: ${response.reason}. Get-ClusteredMailboxServerStatus says where it is now.`,
       );
     }
     if (isOn(target, config.host)) cluster.nudge();
@@ -62,7 +62,7 @@ export class HandOffs {
       const reports = await this.#reports.ofCopiesOn(hostOf(copy));
       return reports.find((each) => each.storageGroup === storageGroup && each.host === copy)?.view?.state === 'active';
     };
-    if (await lookUntil(this.#options.clock, MOVED_WAIT, isActive)) return;
+    if (await pollUntil(this.#options.clock, MOVED_WAIT, isActive)) return;
     throw new Problem(
       'MoveUnfinished',
       `Cannot confirm that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_WAIT.limitMs} ms. See Get-StorageGroupCopyStatus.`,

@@ -6,7 +6,7 @@ import type { transferMethods } from '../../admin/host-methods.ts';
 import { sha256 } from '../../base/checksum.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { type AnswerOf, call } from '../../base/wire/method.ts';
+import { call, type ResponseOf } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
 import type { ExportOrder } from '../../transfer/export/export-thread.ts';
@@ -14,7 +14,7 @@ import type { DownloadsOwner } from '../../transfer/import/downloads.ts';
 import type { ImportResult } from '../../transfer/import/import-mail.ts';
 import type { ImportOrder, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
-import { MailboxTurns } from '../../transfer/mailbox-turns.ts';
+import { ImportQueue } from '../../transfer/mailbox-turns.ts';
 import { nameInRequests } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
 import { DOWNLOADS_PREFIX, ImportLeftovers } from './import-leftovers.ts';
@@ -27,11 +27,11 @@ interface Parts extends ActiveCopyParts {
   readonly logger: Logger;
 }
 
-type ExportResult = AnswerOf<typeof transferMethods.exportMailbox>;
+type ExportResult = ResponseOf<typeof transferMethods.exportMailbox>;
 
 export class MailboxImports {
   readonly #parts: Parts;
-  readonly #turns = new MailboxTurns();
+  readonly #turns = new ImportQueue();
   readonly #leftovers: ImportLeftovers;
   #isSweepPlanned = false;
 

@@ -3,7 +3,7 @@
  */
 import { existsSync, readdirSync, renameSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -32,7 +32,7 @@ export async function prepareCopy(parts: Parts, order: CopyPlaceOrder): Promise<
 
 /** A removed storage group leaves its files. A new one of the same name would open them, with their old mailboxes. */
 async function setAside({ dataFolder, copies, clock }: Parts, storageGroup: string): Promise<void> {
-  if (!(await lookUntil(clock, END_OF_COPY, () => !copies.runs(storageGroup)))) {
+  if (!(await pollUntil(clock, END_OF_COPY, () => !copies.runs(storageGroup)))) {
     const state = 'a copy of that name is still running here. Run the command again';
     throw temporaryProblem('Busy', `Cannot create ${storageGroup}: ${state}.`);
   }

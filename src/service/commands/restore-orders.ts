@@ -6,7 +6,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
 import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
 import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
@@ -16,7 +16,7 @@ import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
 const FOLDER = 'recovery';
 const REGISTER_TIMEOUT_MS = 3_000;
 
-export type MailboxRestoreOrder = QuestionOf<typeof transferMethods.restoreMailbox>;
+export type MailboxRestoreOrder = RequestOf<typeof transferMethods.restoreMailbox>;
 
 interface Parts extends ActiveCopyParts {
   readonly dataFolder: string;

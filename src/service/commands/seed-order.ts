@@ -1,7 +1,7 @@
 /** Update-StorageGroupCopy as the host of the copy carries it out. */
 import type { storageMethods } from '../../admin/host-methods.ts';
 import { Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
@@ -16,7 +16,7 @@ interface Parts {
 
 export async function updateCopy(
   parts: Parts,
-  order: QuestionOf<typeof storageMethods.seed>,
+  order: RequestOf<typeof storageMethods.seed>,
   onProgress: (line: string) => void,
 ): Promise<void> {
   const { config, copies } = parts;

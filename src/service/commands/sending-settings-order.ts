@@ -5,11 +5,11 @@
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
-import { call, type QuestionOf } from '../../base/wire/method.ts';
+import { call, type RequestOf } from '../../base/wire/method.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-export type SendingSettingsOrder = QuestionOf<typeof transferMethods.copySendingSettings>;
+export type SendingSettingsOrder = RequestOf<typeof transferMethods.copySendingSettings>;
 
 /** A storage group that was just made serves after a moment. */
 const PATIENCE_MS = 30_000;

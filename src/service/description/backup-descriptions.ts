@@ -4,7 +4,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
 import { makeFolderOnPool } from '../../platform/disk/folders.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
@@ -17,7 +17,7 @@ const ENDING = '.json';
 export async function writeBesideBackups(path: string, name: string, description: ClusterDescription): Promise<void> {
   try {
     await makeFolderOnPool(join(path, FOLDER));
-    await replaceFileOnPool(join(path, FOLDER, name + ENDING), encodeNote({ ...description }));
+    await replaceFileOnPool(join(path, FOLDER, name + ENDING), encodeCheckedJson({ ...description }));
   } catch (cause) {
     const next = 'The backup of the storage group is whole. Fix that, and take another one';
     const message = `Cannot write the cluster's description to ${path}: ${messageOf(cause)}. ${next}.`;
@@ -39,7 +39,7 @@ export async function readBesideBackups(path: string): Promise<BackupDescription
   const descriptions: ClusterDescription[] = [];
   const damage: string[] = [];
   for (const file of names.filter((name) => name.endsWith(ENDING)).map((name) => join(folder, name))) {
-    const value = decodeNote(await readFile(file));
+    const value = decodeCheckedJson(await readFile(file));
     if (value === undefined) damage.push(`${file} is damaged.`);
     else descriptions.push(parseDescription(value, file));
   }

@@ -17,7 +17,7 @@ import { changeRegister } from '../../cluster/register/change-register.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { familyOf, resumeArchive } from '../../cluster/register/restored-record.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { historiesIn, newHistoryId, putHistory } from '../../replication/archive/histories.ts';
@@ -83,7 +83,7 @@ export class DescriptionKeeper {
   }
 
   /** On a node. */
-  start(): Periodical {
+  start(): PeriodicTask {
     const { clock, logger } = this.#options;
     const period = { clock, logger, name: "the cluster's description", intervalMs: limits.tickMs };
     return runPeriodically(period, async () => this.#tick());

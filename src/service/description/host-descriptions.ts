@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type Answering, answering, defineMethod } from '../../base/wire/method.ts';
+import { defineMethod, handler, type MethodHandler } from '../../base/wire/method.ts';
 import { text, unchecked } from '../../base/wire/schemas.ts';
 import { type Identity, identityFolders, identityPaths } from '../../platform/certificates/identity.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -64,19 +64,19 @@ export class HostDescriptions {
 
   /** Problem('HostNotDescribed'), of this host. Why another one does not answer, status says. */
   async gather(): Promise<void> {
-    const answers = this.#host.config.hosts.map(async ({ name }) => {
+    const responses = this.#host.config.hosts.map(async ({ name }) => {
       const known = await this.#ask(name);
       return known === undefined ? [] : [[name, known] as const];
     });
-    this.#known = new Map((await Promise.all(answers)).flat());
+    this.#known = new Map((await Promise.all(responses)).flat());
   }
 
   async #ask(name: string): Promise<Known | undefined> {
     if (name === this.#host.config.host) return await describeOwn(this.#host);
     const before = this.#known.get(name);
     try {
-      const answer = await this.#host.links.ask(name, describeHostMethod, before?.digest ?? '');
-      return (answer as Known | null) ?? before;
+      const response = await this.#host.links.ask(name, describeHostMethod, before?.digest ?? '');
+      return (response as Known | null) ?? before;
     } catch (error) {
       if (!isProblem(error)) throw error;
       return undefined;
@@ -84,8 +84,8 @@ export class HostDescriptions {
   }
 }
 
-export function describeHostAnswer(host: DescribingHost): Answering<unknown> {
-  return answering(describeHostMethod, async (knownDigest) => {
+export function describeHostAnswer(host: DescribingHost): MethodHandler<unknown> {
+  return handler(describeHostMethod, async (knownDigest) => {
     const own = await describeOwn(host);
     return own.digest === knownDigest ? null : own;
   });

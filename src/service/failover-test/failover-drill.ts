@@ -31,7 +31,7 @@ export interface DrillResult {
 
 const PAUSE_MS = 40;
 const SERVED_LIMIT_MS = 30_000;
-const ANSWER_LIMIT_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 /** What was accepted while no copy served comes out of the hub's queue. */
 const ARRIVAL_LIMIT_MS = 60_000;
 
@@ -98,7 +98,7 @@ export class FailoverDrill {
 
   /** False: it was not accepted, or nobody knows. */
   #send(server: { host: string; port: number }, address: string, text: string): Promise<boolean> {
-    const limits = { connectionTimeout: ANSWER_LIMIT_MS, socketTimeout: ANSWER_LIMIT_MS };
+    const limits = { connectionTimeout: RESPONSE_TIMEOUT_MS, socketTimeout: RESPONSE_TIMEOUT_MS };
     const connection = new SMTPConnection({ ...server, ...limits, name: 'drill.invalid', ignoreTLS: true });
     return new Promise((resolve) => {
       const end = (isAccepted: boolean): void => {
@@ -144,8 +144,8 @@ export class FailoverDrill {
       tls: { rejectUnauthorized: false },
       logger: false,
       disableAutoIdle: true,
-      greetingTimeout: ANSWER_LIMIT_MS,
-      socketTimeout: ANSWER_LIMIT_MS,
+      greetingTimeout: RESPONSE_TIMEOUT_MS,
+      socketTimeout: RESPONSE_TIMEOUT_MS,
     });
     client.on('error', () => undefined); // whoever waits for an answer hears of it
     await withinLimit(client.connect());
@@ -181,10 +181,10 @@ function notServed({ host, smtpPort, imapsPort }: DrillAccount): Problem {
   return new Problem('DrillFailed', `Cannot test a failover: clients get no answer at ${frontEnds}. Fix that first.`);
 }
 
-async function withinLimit<T>(answer: Promise<T>): Promise<T> {
-  const late = AbortSignal.timeout(ANSWER_LIMIT_MS);
+async function withinLimit<T>(response: Promise<T>): Promise<T> {
+  const late = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
   return await Promise.race([
-    answer,
+    response,
     new Promise<never>((_resolve, reject) => {
       late.addEventListener('abort', () => reject(new Error('no answer in time')), { once: true });
     }),

@@ -1,6 +1,6 @@
 /** etcd as the tools see it that make hosts: whether it has the register, and whether this machine can use it. */
 import { readFileSync } from 'node:fs';
-import { decodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-note.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { VOTE } from '../../cluster/etcd/etcd-vote.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
@@ -17,7 +17,7 @@ export function etcdIn({ witness }: Pick<HostConfig, 'witness'>): EtcdSettings |
 export function presentEtcd(dataFolder: string): EtcdSettings | undefined {
   const bytes = readFileSync(hostFiles.votes(dataFolder));
   // A host whose note is damaged says so in its log, and goes by its configuration.
-  return decodeNote(bytes) === undefined ? undefined : etcdAmong(decodeVotes(bytes).set.places)?.etcd;
+  return decodeCheckedJson(bytes) === undefined ? undefined : etcdAmong(decodeVotes(bytes).set.places)?.etcd;
 }
 
 /** For a new host. Set-ClusterQuorum changes no file, and the witness of the time before may not allow another node. */

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import { isProblem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { type HostConfig, loadConfig, loadWrittenConfig, parseConfig } from '../../platform/config/config.ts';
@@ -33,7 +33,7 @@ const noteSchema = z.strictObject({
 export function readAgreed(dataFolder: string, written: HostConfig): Agreed | undefined {
   const path = hostFiles.agreed(dataFolder);
   if (!existsSync(path)) return undefined;
-  const note = noteSchema.safeParse(decodeNote(readFileSync(path)));
+  const note = noteSchema.safeParse(decodeCheckedJson(readFileSync(path)));
   if (!note.success) return undefined;
   const { refused, hasMoved } = note.data;
   try {
@@ -47,7 +47,7 @@ export function readAgreed(dataFolder: string, written: HostConfig): Agreed | un
 }
 
 export function writeAgreed(dataFolder: string, { config, refused, hasMoved }: Agreed): Promise<void> {
-  return replaceFileOnPool(hostFiles.agreed(dataFolder), encodeNote({ format: 1, config, refused, hasMoved }));
+  return replaceFileOnPool(hostFiles.agreed(dataFolder), encodeCheckedJson({ format: 1, config, refused, hasMoved }));
 }
 
 /** What is not given stays. */

@@ -16,24 +16,28 @@ import {
   textWithStorageGroups,
 } from '../../platform/config/config-edit.ts';
 
-export interface Lesson {
+export interface ConfigUpdate {
   readonly what: string;
   /** Of a configuration's text. */
   readonly change: (text: string, path: string) => string;
 }
 
 /** `moved`: hosts whose lines were edited here. Their ports stay, like those of this host itself. */
-export function lessonsOf(document: RegisterDocument, config: HostConfig, moved: readonly string[]): readonly Lesson[] {
+export function lessonsOf(
+  document: RegisterDocument,
+  config: HostConfig,
+  moved: readonly string[],
+): readonly ConfigUpdate[] {
   if (!describesCluster(document)) return [];
   return [
-    ...domainLessons(document, config),
-    ...storageGroupLessons(document, config, [config.host, ...moved]),
-    ...networkLessons(document, config),
-    ...locationLessons(document, config),
+    ...domainUpdates(document, config),
+    ...storageGroupUpdates(document, config, [config.host, ...moved]),
+    ...networkUpdates(document, config),
+    ...locationUpdates(document, config),
   ];
 }
 
-function domainLessons({ acceptedDomains: wanted }: RegisterDocument, config: HostConfig): readonly Lesson[] {
+function domainUpdates({ acceptedDomains: wanted }: RegisterDocument, config: HostConfig): readonly ConfigUpdate[] {
   if (wanted === undefined) return [];
   const add = without(wanted, config.acceptedDomains, canonicalDomain);
   const remove = without(config.acceptedDomains, wanted, canonicalDomain);
@@ -42,11 +46,11 @@ function domainLessons({ acceptedDomains: wanted }: RegisterDocument, config: Ho
   return [{ what: 'accepted domains', change: (text, path) => textWithDomains(text, path, change) }];
 }
 
-function storageGroupLessons(
+function storageGroupUpdates(
   document: RegisterDocument,
   config: HostConfig,
   kept: readonly string[],
-): readonly Lesson[] {
+): readonly ConfigUpdate[] {
   const wanted = Object.keys(document.storageGroups);
   const known = config.clusteredMailboxServer.storageGroups;
   const [add, remove] = [without(wanted, known), without(known, wanted)];
@@ -72,13 +76,13 @@ function storageGroupLessons(
   return [{ what: 'storage groups', change }];
 }
 
-function networkLessons(document: RegisterDocument, { networks = [] }: HostConfig): readonly Lesson[] {
+function networkUpdates(document: RegisterDocument, { networks = [] }: HostConfig): readonly ConfigUpdate[] {
   const changes = networksToLearn(document, networks);
   if (changes.length === 0) return [];
   return [{ what: 'settings of networks', change: (text, path) => textWithNetworks(text, path, ...changes) }];
 }
 
-function locationLessons(document: RegisterDocument, config: HostConfig): readonly Lesson[] {
+function locationUpdates(document: RegisterDocument, config: HostConfig): readonly ConfigUpdate[] {
   const { site, rack } = locationOf(document, config.host);
   const location = { ...(site !== undefined && { site }), ...(rack !== undefined && { rack }) };
   if (isSameLocation(location, config.location)) return [];

@@ -31,8 +31,8 @@ function edit(from: string, to: string): void {
   writeFileSync(path, text.replace(from, to));
 }
 
-/** The host, started; a command that names `answers` as its parameter ends so. */
-async function started(answers: Readonly<Record<string, Problem>> = {}) {
+/** The host, started; a command that names `responses` as its parameter ends so. */
+async function started(responses: Readonly<Record<string, Problem>> = {}) {
   const { config, refused } = await startConfig(dataFolder, silentLogger);
   const commands: string[] = [];
   const onEvicted = (): never => assert.fail('nobody is evicted');
@@ -46,7 +46,7 @@ async function started(answers: Readonly<Record<string, Problem>> = {}) {
     run: async ({ command, parameters }) => {
       const [domain = ''] = Object.values(parameters).map(String);
       commands.push(`${command} ${domain}`);
-      const problem = answers[domain];
+      const problem = responses[domain];
       if (problem !== undefined) throw problem;
       await hostList.changeDomains({ what: command.startsWith('Add') ? 'add' : 'remove', domain });
     },

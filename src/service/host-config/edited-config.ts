@@ -9,7 +9,7 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { placeNode } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry, loadConfig, loadWrittenConfig } from '../../platform/config/config.ts';
 import { mustBeHere } from '../../platform/network/own-address.ts';
 import { type Agreed, readAgreed, writeAgreed } from './agreed-config.ts';
@@ -93,7 +93,7 @@ export class EditedConfig {
     for (const reason of options.refused) options.logger.warn({ reason }, 'an edit of holdfast.yaml is refused');
   }
 
-  watch(): Periodical {
+  watch(): PeriodicTask {
     const { clock, logger } = this.#options;
     return runPeriodically({ clock, logger, name: 'edited holdfast.yaml', intervalMs: LOOK_INTERVAL_MS }, () =>
       this.takeOver(),

@@ -4,17 +4,17 @@
  * names a host too many for a moment. Domains, storage groups and the settings of networks decide about mail: there a
  * look only tells that it is time to read what was decided.
  */
-import type { Learned } from '../../admin/cluster-nodes.ts';
+import type { DescriptionSync } from '../../admin/cluster-nodes.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
-import type { AnswerOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
 import { describesCluster } from '../../cluster/register/description.ts';
 import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type HostConfig, rolesSchema } from '../../platform/config/config.ts';
@@ -42,7 +42,7 @@ export interface HostListWatchOptions {
 type Learner = Pick<HostListWatchOptions, 'config' | 'hostList'> & { readonly register: Register };
 
 /** Looks from now on. `onLooked`: after each look, whatever came of it. */
-export function watchHostList(options: HostListWatchOptions & Learner, onLooked: () => void): Periodical {
+export function watchHostList(options: HostListWatchOptions & Learner, onLooked: () => void): PeriodicTask {
   const { clock, logger } = options;
   const period = { clock, logger, name: 'list of hosts', intervalMs: LOOK_INTERVAL_MS };
   return runPeriodically(period, () => look(options).finally(onLooked));
@@ -63,7 +63,7 @@ export async function look(options: HostListWatchOptions & Learner): Promise<voi
 }
 
 /** Also on a command's word, which says no more than that, and so is never stale. Problem('NoQuorum') */
-export async function learnDescription({ config, register, hostList }: Learner): Promise<Learned> {
+export async function learnDescription({ config, register, hostList }: Learner): Promise<DescriptionSync> {
   const within = { timeoutMs: READ_TIMEOUT_MS };
   // A mere witness may only look. It has no mail, and its next look mends what was never decided.
   const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
@@ -73,7 +73,7 @@ export async function learnDescription({ config, register, hostList }: Learner):
   return { acceptedDomains, listsNetworks: networks !== undefined, faults: hostList.unlearned };
 }
 
-export type MailScope = AnswerOf<typeof descriptionMethods.mailScope>;
+export type MailScope = ResponseOf<typeof descriptionMethods.mailScope>;
 
 /**
  * What the cluster has now; this host knows it afterwards, if it can. Strangers make a front end ask for it, so it

@@ -8,9 +8,9 @@ import type { DomainChange } from '../../admin/domains/accepted-domains.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import type { StorageGroupList } from '../../admin/storage/storage-group-list.ts';
 import type { Logger } from '../../base/logger.ts';
-import { OneAtATime } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
@@ -42,7 +42,7 @@ export interface AddHostOrder {
   readonly version: number;
 }
 
-export type RemoveHostOrder = QuestionOf<typeof descriptionMethods.removeHost>;
+export type RemoveHostOrder = RequestOf<typeof descriptionMethods.removeHost>;
 
 /** A vote or a copy has written here. A folder that was made for a node to come holds nothing yet. */
 function holdsState(dataFolder: string): boolean {
@@ -80,7 +80,7 @@ export function refuseEvicted(dataFolder: string, host: string): void {
 export class HostList {
   readonly #options: HostListOptions;
   /** The files are synced on libuv's pool: a slow disk must not cost a lease. */
-  readonly #turns = new OneAtATime('holdfast.yaml', MAX_WAITING_CHANGES);
+  readonly #turns = new Mutex('holdfast.yaml', MAX_WAITING_CHANGES);
   readonly #addedOver = new Map<string, number>();
   readonly #pastPlaces = new Map<string, string>();
   /** Perhaps: the note knows it, and is looked at until it says no. */

@@ -5,7 +5,7 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AdminContext } from '../../admin/context.ts';
-import { unlessSilent } from '../../admin/each-storage-group.ts';
+import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { isMissing } from '../../base/problem.ts';
 import { isCurrent, organisationOf, servedFromHome } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -22,9 +22,11 @@ export async function copyCertificates(
   dataFolder: string,
 ): Promise<boolean> {
   for (const storageGroup of servedFromHome(document)) {
-    const answer = await unlessSilent(context.askActiveCopy(storageGroup, settingsMethods.certificates, undefined));
-    if (answer === undefined || !isCurrent(answer, organisationOf(document))) continue;
-    for (const [id, certificate] of Object.entries(answer.certificates)) await write(dataFolder, id, certificate);
+    const response = await orUndefinedOnProblem(
+      context.askActiveCopy(storageGroup, settingsMethods.certificates, undefined),
+    );
+    if (response === undefined || !isCurrent(response, organisationOf(document))) continue;
+    for (const [id, certificate] of Object.entries(response.certificates)) await write(dataFolder, id, certificate);
     return true;
   }
   return false;

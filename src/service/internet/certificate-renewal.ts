@@ -10,9 +10,9 @@ import { askOrganisation, changeOrganisation } from '../../admin/organisation.ts
 import { untilSettingsHold } from '../../admin/until-obeyed.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { OneAtATime } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { setInternet } from '../../cluster/register/configuration-changes.ts';
 import { type StoredCertificate, settingsMethods } from '../../copy-api/settings-methods.ts';
 import { AcmeClient, newAccountKey } from '../../integrations/acme/acme-client.ts';
@@ -25,7 +25,7 @@ const MAX_WAITING_ORDERS = 4;
 
 export class CertificateRenewal {
   readonly #clock: Clock;
-  readonly #turns = new OneAtATime('the certificate authority', MAX_WAITING_ORDERS);
+  readonly #turns = new Mutex('the certificate authority', MAX_WAITING_ORDERS);
   readonly #orders: CertificateOrders;
 
   constructor(options: { readonly dataFolder: string; readonly clock: Clock; readonly logger: Logger }) {
@@ -39,7 +39,7 @@ export class CertificateRenewal {
   }
 
   /** Problem('AcmeFailed') when the authority takes no account; then nothing has changed. */
-  enable(context: AdminContext, order: QuestionOf<typeof internetMethods.enableAcme>): Promise<CertificateState[]> {
+  enable(context: AdminContext, order: RequestOf<typeof internetMethods.enableAcme>): Promise<CertificateState[]> {
     const { directory, contact, acceptsTerms, renews } = order;
     return this.#turns.run(async () => {
       const client = new AcmeClient(directory, await accountKey(context), this.#clock);
@@ -128,8 +128,8 @@ async function accountKey(context: AdminContext): Promise<string> {
 }
 
 async function storedCertificates(context: AdminContext): Promise<ReadonlyMap<string, StoredCertificate>> {
-  const [answer] = await askOrganisation(context, settingsMethods.certificates);
-  return new Map(Object.entries(answer?.certificates ?? {}));
+  const [response] = await askOrganisation(context, settingsMethods.certificates);
+  return new Map(Object.entries(response?.certificates ?? {}));
 }
 
 async function addressesOf(

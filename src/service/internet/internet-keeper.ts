@@ -10,7 +10,7 @@ import { internetHost, internetMethods } from '../../admin/internet/internet-met
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { type Answering, answering } from '../../base/wire/method.ts';
+import { handler, type MethodHandler } from '../../base/wire/method.ts';
 import { isLoopback } from '../../cluster/addresses/moving-address.ts';
 import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -55,19 +55,19 @@ export class InternetKeeper {
     };
   }
 
-  get answers(): readonly Answering<{ readonly onProgress: (line: string) => void }>[] {
+  get answers(): readonly MethodHandler<{ readonly onProgress: (line: string) => void }>[] {
     const { context, config } = this.#options;
     return [
-      answering(internetMethods.sourceAddresses, () => {
+      handler(internetMethods.sourceAddresses, () => {
         const { address } = hostEntry(config, config.host);
         const ip = parseIpAddress(address);
         return ip !== undefined && isLoopback(ip) ? [address] : sourceAddresses();
       }),
-      answering(internetMethods.noteDomains, (faults) => {
+      handler(internetMethods.noteDomains, (faults) => {
         this.#domainFaults = { ...this.#domainFaults, ...faults };
       }),
-      answering(internetMethods.certificates, () => this.#renewal.states(context(() => undefined))),
-      answering(internetMethods.enableAcme, (order, { onProgress }: { onProgress: (line: string) => void }) =>
+      handler(internetMethods.certificates, () => this.#renewal.states(context(() => undefined))),
+      handler(internetMethods.enableAcme, (order, { onProgress }: { onProgress: (line: string) => void }) =>
         this.#renewal.enable(context(onProgress), order),
       ),
     ];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import type { Row } from '../../admin/command.ts';
-import { type AdminAnswer, execute } from '../../admin/registry.ts';
+import { type AdminResponse, execute } from '../../admin/registry.ts';
 import { authorityMark, joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { parseJoinToken } from '../../cluster/join/join-token.ts';
@@ -17,7 +17,7 @@ function clusterWith(key: string | undefined): FakeCluster {
   return cluster;
 }
 
-async function run(cluster: FakeCluster, command: string, parameters: object = {}): Promise<AdminAnswer> {
+async function run(cluster: FakeCluster, command: string, parameters: object = {}): Promise<AdminResponse> {
   return await execute(cluster, { command, parameters }, 'Server Administrator');
 }
 

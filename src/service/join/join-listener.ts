@@ -11,7 +11,7 @@ import type { AcceptorReport, AdminContext } from '../../admin/context.ts';
 import { joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { OneAtATime } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
@@ -21,7 +21,7 @@ import { type NewcomerPlace, placeOfNewcomer } from '../../cluster/join/newcomer
 import { provenKey } from '../../platform/certificates/certificates.ts';
 import { type HostConfig, hostEntry, hostNameSchema } from '../../platform/config/config.ts';
 import { portsOf } from '../../platform/network/endpoints.ts';
-import type { CommandWay } from '../commands/command-caller.ts';
+import type { CommandSource } from '../commands/command-caller.ts';
 import { type NewNode, nodeConfiguration } from '../formation/make-node.ts';
 import { withEtcd } from '../formation/reach-etcd.ts';
 import { certifyHost } from './certify-host.ts';
@@ -40,7 +40,7 @@ export interface JoinListenerOptions {
   readonly dataFolder: string;
   readonly context: (reportProgress: (line: string) => void) => AdminContext;
   /** Runs an administrator's command. */
-  readonly command: (body: Buffer, way: CommandWay, reportProgress: (line: string) => void) => Promise<unknown>;
+  readonly command: (body: Buffer, way: CommandSource, reportProgress: (line: string) => void) => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -66,8 +66,8 @@ const FAULTS_OF_VOTES: ReadonlySet<string> = new Set([
 export class JoinListener {
   readonly #options: JoinListenerOptions;
   /** Who guesses secrets guesses slowly. */
-  readonly #questions = new OneAtATime('the listener for new machines', joinLimits.guests);
-  readonly #changes = new OneAtATime('the listener for new machines', joinLimits.guests);
+  readonly #questions = new Mutex('the listener for new machines', joinLimits.guests);
+  readonly #changes = new Mutex('the listener for new machines', joinLimits.guests);
   #guests = 0;
 
   constructor(options: JoinListenerOptions) {

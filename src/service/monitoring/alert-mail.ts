@@ -1,9 +1,9 @@
 /** An alert as a mail message, sent directly from this process: the queues may be what has failed. */
 import type { AlertText } from '../../admin/monitoring/alerts.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
+import { KeyedSemaphore } from '../../base/keyed-turnstile.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { withinTime } from '../../cluster/within-time.ts';
+import { withDeadline } from '../../cluster/within-time.ts';
 import { formatMessageDate } from '../../mail/internal-date.ts';
 import { encodeWords } from '../../mail/message/encoded-word.ts';
 import { parseSmartHost, type SendConnector } from '../../mail/transit/send-connector.ts';
@@ -24,7 +24,7 @@ interface AlertMail extends Pick<SendConnector, 'user' | 'password'> {
 /** A connection that hangs keeps the next message waiting for no longer than this. */
 const TURN_MS = 15_000;
 /** One failure raises several alerts at once, and Microsoft 365 refuses a fourth connection of a login. */
-const relayTurns = new KeyedTurnstile<string>(Number.POSITIVE_INFINITY);
+const relayTurns = new KeyedSemaphore<string>(Number.POSITIVE_INFINITY);
 
 /** Resolves with the reason if the message was not accepted. A relay gets one message at a time. */
 export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<string | undefined> {
@@ -32,7 +32,7 @@ export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<s
   if (relay === undefined) return await send(mail, text);
   const { result } = await relayTurns.pass(relay, async () => {
     const sending = send(mail, text);
-    await Promise.allSettled([withinTime(clock, clock.monotonicMs() + TURN_MS, 'send an alert', sending)]);
+    await Promise.allSettled([withDeadline(clock, clock.monotonicMs() + TURN_MS, 'send an alert', sending)]);
     // Wrapped, since returning the promise itself would keep the turn until it settles.
     return { result: sending };
   });

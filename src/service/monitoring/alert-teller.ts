@@ -14,17 +14,17 @@ import {
   alertText,
   decideAlerts,
   isSender,
-  type KnownTrouble,
+  type KnownIssue,
 } from '../../admin/monitoring/alerts.ts';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
-import { withinTime } from '../../cluster/within-time.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
+import { withDeadline } from '../../cluster/within-time.ts';
 import { WriteBehind } from '../../platform/disk/write-behind.ts';
 import { type FileAlertSettings, withoutSecrets } from '../../settings/alert-settings.ts';
-import type { AlertWay } from './alert-ways.ts';
+import type { AlertChannel } from './alert-ways.ts';
 
 const TRIES = 3;
 const RETRY_MS = 20_000;
@@ -40,10 +40,10 @@ export interface AlertTellerOptions {
   /** Where it is kept what was told. */
   readonly path: string;
   /** Called for each alert, since the settings change while the process runs. */
-  readonly ways: () => readonly AlertWay[];
+  readonly ways: () => readonly AlertChannel[];
   /** The section of holdfast.yaml, as it stands there. */
   readonly file: FileAlertSettings | undefined;
-  readonly picture: () => Promise<ClusterPicture>;
+  readonly picture: () => Promise<ClusterOverview>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -51,10 +51,10 @@ export interface AlertTellerOptions {
 export class AlertTeller {
   readonly #options: AlertTellerOptions;
   readonly #ways: string;
-  #known: readonly KnownTrouble[];
+  #known: readonly KnownIssue[];
   #written: string;
   readonly #file: WriteBehind;
-  readonly #work: Periodical;
+  readonly #work: PeriodicTask;
 
   constructor(options: AlertTellerOptions) {
     const { path, clock, logger, host, file } = options;
@@ -93,8 +93,8 @@ export class AlertTeller {
       subject: `Holdfast ${host}: test alert`,
       text: `${host} can send alerts here. There is nothing to do.\n`,
     };
-    const attempt = async (way: AlertWay) => {
-      const sent = withinTime(clock, clock.monotonicMs() + TEST_ALERT_MS, 'send an alert', way.send(text));
+    const attempt = async (way: AlertChannel) => {
+      const sent = withDeadline(clock, clock.monotonicMs() + TEST_ALERT_MS, 'send an alert', way.send(text));
       return { destination: way.name, error: await sent.then(() => null, messageOf) };
     };
     return Promise.all(ways().map(attempt));
@@ -114,7 +114,7 @@ export class AlertTeller {
   }
 
   /** With the cluster's destinations every host can send, and the first one may lack those of this host's file. */
-  #ownWays({ hosts }: ClusterPicture): readonly AlertWay[] {
+  #ownWays({ hosts }: ClusterOverview): readonly AlertChannel[] {
     const { host } = this.#options;
     const ways = this.#options.ways();
     if (isSender(host, { hosts })) return ways;
@@ -124,11 +124,11 @@ export class AlertTeller {
   }
 
   /** By every way at once; one that fails is tried again, and the others are not held up by it. */
-  #send(text: AlertText, ways: readonly AlertWay[]): void {
+  #send(text: AlertText, ways: readonly AlertChannel[]): void {
     for (const way of ways) void this.#sendBy(way, text);
   }
 
-  async #sendBy(way: AlertWay, text: AlertText): Promise<void> {
+  async #sendBy(way: AlertChannel, text: AlertText): Promise<void> {
     const { clock, logger } = this.#options;
     const { subject } = text;
     for (let attempt = 1; attempt <= TRIES; attempt++) {
@@ -152,7 +152,7 @@ export class AlertTeller {
   }
 }
 
-function fromFile(ways: readonly AlertWay[]): readonly AlertWay[] {
+function fromFile(ways: readonly AlertChannel[]): readonly AlertChannel[] {
   return ways.filter(({ isFromFile }) => isFromFile);
 }
 
@@ -167,7 +167,7 @@ function readNote({ path, logger }: AlertTellerOptions): Note {
 }
 
 /** Of the last run: if it is there no more, its end is told. */
-function knownBefore({ title, sinceMs }: Note['told'][number], nowMs: number): KnownTrouble {
+function knownBefore({ title, sinceMs }: Note['told'][number], nowMs: number): KnownIssue {
   const trouble = { title, next: '', page: '', details: [], places: [] };
   return { trouble, sinceMs, firstMs: nowMs, lastMs: nowMs, isTold: true };
 }

@@ -9,7 +9,7 @@ import { webRequest } from '../../platform/http-client/web-request.ts';
 import { runShellCommand } from '../../platform/process/shell-command.ts';
 import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
 
-export interface AlertWay {
+export interface AlertChannel {
   /** It holds no secret. */
   readonly name: string;
   /** The destination is from this host's holdfast.yaml, so other hosts may not have it. */
@@ -18,7 +18,7 @@ export interface AlertWay {
   send(text: AlertText): Promise<void>;
 }
 
-export interface AlertWaysOptions {
+export interface AlertChannelsOptions {
   readonly cluster: AlertSettings;
   readonly file: FileAlertSettings;
   /** Decrypts a sealed setting. If it throws, only the destination that needs the setting fails. */
@@ -36,7 +36,7 @@ const MAX_QUOTED_CHARACTERS = 200;
 /** Shorter parts of a URL are ordinary words, such as `api` or `hooks`. */
 const MIN_TOKEN_CHARACTERS = 8;
 
-export function alertWays(options: AlertWaysOptions): readonly AlertWay[] {
+export function alertChannels(options: AlertChannelsOptions): readonly AlertChannel[] {
   const { cluster, file, open } = options;
   const sealedOr = (sealed: string | undefined, inFile: string | undefined, name: string, use: typeof callWebhook) => {
     if (sealed !== undefined) return [way(name, false, (text) => use(open(sealed), text))];
@@ -50,7 +50,7 @@ export function alertWays(options: AlertWaysOptions): readonly AlertWay[] {
   ];
 }
 
-function way(name: string, isFromFile: boolean, deliver: AlertWay['send']): AlertWay {
+function way(name: string, isFromFile: boolean, deliver: AlertChannel['send']): AlertChannel {
   const send = async (text: AlertText): Promise<void> => {
     try {
       await deliver(text);
@@ -62,7 +62,7 @@ function way(name: string, isFromFile: boolean, deliver: AlertWay['send']): Aler
 }
 
 /** The SMTP client is loaded for the first alert: most hosts never send one. */
-async function sendMail(options: AlertWaysOptions, to: string, text: AlertText): Promise<void> {
+async function sendMail(options: AlertChannelsOptions, to: string, text: AlertText): Promise<void> {
   const { cluster, file, open } = options;
   const { sendAlertMail } = await import('./alert-mail.ts');
   const { from, relay = file.relay, isImplicitTls = false, relayUser: user = null, sealedRelayPassword } = cluster;

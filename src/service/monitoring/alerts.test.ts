@@ -9,7 +9,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { SMTPServer } from 'smtp-server';
 import { alertLimits } from '../../admin/monitoring/alerts.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { pictureOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/picture-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
@@ -18,11 +18,11 @@ import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { sealSetting } from '../../platform/config/sealed-setting.ts';
 import { listenOnLoopback, trustedIdentity } from '../../platform/http-client/testing/tunnel-proxy.ts';
-import { RegisterNotes } from '../../processes/common/register-notes.ts';
+import { LocalSettingsWriter } from '../../processes/common/register-notes.ts';
 import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
 import { MailSink } from '../../transport/testing/mail-sink.ts';
 import { AlertTeller } from './alert-teller.ts';
-import { alertWays } from './alert-ways.ts';
+import { alertChannels } from './alert-ways.ts';
 import { startAlerts } from './host-alerts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-alerts-'));
@@ -32,7 +32,7 @@ const alert = { subject: 'Holdfast mbx01: Größe', text: 'Line one\nLine two\n'
 
 function waysOf(file: FileAlertSettings, cluster: AlertSettings = {}) {
   const open = (sealed: string) => sealed;
-  return alertWays({ file, cluster, open, hostName: 'hub1', domain: 'example.test', clock: realClock });
+  return alertChannels({ file, cluster, open, hostName: 'hub1', domain: 'example.test', clock: realClock });
 }
 
 async function pass(clock: ManualClock, ms: number): Promise<void> {
@@ -99,7 +99,7 @@ test('alerts: a host that tells: new ways first, then each trouble once, also ov
   };
   const open = () => {
     const common = { host: 'hub1', path: join(folder, 'alerts.json'), ways: () => [way], file: { command: 'x' } };
-    return new AlertTeller({ ...common, picture: () => pictureOf(cluster), clock, logger: silentLogger });
+    return new AlertTeller({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   };
   const first = open();
   cluster.acceptorFailures.set('witness', 'gone');
@@ -159,7 +159,7 @@ test('alerts: the relay hangs on one message: the next one is sent after a while
   const clock = new ManualClock();
   const host = { file: {}, open: String, hostName: 'hub1', domain: 'example.test', clock };
   const send = async (from: string) =>
-    alertWays({ ...host, cluster: { mail: ['a@outside.test'], relay, from } })[0]?.send(alert);
+    alertChannels({ ...host, cluster: { mail: ['a@outside.test'], relay, from } })[0]?.send(alert);
   const slow = send('slow@own.test');
   const release = await hanging.promise;
   const next = send('next@own.test');
@@ -203,7 +203,7 @@ test('alerts: settings by command: a running host follows them, and after a rest
   };
   const first = start();
   assert.deepEqual([first.report(), await first.test()], [{ sendsAlerts: false }, []]);
-  const notes = new RegisterNotes(dataFolder, clock, silentLogger);
+  const notes = new LocalSettingsWriter(dataFolder, clock, silentLogger);
   const sealedCommand = sealSetting(dataFolder, `echo "$HOLDFAST_SUBJECT" > '${said}'`);
   notes.seen({ ...documentOf({}), alerts: { sealedCommand, sealedWebhook: 'damaged' } });
   await notes.written;
@@ -221,7 +221,7 @@ test('alerts: settings by command: a running host follows them, and after a rest
 test('alerts: only a later host has destinations in its file: it still sends to those, and the first host to the rest', async () => {
   const cluster = new FakeCluster();
   const access = { role: 'access', faults: [], lost: [], sendsAlerts: true } as const;
-  const order = (await pictureOf(cluster)).hosts.map(({ name }) => name);
+  const order = (await overviewOf(cluster)).hosts.map(({ name }) => name);
   const clock = new ManualClock();
   const said: string[] = [];
   const tellers = order.map((host, index) => {
@@ -233,7 +233,7 @@ test('alerts: only a later host has destinations in its file: it still sends to 
     });
     const ways = () => (index === 0 ? ['cluster'] : ['cluster', 'file']).map(way);
     const common = { host, path: join(folder, `${host}-turns.json`), ways, file: undefined };
-    return new AlertTeller({ ...common, picture: () => pictureOf(cluster), clock, logger: silentLogger });
+    return new AlertTeller({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   });
   cluster.acceptorFailures.set('witness', 'gone');
   await pass(clock, 100_000);

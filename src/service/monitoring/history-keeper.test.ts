@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { pictureOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/picture-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { HistoryKeeper } from './history-keeper.ts';
@@ -16,7 +16,7 @@ after(() => rmSync(folder, { recursive: true }));
 test('history: the host stops and starts: it is there again; a file that is damaged begins again', async () => {
   const path = join(folder, 'history.json');
   const clock = new ManualClock();
-  const picture = () => pictureOf(new FakeCluster());
+  const picture = () => overviewOf(new FakeCluster());
   const open = () => new HistoryKeeper({ path, picture, clock, logger: silentLogger });
   const first = open();
   await clock.advance(0);

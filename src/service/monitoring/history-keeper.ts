@@ -3,20 +3,20 @@
  * costs; a file that cannot be read begins again.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import {
   type History,
   historySchema,
   historyUntil,
   joinedTakeOvers,
   noHistory,
-  PictureReader,
+  OverviewSampler,
   withReading,
 } from '../../admin/monitoring/history.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { WriteBehind } from '../../platform/disk/write-behind.ts';
 
 const LOOK_INTERVAL_MS = 60_000;
@@ -25,15 +25,15 @@ const LOOKS_PER_WRITE = 10;
 
 export interface HistoryKeeperOptions {
   readonly path: string;
-  readonly picture: () => Promise<ClusterPicture>;
+  readonly picture: () => Promise<ClusterOverview>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 export class HistoryKeeper {
   readonly #options: HistoryKeeperOptions;
-  readonly #reader = new PictureReader();
-  readonly #work: Periodical;
+  readonly #reader = new OverviewSampler();
+  readonly #work: PeriodicTask;
   readonly #file: WriteBehind;
   #history: History;
   #unwritten = 0;
@@ -58,7 +58,7 @@ export class HistoryKeeper {
    * The present one, for everybody who watches. A takeover in it is kept at once: the next thing that happens may be
    * that too few votes are left to read the register.
    */
-  async picture(): Promise<ClusterPicture> {
+  async picture(): Promise<ClusterOverview> {
     const picture = await this.#options.picture();
     const takeOvers = joinedTakeOvers(this.#history.takeOvers, picture.takeOvers);
     if (JSON.stringify(takeOvers) !== JSON.stringify(this.#history.takeOvers)) {

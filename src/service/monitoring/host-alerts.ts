@@ -1,29 +1,29 @@
 /** The alerts of an access process, from what its host has on disk: holdfast.yaml, and the noted cluster settings. */
 import { domainToASCII } from 'node:url';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { openSetting } from '../../platform/config/sealed-setting.ts';
-import { notedSettings } from '../../processes/common/register-notes.ts';
+import { localSettings } from '../../processes/common/register-notes.ts';
 import type { AlertSettings } from '../../settings/alert-settings.ts';
 import { AlertTeller } from './alert-teller.ts';
-import { alertWays } from './alert-ways.ts';
+import { alertChannels } from './alert-ways.ts';
 
 export interface HostAlertsOptions {
   readonly config: Pick<HostConfig, 'host' | 'alerts' | 'acceptedDomains'>;
   readonly dataFolder: string;
-  readonly picture: () => Promise<ClusterPicture>;
+  readonly picture: () => Promise<ClusterOverview>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 export function startAlerts({ config, dataFolder, picture, clock, logger }: HostAlertsOptions): AlertTeller {
   const { host, alerts: file } = config;
-  const noted = notedSettings<AlertSettings>(hostFiles.alertSettings(dataFolder), {}, clock);
+  const noted = localSettings<AlertSettings>(hostFiles.alertSettings(dataFolder), {}, clock);
   const ways = () =>
-    alertWays({
+    alertChannels({
       cluster: noted(),
       file: file ?? {},
       open: (sealed) => openSetting(dataFolder, sealed),

@@ -5,7 +5,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { addressOn, type ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 
 const LOOK_INTERVAL_MS = 250;
 
@@ -24,7 +24,7 @@ export class CableWatch {
   readonly #options: CableWatchOptions;
   /** Names of the networks that this host is cut off from. */
   #out: ReadonlySet<string> = new Set();
-  #loop: Periodical | undefined;
+  #loop: PeriodicTask | undefined;
 
   constructor(options: CableWatchOptions) {
     this.#options = options;

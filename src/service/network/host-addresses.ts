@@ -5,12 +5,12 @@
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type Answering, answering } from '../../base/wire/method.ts';
+import { handler, type MethodHandler } from '../../base/wire/method.ts';
 import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
 import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, networksOf } from '../../platform/config/config.ts';
 import { addressFault } from '../../platform/network/address-fitness.ts';
 import { runAddressCommand } from '../../platform/network/address-program.ts';
@@ -41,7 +41,7 @@ export class HostAddresses implements AddressPort {
   readonly #outage: OutageHold;
   /** What the cluster service holds under its lease. */
   #leased: readonly MovingAddress[] = [];
-  #loops: readonly Periodical[] = [];
+  #loops: readonly PeriodicTask[] = [];
 
   constructor(options: HostAddressesOptions) {
     const { config, frontEnds, cluster, links, clock, logger } = options;
@@ -89,13 +89,13 @@ export class HostAddresses implements AddressPort {
   }
 
   /** For the requests of other hosts. */
-  handlers(): readonly Answering<unknown>[] {
+  handlers(): readonly MethodHandler<unknown>[] {
     const { host } = this.#options.config;
     return [
-      answering(hostMethods.addressClaim, () => this.#outage.claim()),
-      answering(hostMethods.addressCommandRan, (address) => this.#held.commandRanElsewhere(address)),
-      answering(hostMethods.checkAddresses, async (question) => ({
-        fault: (await addressFault({ ...question, host })) ?? null,
+      handler(hostMethods.addressClaim, () => this.#outage.claim()),
+      handler(hostMethods.addressCommandRan, (address) => this.#held.commandRanElsewhere(address)),
+      handler(hostMethods.checkAddresses, async (request) => ({
+        fault: (await addressFault({ ...request, host })) ?? null,
       })),
     ];
   }

@@ -8,12 +8,12 @@ import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { type WatchedCopy, watchReach } from '../../cluster/ownership/reach-watch.ts';
-import type { Periodical } from '../../cluster/run-periodically.ts';
+import type { PeriodicTask } from '../../cluster/run-periodically.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { HostLinks } from '../../processes/common/host-links.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
 
-const ANSWER_TIMEOUT_MS = 1_000;
+const RESPONSE_TIMEOUT_MS = 1_000;
 /** Front ends start again within this time, also on a busy machine. */
 const UNREACHED_PATIENCE_MS = 15_000;
 
@@ -27,7 +27,7 @@ export interface HostReachOptions {
 }
 
 /** Looks from now on. */
-export function watchHostReach({ config, links, ...parts }: HostReachOptions): Periodical {
+export function watchHostReach({ config, links, ...parts }: HostReachOptions): PeriodicTask {
   return watchReach({
     ...parts,
     frontEndHosts: () => config.hosts.filter(isFrontEnd).map(({ name }) => name),
@@ -38,7 +38,7 @@ export function watchHostReach({ config, links, ...parts }: HostReachOptions): P
 
 async function viewOf(links: HostLinks, { storageGroup, copy }: WatchedCopy): Promise<CopyView | undefined> {
   try {
-    const reports = await links.ask(hostOf(copy), hostMethods.copyReports, undefined, ANSWER_TIMEOUT_MS);
+    const reports = await links.ask(hostOf(copy), hostMethods.copyReports, undefined, RESPONSE_TIMEOUT_MS);
     const found = reports.find((each) => each.host === copy && each.storageGroup === storageGroup);
     return found?.view ?? undefined;
   } catch (error) {

@@ -13,7 +13,7 @@ import type { Method } from '../../base/wire/method.ts';
 import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
-import { settingsAnswers } from '../../mailbox/handlers/settings-handlers.ts';
+import { settingsHandlers } from '../../mailbox/handlers/settings-handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, rebuild, type World } from '../../store/testing/store-world.ts';
 import { OrganisationKeeper } from './organisation-keeper.ts';
@@ -62,7 +62,7 @@ class Organisation {
     this.context = context as unknown as AdminContext;
   }
 
-  async ask<Q, A>(name: string, method: Method<Q, A>, question: Q): Promise<A> {
+  async ask<Q, A>(name: string, method: Method<Q, A>, request: Q): Promise<A> {
     const away = new Problem('NotActive', `Cannot ask ${name}`, { temporary: true });
     if (this.document.storageGroups[name]?.mounted !== true || this.fails()) throw away;
     const served = {
@@ -72,9 +72,9 @@ class Organisation {
       outgoing: assert.fail as () => never,
       source: 'administrator' as const,
     };
-    const answer = await settingsAnswers.find((each) => each.method === method)?.carryOut(question, served);
+    const response = await settingsHandlers.find((each) => each.method === method)?.carryOut(request, served);
     if (this.fails()) throw away;
-    return answer as A;
+    return response as A;
   }
 
   set(...given: Parameters<typeof connector>): Promise<void> {

@@ -11,7 +11,7 @@ import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import type { AnswerOf, Method } from '../../base/wire/method.ts';
+import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import {
@@ -33,7 +33,7 @@ const LOOK_MS = 60_000;
 export interface OrganisationKeeperOptions {
   readonly host: string;
   /** Of the active copy. */
-  readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+  readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
   readonly changeRegister: (change: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -46,7 +46,7 @@ export interface Settled {
   readonly behind: string[];
 }
 
-type Versioned = AnswerOf<typeof settingsMethods.versioned>;
+type Versioned = ResponseOf<typeof settingsMethods.versioned>;
 /** Of those that have answered. */
 type Versions = ReadonlyMap<string, SettingsVersion>;
 

@@ -36,7 +36,7 @@ import {
   wantCopies,
 } from '../../cluster/placement/wanted-copies.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 
 export interface CopyMakerOptions {
   readonly context: () => AdminContext;
@@ -74,7 +74,7 @@ export class CopyMaker {
   }
 
   /** On a node. */
-  start(): Periodical {
+  start(): PeriodicTask {
     return runPeriodically({ ...this.#options, name: 'missing copies', intervalMs: limits.lookMs }, () => this.look());
   }
 

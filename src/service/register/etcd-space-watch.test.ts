@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { pictureOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/picture-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
@@ -86,7 +86,7 @@ test('etcd space: several nodes report the same faults: each is one problem, wit
   const cluster = new FakeCluster();
   for (const host of ['mbx01-node1', 'mbx01-node2'])
     cluster.conditions[host] = { etcdSpace: { compactionFault: 'refused', sizeFault: 'large' } };
-  const { troubles } = await pictureOf(cluster);
+  const { troubles } = await overviewOf(cluster);
   const expected = ['docs/failures/etcd-full.md', 2];
   assert.deepEqual(
     troubles.map(({ page, details }) => [page, details.length]),

@@ -5,7 +5,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { type EtcdSpaceReport, type EtcdSurvey, judgeEtcdSpace } from '../../cluster/etcd/etcd-space.ts';
 import { SURVEY_INTERVAL_MS, SURVEYING_NODES } from '../../cluster/etcd/limits.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 
 interface Surveyor {
@@ -28,7 +28,7 @@ export function surveysEtcd({ host, hosts }: Pick<HostConfig, 'host' | 'hosts'>)
 
 export class EtcdSpaceWatch {
   readonly #options: EtcdSpaceWatchOptions;
-  readonly #work: Periodical;
+  readonly #work: PeriodicTask;
   #opened: { readonly key: string; readonly surveyor: Surveyor } | undefined;
   #oldest: { readonly revision: number; readonly sinceMs: number } | undefined;
   #report: EtcdSpaceReport | undefined;

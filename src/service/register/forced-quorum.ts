@@ -3,12 +3,12 @@ import { forcedQuorumMethods } from '../../admin/cluster/forced-quorum-methods.t
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type AnswerOf, answering } from '../../base/wire/method.ts';
+import { handler, type ResponseOf } from '../../base/wire/method.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { newestKept } from '../../cluster/etcd/register-memory.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import type { AcceptorReply } from '../../cluster/votes/acceptor.ts';
 import { votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
@@ -27,23 +27,23 @@ export interface SurvivorOptions extends Pick<HostRegister, 'register' | 'keptRe
   readonly logger: Logger;
 }
 
-export function forcedQuorumAnswers(options: SurvivorOptions) {
+export function forcedQuorumHandlers(options: SurvivorOptions) {
   const { register, cluster, logger } = options;
   return [
-    answering(forcedQuorumMethods.survey, () => survey(options)),
-    answering(forcedQuorumMethods.force, async (given) => {
+    handler(forcedQuorumMethods.survey, () => survey(options)),
+    handler(forcedQuorumMethods.force, async (given) => {
       const document = parseRegisterDocument(given);
       await register.force({ ...document, votes: present(document.votes, 'A forced register names its votes') });
       logger.warn({ evicted: document.evicted }, 'the quorum was forced');
     }),
-    answering(forcedQuorumMethods.adoptVotes, async ({ node }) => {
+    handler(forcedQuorumMethods.adoptVotes, async ({ node }) => {
       await register.askAround(votesOfNodes([node]));
       cluster.nudge();
     }),
   ];
 }
 
-async function survey(options: SurvivorOptions): Promise<AnswerOf<typeof forcedQuorumMethods.survey>> {
+async function survey(options: SurvivorOptions): Promise<ResponseOf<typeof forcedQuorumMethods.survey>> {
   const { register, copies } = options;
   const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
   const document = peeked?.document ?? (await newestKnown(options));
@@ -86,7 +86,7 @@ export interface OutrankWatchOptions extends Pick<HostRegister, 'register'> {
  * the survivor while the old register works. A survivor sends no heartbeats to the hosts that it has evicted, so it is
  * enough to ask the silent nodes. This host is among them: it may have died right after it forced the quorum.
  */
-export function watchForForcedQuorum({ config, register, networks, clock, logger }: OutrankWatchOptions): Periodical {
+export function watchForForcedQuorum({ config, register, networks, clock, logger }: OutrankWatchOptions): PeriodicTask {
   return runPeriodically({ clock, logger, name: 'silent nodes', intervalMs: ASK_SILENT_NODES_MS }, async () => {
     const heard = networks.status().flatMap(({ peer, state }) => (state === 'up' ? [peer] : []));
     const asked = register.places.flatMap(({ kind, name }) => (kind === 'host' ? [name] : []));

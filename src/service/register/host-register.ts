@@ -6,7 +6,7 @@ import type { EtcdSpaceReport } from '../../cluster/etcd/etcd-space.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { RegisterNews } from '../../cluster/register/register-news.ts';
+import { RegisterChangeDetector } from '../../cluster/register/register-news.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { EtcdGateway } from '../../integrations/etcd/etcd-gateway.ts';
 import { EtcdSurveyor } from '../../integrations/etcd/survey-etcd.ts';
@@ -78,7 +78,7 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
     register.close();
   };
   // Beside a quorum disk no node has a vote, and a forced quorum needs a register to begin from.
-  const news = new RegisterNews();
+  const news = new RegisterChangeDetector();
   news.isNews(undefined); // so that the first document is news
   const seen = (document: RegisterDocument): void => {
     if (register.places[0]?.kind === 'disk' && news.isNews(document)) void keptRegister.keep(document);

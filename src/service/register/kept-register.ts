@@ -3,7 +3,7 @@
  * disk, in a file.
  */
 import { readFileSync } from 'node:fs';
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
@@ -46,7 +46,7 @@ export class KeptRegister implements RegisterMemory {
     const { path, logger } = this.#options;
     this.#isWaiting = false;
     try {
-      await replaceFileOnPool(path, encodeNote({ format: 1, document: this.#document }));
+      await replaceFileOnPool(path, encodeCheckedJson({ format: 1, document: this.#document }));
     } catch (error) {
       logger.warn({ path, reason: messageOf(error) }, 'the register cannot be kept on this host');
     }
@@ -55,7 +55,9 @@ export class KeptRegister implements RegisterMemory {
   #load(): RegisterDocument | undefined {
     const { path, clusterId, logger } = this.#options;
     try {
-      const document = parseRegisterDocument((decodeNote(readFileSync(path)) as { document?: unknown }).document);
+      const document = parseRegisterDocument(
+        (decodeCheckedJson(readFileSync(path)) as { document?: unknown }).document,
+      );
       return document.clusterId === clusterId ? document : undefined;
     } catch (error) {
       if (!isMissing(error)) logger.warn({ path, reason: messageOf(error) }, 'the kept register cannot be read');

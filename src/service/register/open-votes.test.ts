@@ -102,8 +102,11 @@ test('witness process: a node that was evicted looks at the register: it reads t
   await local.initialise(ballot, { ballot, value });
   const ask = async (caller: string, kind: 'peek' | 'prepare', incarnation = 1): Promise<AcceptorReply> => {
     const request = { kind, identity: { ...identity, incarnation }, ballot: { counter: 2, proposer: caller } };
-    const answer = await voteHandler(gateBy(config), local)['acceptor']?.(Buffer.from(JSON.stringify(request)), caller);
-    return JSON.parse(String(answer)) as AcceptorReply;
+    const response = await voteHandler(gateBy(config), local)['acceptor']?.(
+      Buffer.from(JSON.stringify(request)),
+      caller,
+    );
+    return JSON.parse(String(response)) as AcceptorReply;
   };
   for (const incarnation of [0, 1, 5]) {
     const reply = await ask('mbx01-node9', 'peek', incarnation);

@@ -13,9 +13,9 @@ import { roleMemory } from '../../platform/process/role-memory.ts';
 import { RoleProcess } from '../supervision/role-process.ts';
 
 /** The register gives up earlier; an answer that comes later frees the place of its question. */
-const ANSWER_TIMEOUT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
-export interface ShareQuestion {
+export interface ShareRequest {
   readonly name: string;
   readonly clusterId: string;
   /** The directory. */
@@ -42,14 +42,14 @@ export class ShareVotes {
     });
   }
 
-  async ask(question: ShareQuestion): Promise<AcceptorReply> {
+  async ask(request: ShareRequest): Promise<AcceptorReply> {
     if (!this.#isStarted) {
       this.#isStarted = true;
       this.#process.start();
     }
-    if (this.#rpc === undefined) throw notRunning(question.path);
-    const body = Buffer.from(JSON.stringify(question));
-    return parseAcceptorReply(JSON.parse((await this.#rpc.ask('vote', body, ANSWER_TIMEOUT_MS)).toString('utf8')));
+    if (this.#rpc === undefined) throw notRunning(request.path);
+    const body = Buffer.from(JSON.stringify(request));
+    return parseAcceptorReply(JSON.parse((await this.#rpc.ask('vote', body, RESPONSE_TIMEOUT_MS)).toString('utf8')));
   }
 
   /** Nobody waits for it: while a share hangs it may not end. */

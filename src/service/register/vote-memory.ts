@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
 import type { KnownSet } from '../../cluster/quorum/acceptor-set.ts';
@@ -54,12 +54,12 @@ export class VoteMemory {
 }
 
 export function encodeVotes(clusterId: string, set: VoteSet): Buffer {
-  return encodeNote({ format: 1, clusterId, set });
+  return encodeCheckedJson({ format: 1, clusterId, set });
 }
 
 /** Throws when it is not what was encoded. */
 export function decodeVotes(bytes: Buffer): z.infer<typeof schema> {
-  return schema.parse(decodeNote(bytes));
+  return schema.parse(decodeCheckedJson(bytes));
 }
 
 function asFormed(config: HostConfig): VoteSet {

@@ -2,7 +2,7 @@
 import { etcdMethods } from '../../admin/cluster/etcd-methods.ts';
 import type { AdminContext } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
-import { answering } from '../../base/wire/method.ts';
+import { handler } from '../../base/wire/method.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { etcdWarnings } from './etcd-warnings.ts';
 import type { HostRegister } from './host-register.ts';
@@ -24,11 +24,11 @@ export function voteOrders({
   };
 }
 
-export function etcdAnswers({ register, keptRegister }: VoteOrderOptions) {
+export function etcdHandlers({ register, keptRegister }: VoteOrderOptions) {
   return [
-    answering(etcdMethods.check, (settings) => checkEtcd(settings)),
-    answering(etcdMethods.warnings, (settings) => etcdWarnings(settings)),
-    answering(etcdMethods.keptRegister, async () => {
+    handler(etcdMethods.check, (settings) => checkEtcd(settings)),
+    handler(etcdMethods.warnings, (settings) => etcdWarnings(settings)),
+    handler(etcdMethods.keptRegister, async () => {
       const isInUse = (await register.peek({ timeoutMs: PEEK_TIMEOUT_MS })) !== undefined;
       return { document: keptRegister.document ?? null, isInUse };
     }),

@@ -9,15 +9,15 @@ import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { type Accepted, type Acceptor, highestAccepted, notAdmitted } from '../../cluster/votes/acceptor.ts';
 import { etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
-import { withinTime } from '../../cluster/within-time.ts';
+import { withDeadline } from '../../cluster/within-time.ts';
 
-const ANSWER_TIMEOUT_MS = 1_500;
+const RESPONSE_TIMEOUT_MS = 1_500;
 /** Below the timeout of the host's report, whatever the takeover time makes of etcd's own timeouts. */
 const ETCD_FAULT_TIMEOUT_MS = 2_000;
 
 /** The look at the register first: by it a host learns that the set of acceptors has changed. */
 export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<readonly AcceptorReport[]> {
-  await register.peek({ timeoutMs: ANSWER_TIMEOUT_MS });
+  await register.peek({ timeoutMs: RESPONSE_TIMEOUT_MS });
   const asked = await Promise.all(register.acceptors.map((acceptor) => askVote(register, acceptor, clock)));
   const awaitedVotes = absentVotesIn(highestAccepted(asked.map(({ accepted }) => accepted)));
   return asked.map(({ report }) => ({ ...report, ...(awaitedVotes.length > 0 && { awaitedVotes }) }));
@@ -37,8 +37,8 @@ function absentVotesIn(accepted: Accepted | undefined): readonly string[] {
 export async function etcdFault({ places, acceptors }: AcceptorSet, clock: Clock): Promise<string | undefined> {
   const [etcd] = acceptors;
   if (etcdAmong(places) === undefined || etcd === undefined) return undefined;
-  const answer = withinTime(clock, clock.monotonicMs() + ETCD_FAULT_TIMEOUT_MS, 'ask etcd', etcd.peek());
-  return await answer.then(() => undefined, messageOf);
+  const response = withDeadline(clock, clock.monotonicMs() + ETCD_FAULT_TIMEOUT_MS, 'ask etcd', etcd.peek());
+  return await response.then(() => undefined, messageOf);
 }
 
 async function askVote(
@@ -51,8 +51,8 @@ async function askVote(
   const path = (place && pathOf(place)) ?? null;
   const report = { name, kind: place?.kind ?? 'host', path, ...(place?.kind === 'etcd' && { etcd: place.etcd }) };
   try {
-    const answer = acceptor.peek({ writes: true });
-    const { accepted } = await withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS, `ask ${name}`, answer);
+    const response = acceptor.peek({ writes: true });
+    const { accepted } = await withDeadline(clock, clock.monotonicMs() + RESPONSE_TIMEOUT_MS, `ask ${name}`, response);
     if (register.isExcluded(name)) throw notAdmitted(name, 'older-incarnation');
     return { report: { ...report, failure: null }, accepted };
   } catch (error) {

@@ -12,7 +12,7 @@ import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, Problem, temporaryProblem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -23,7 +23,7 @@ import { syncPathOnPool } from '../../platform/disk/synced-files.ts';
 import { takeFolder } from '../../processes/common/sole-process.ts';
 import type { HostCopies } from './host-copies.ts';
 
-export type CopyMoveOrder = QuestionOf<typeof storageMethods.moveFiles>;
+export type CopyMoveOrder = RequestOf<typeof storageMethods.moveFiles>;
 
 export interface CopyMoveParts {
   readonly dataFolder: string;

@@ -16,9 +16,9 @@ import {
   moveState,
   USUAL_FOLDER,
 } from '../../admin/storage/copy-move-state.ts';
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -36,7 +36,7 @@ export interface CopyMovesOptions extends CopyMoveParts, Pick<AdminContext, 'cha
 type OwnCopy = Pick<CopyMove, 'storageGroup' | 'copy'>;
 
 interface Watched extends OwnCopy {
-  readonly turnstile: Turnstile;
+  readonly turnstile: Semaphore;
   /** Steps that are under way or wait for their turn. */
   steps: number;
   /** Since when it has been unfinished without a step. */
@@ -57,7 +57,7 @@ export class CopyMoves {
   constructor(options: CopyMovesOptions) {
     this.#options = options;
     const path = hostFiles.moving(options.dataFolder);
-    const note = noteSchema.safeParse(existsSync(path) ? decodeNote(readFileSync(path)) : undefined);
+    const note = noteSchema.safeParse(existsSync(path) ? decodeCheckedJson(readFileSync(path)) : undefined);
     for (const move of note.data?.moves ?? []) this.#watch(move).noted = move;
   }
 
@@ -67,9 +67,9 @@ export class CopyMoves {
     const watched = this.#watch(order);
     return this.#inTurn(watched, async () => {
       if (step === 'begin') this.#note(watched, { storageGroup, copy, from, to });
-      const answer = await moveCopy(this.#options, order, onProgress);
+      const response = await moveCopy(this.#options, order, onProgress);
       if (step === 'tidy') this.#note(watched, undefined);
-      return answer;
+      return response;
     });
   }
 
@@ -149,7 +149,7 @@ export class CopyMoves {
 
   #watch({ storageGroup, copy }: OwnCopy): Watched {
     const key = `${copy}\n${storageGroup}`;
-    const turnstile = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+    const turnstile = new Semaphore({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
     const fresh = { storageGroup, copy, turnstile, steps: 0, idleSinceMs: undefined, noted: undefined };
     const watched = this.#watched.get(key) ?? fresh;
     this.#watched.set(key, watched);
@@ -163,7 +163,7 @@ export class CopyMoves {
     const path = hostFiles.moving(dataFolder);
     try {
       if (moves.length === 0) rmSync(path, { force: true });
-      else replaceFile(path, encodeNote({ format: 1, moves }));
+      else replaceFile(path, encodeCheckedJson({ format: 1, moves }));
     } catch (error) {
       // A full disk is a good reason to move.
       logger.warn({ reason: messageOf(error) }, 'a move of files cannot be noted');

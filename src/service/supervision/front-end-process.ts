@@ -14,13 +14,13 @@ import { callsOver } from '../../base/wire/calls.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
 import { roleMemory } from '../../platform/process/role-memory.ts';
-import type { ReadQuestion, RoleNotices, RoleQuestions, RoleReport } from '../../processes/common/lifeline.ts';
+import type { ReadRequest, RoleNotices, RoleReport, RoleRequests } from '../../processes/common/lifeline.ts';
 import { RoleProcess } from './role-process.ts';
 
 /** Beyond the limit of a read: for the process to say why it has not ended. */
 const ANSWER_MS = 250;
 
-type FrontEndCalls = ReturnType<typeof callsOver<RoleQuestions & RoleNotices>>;
+type FrontEndCalls = ReturnType<typeof callsOver<RoleRequests & RoleNotices>>;
 
 export interface FrontEndProcessOptions {
   readonly role: FrontEndReport['role'];
@@ -55,7 +55,7 @@ export class FrontEndProcess {
       },
       onEnded: async () => {
         this.#running = undefined;
-        this.#failure = this.process.lastWords;
+        this.#failure = this.process.exitReason;
       },
     });
   }
@@ -81,7 +81,7 @@ export class FrontEndProcess {
   }
 
   /** One that is not running learns it when it starts. */
-  tell<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleQuestions & RoleNotices)[Name]>): void {
+  tell<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleRequests & RoleNotices)[Name]>): void {
     this.#running?.calls.notice(name)(...args);
   }
 
@@ -107,13 +107,13 @@ export class FrontEndProcess {
   }
 
   /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
-  async read(question: ReadQuestion, needsDisk: boolean): Promise<FrontEndProbe> {
-    const { storageGroup, limitMs } = question;
-    const [answer, diskFault] = await Promise.all([
-      this.#ask(async (calls) => (await calls.question('read', limitMs + ANSWER_MS)(question)) ?? null),
+  async read(request: ReadRequest, needsDisk: boolean): Promise<FrontEndProbe> {
+    const { storageGroup, limitMs } = request;
+    const [response, diskFault] = await Promise.all([
+      this.#ask(async (calls) => (await calls.question('read', limitMs + ANSWER_MS)(request)) ?? null),
       needsDisk ? this.#diskFault(limitMs) : null,
     ]);
-    const fault = answer === undefined ? (this.fault ?? 'its process does not answer') : (answer ?? diskFault);
+    const fault = response === undefined ? (this.fault ?? 'its process does not answer') : (response ?? diskFault);
     if (fault === null) this.#readMs.delete(storageGroup);
     return { ...this.lastRead(storageGroup), fault };
   }
@@ -142,11 +142,11 @@ export class FrontEndProcess {
     if (this.#running === undefined) return undefined;
     const { calls, watchdog } = this.#running;
     try {
-      const answer = await ask(calls);
+      const response = await ask(calls);
       // Not before it is open: the time that it takes to begin is no fault of its disk.
       watchdog.probeWith(calls.question('probe', PROBE_TIMEOUT_MS));
       this.#failure = undefined;
-      return answer;
+      return response;
     } catch (error) {
       if (!isProblem(error)) throw error;
       return undefined;

@@ -7,7 +7,7 @@ import type { ChildProcess } from 'node:child_process';
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
@@ -143,7 +143,7 @@ export class HostCopies {
     for (const own of unopened) this.#lookAt(document, own);
     const local = [...this.#entries.values()].filter(({ shared }) => shared === undefined);
     const isSettled = (entry: Entry): boolean => hasOpened(entry.remote) || this.failureOf(entry) !== undefined;
-    await lookUntil(this.#options.clock, OPEN_WAIT, () => local.every(isSettled));
+    await pollUntil(this.#options.clock, OPEN_WAIT, () => local.every(isSettled));
     return local.flatMap(({ storageGroup, copy, remote }) =>
       remote ? [{ storageGroup, copy, view: remote.view() }] : [],
     );
@@ -173,17 +173,17 @@ export class HostCopies {
       logger,
       hangMs: () => hangLimitMs(cluster.timing),
       onStarted: (child, watchdog) => this.#attach(entry, child, { watchdog, folder: this.#folderOf(own, group) }),
-      onEnded: (hasHung) => this.#died(entry, hasHung, process.lastWords),
+      onEnded: (hasHung) => this.#died(entry, hasHung, process.exitReason),
     });
     const entry: Entry = { ...newEntry(own), process, stop: () => process.stop() };
     this.#entries.set(keyOf(own), entry);
     process.start();
   }
 
-  async #died(entry: Entry, hasHung: boolean, lastWords: string | undefined): Promise<void> {
+  async #died(entry: Entry, hasHung: boolean, exitReason: string | undefined): Promise<void> {
     const { storageGroup, copy } = entry;
     entry.remote = undefined;
-    if (lastWords !== undefined) this.#failures.set(keyOf(entry), lastWords);
+    if (exitReason !== undefined) this.#failures.set(keyOf(entry), exitReason);
     const decision = await this.#options.cluster.copyDied(storageGroup, copy, hasHung);
     this.#options.logger.warn({ storageGroup, decision, copy }, 'the process of a copy ended');
   }
@@ -236,10 +236,10 @@ export class HostCopies {
       onEnded: () => {
         entry.remote = undefined;
       },
-      onDied: async (hasHung, lastWords) => {
+      onDied: async (hasHung, exitReason) => {
         // Given up while it is mounted, it would cost this machine its power.
         if (group.attachment !== undefined) await entry.stop();
-        await this.#died(entry, hasHung, lastWords);
+        await this.#died(entry, hasHung, exitReason);
         this.#entries.delete(keyOf(entry)); // a new one begins closed
       },
     });
@@ -357,7 +357,7 @@ export class HostCopies {
       (cluster.status().document?.version ?? 0) >= version &&
       this.#entries.get(keyOf({ storageGroup, copy }))?.isEnding === false &&
       (this.view(storageGroup, copy)?.state ?? 'starting') !== 'starting';
-    await lookUntil(clock, OPEN_WAIT, isOpen);
+    await pollUntil(clock, OPEN_WAIT, isOpen);
     return this.remote(storageGroup, copy);
   }
 
@@ -366,7 +366,7 @@ export class HostCopies {
     const { clock, cluster } = this.#options;
     const hasEnded = (): boolean =>
       (cluster.status().document?.version ?? 0) >= version && !this.#entries.has(keyOf(own));
-    if (await lookUntil(clock, OPEN_WAIT, hasEnded)) return;
+    if (await pollUntil(clock, OPEN_WAIT, hasEnded)) return;
     const message = `Cannot touch the files of ${own.copy}: its process has not ended. Try again.`;
     throw temporaryProblem('CopyNotEnded', message);
   }
@@ -375,13 +375,13 @@ export class HostCopies {
   async whenSeen(version: number): Promise<void> {
     const { clock, cluster } = this.#options;
     const isSeen = (): boolean => (cluster.status().document?.version ?? 0) >= version;
-    await lookUntil(clock, { limitMs: SEEN_LIMIT_MS, pauseMs: ACTIVE_POLL_MS }, isSeen);
+    await pollUntil(clock, { limitMs: SEEN_LIMIT_MS, pauseMs: ACTIVE_POLL_MS }, isSeen);
   }
 
   /** Problem('MoveUnfinished') */
   async whenActive(storageGroup: string, copy: string): Promise<void> {
     const wait = { limitMs: ACTIVE_LIMIT_MS, pauseMs: ACTIVE_POLL_MS };
-    if (await lookUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
+    if (await pollUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
     throw new Problem(
       'MoveUnfinished',
       `Cannot confirm that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,

@@ -18,7 +18,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { FrontEndProcess } from './front-end-process.ts';
 
@@ -46,7 +46,7 @@ export class HostFrontEnds {
   #wanted: readonly string[] = [];
   /** All their mail passes the queue of a hub. */
   #async: readonly string[] = [];
-  #reading: Periodical | undefined;
+  #reading: PeriodicTask | undefined;
 
   constructor(options: HostFrontEndsOptions) {
     const { config, dataFolder, clock, logger } = options;
@@ -96,23 +96,27 @@ export class HostFrontEnds {
 
   /** In the order of `addresses`. Problem('TimedOut') */
   async lastLogins(addresses: readonly string[]): Promise<readonly (LastLogin | null)[]> {
-    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.lastLogins(addresses, LAST_LOGINS_MS)));
-    if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
-    return addresses.map((_, index) => latestLogin(answers.map((logins) => logins?.[index])));
+    const responses = await Promise.all(
+      this.processes.map((frontEnd) => frontEnd.lastLogins(addresses, LAST_LOGINS_MS)),
+    );
+    if (responses.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
+    return addresses.map((_, index) => latestLogin(responses.map((logins) => logins?.[index])));
   }
 
   /** Problem('TimedOut') */
   async recentLogins(account: LoginAccount): Promise<readonly LastLogin[]> {
-    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.recentLogins(account, LAST_LOGINS_MS)));
-    if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
-    return answers.flatMap((logins) => logins ?? []);
+    const responses = await Promise.all(
+      this.processes.map((frontEnd) => frontEnd.recentLogins(account, LAST_LOGINS_MS)),
+    );
+    if (responses.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
+    return responses.flatMap((logins) => logins ?? []);
   }
 
   /** Problem('TimedOut') */
   async openSessions(guid: string): Promise<readonly OpenSession[]> {
-    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS)));
-    if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
-    return answers.flatMap((sessions) => sessions ?? []);
+    const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS)));
+    if (responses.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
+    return responses.flatMap((sessions) => sessions ?? []);
   }
 
   /** Problem('TimedOut') */
@@ -125,8 +129,8 @@ export class HostFrontEnds {
 
   /** Whether each of them runs and says something within `limitMs`. */
   async answer(limitMs: number): Promise<boolean> {
-    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.answers(limitMs)));
-    return !answers.includes(false);
+    const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.answers(limitMs)));
+    return !responses.includes(false);
   }
 
   /** People are better off at another front end: a hub cannot keep mail here. */

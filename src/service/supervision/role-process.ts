@@ -11,7 +11,7 @@ import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { type Arrival, SocketSender } from '../../platform/network/socket-pipe.ts';
 import { neverWaitForReader } from '../../platform/process/pino-logger.ts';
-import { lastWordsIn } from '../../platform/process/pulse.ts';
+import { exitReasonIn } from '../../platform/process/pulse.ts';
 import {
   mallocEnvironmentFor,
   nodeOptionsFor,
@@ -52,7 +52,7 @@ export class RoleProcess {
   readonly #pause = new RestartPause();
   #limitsToEnd = 1;
   /** Why the newest process ends, if it has said so. */
-  lastWords: string | undefined;
+  exitReason: string | undefined;
 
   constructor(options: RoleProcessOptions) {
     this.#options = options;
@@ -74,7 +74,7 @@ export class RoleProcess {
     });
     this.#child = child;
     this.#sockets = new SocketSender(child);
-    this.lastWords = undefined;
+    this.exitReason = undefined;
     neverWaitForReader();
     child.on('error', (error) =>
       logger.error({ role: name, reason: error.message }, 'a role process cannot be started'),
@@ -112,7 +112,7 @@ export class RoleProcess {
     });
     child.on('message', (message) => {
       watchdog.heard();
-      this.lastWords = lastWordsIn(message) ?? this.lastWords;
+      this.exitReason = exitReasonIn(message) ?? this.exitReason;
     });
     return watchdog;
   }

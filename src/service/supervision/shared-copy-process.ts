@@ -27,7 +27,7 @@ export interface SharedCopyProcessOptions {
   /** Also when it was closed. */
   readonly onEnded: () => void;
   /** Nobody had asked for its end. */
-  readonly onDied: (hasHung: boolean, lastWords: string | undefined) => Promise<unknown>;
+  readonly onDied: (hasHung: boolean, exitReason: string | undefined) => Promise<unknown>;
 }
 
 /** Resolves when it has opened the files. Problem('CopyNotRunning') */
@@ -53,7 +53,7 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
     },
     onEnded: async (hasHung) => {
       void process.stop();
-      await options.onDied(hasHung, process.lastWords);
+      await options.onDied(hasHung, process.exitReason);
     },
   });
   process.start();
@@ -61,7 +61,7 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
   if (remote === undefined || life.hasEnded) {
     throw temporaryProblem(
       'CopyNotRunning',
-      `Cannot open the files of ${storageGroup}: ${process.lastWords ?? 'the process of the copy ended. The log of this host says why'}.`,
+      `Cannot open the files of ${storageGroup}: ${process.exitReason ?? 'the process of the copy ended. The log of this host says why'}.`,
     );
   }
   // It is certain only when the process is gone: one that waits for the storage cannot even be killed.

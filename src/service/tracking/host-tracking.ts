@@ -5,19 +5,19 @@ import { AgeLedger } from '../../base/age/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
-import { type Answering, answering } from '../../base/wire/method.ts';
-import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { handler, type MethodHandler } from '../../base/wire/method.ts';
+import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { ageFileOf } from '../../platform/config/age-file.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
-import { notedSettings } from '../../processes/common/register-notes.ts';
+import { localSettings } from '../../processes/common/register-notes.ts';
 import { defaultTransportSettings } from '../../settings/transport-settings.ts';
 import { pruneTracking, trackingLimits } from './tracking-files.ts';
 
 /** Each takes a core for up to a few seconds. */
 const MAX_SEARCHES = 4;
 
-export function trackingAnswers(dataFolder: string): readonly Answering<unknown>[] {
+export function trackingHandlers(dataFolder: string): readonly MethodHandler<unknown>[] {
   let searches = 0;
   const search = async (query: TrackingQuery): Promise<FoundEvents> => {
     if (searches >= MAX_SEARCHES)
@@ -32,7 +32,7 @@ export function trackingAnswers(dataFolder: string): readonly Answering<unknown>
       searches -= 1;
     }
   };
-  return [answering(trackingMethods.search, search)];
+  return [handler(trackingMethods.search, search)];
 }
 
 /** Problem('TrackingUnreadable') */
@@ -50,9 +50,9 @@ export async function searchInThread(folder: string, query: TrackingQuery): Prom
   }
 }
 
-export function pruneTrackingLog(options: { dataFolder: string; clock: Clock; logger: Logger }): Periodical {
+export function pruneTrackingLog(options: { dataFolder: string; clock: Clock; logger: Logger }): PeriodicTask {
   const { dataFolder, clock } = options;
-  const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, clock);
+  const settings = localSettings(hostFiles.transport(dataFolder), defaultTransportSettings, clock);
   const folder = hostFiles.tracking(dataFolder);
   const ages = new AgeLedger({ ...options, file: ageFileOf(folder) });
   return runPeriodically({ ...options, name: 'tracking log', intervalMs: trackingLimits.pruneIntervalMs }, () => {

@@ -2,7 +2,7 @@
  * S2: the epoch that a copy has stored as in use never goes back, unless its disk was lost; and whoever serves under an
  * epoch has stored it so that a loss of power leaves it there.
  */
-import { decodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-note.ts';
 import type { Serving } from '../../replication/copy-options.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -52,6 +52,6 @@ export class EpochsGrow implements Checker {
 }
 
 function inUseOf(bytes: Buffer | undefined): number | undefined {
-  const inUse = bytes === undefined ? undefined : decodeNote(bytes)?.['inUse'];
+  const inUse = bytes === undefined ? undefined : decodeCheckedJson(bytes)?.['inUse'];
   return typeof inUse === 'number' ? inUse : undefined;
 }

@@ -3,7 +3,7 @@
  * folder that its record names: unless somebody may have removed it. Where a disk was lost, or a log
  * rotten, nobody knows what is still in a tail.
  */
-import { decodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-note.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { decodeFact, type Fact } from '../../store/facts.ts';
@@ -59,7 +59,7 @@ function tailFolders(disk: SimulatedHost['disk']): readonly string[] {
 }
 
 function readNote(disk: SimulatedHost['disk'], name: string): Readonly<Record<string, unknown>> | undefined {
-  return disk.has(name) ? decodeNote(disk.read(name, 0, disk.size(name) ?? 0)) : undefined;
+  return disk.has(name) ? decodeCheckedJson(disk.read(name, 0, disk.size(name) ?? 0)) : undefined;
 }
 
 /** When a message was added, the clock of its host says, and may be years off: it may have left some for too old. */

@@ -175,7 +175,11 @@ class Model {
       yield { label: `${what} ends: ${HOSTS[host]} hears how`, world: learn(this.#machine, world, host) };
       return;
     }
-    if (round.phase === 'prepare' && this.#bounds.isPrepareWhole && !round.answers.some((answer) => answer !== '?')) {
+    if (
+      round.phase === 'prepare' &&
+      this.#bounds.isPrepareWhole &&
+      !round.answers.some((response) => response !== '?')
+    ) {
       yield* this.#wholePrepares(world, host, what);
       return;
     }

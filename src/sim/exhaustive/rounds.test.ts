@@ -166,7 +166,7 @@ function oneRound(machine: Machine, before: World, host: HostIndex, seed: number
     else if (isSettled(now.answers)) {
       hasEnded = true;
       world = learn(machine, world, host);
-    } else if (failures + now.answers.filter((answer) => answer === 'n').length > 1) {
+    } else if (failures + now.answers.filter((response) => response === 'n').length > 1) {
       hasEnded = true;
       world = giveUpRound(machine, world, host);
     }

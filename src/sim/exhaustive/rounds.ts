@@ -238,14 +238,14 @@ function fastForward(world: World, host: HostIndex, reply: AcceptorReply): World
   return withHost(world, host, { ballotCounter });
 }
 
-function answered(answers: readonly Answer[], vote: number, answer: Answer): readonly Answer[] {
-  return answers.map((before, index) => (index === vote ? answer : before));
+function answered(responses: readonly Answer[], vote: number, response: Answer): readonly Answer[] {
+  return responses.map((before, index) => (index === vote ? response : before));
 }
 
-function count(answers: readonly Answer[], wanted: Answer): number {
-  return answers.filter((answer) => answer === wanted).length;
+function count(responses: readonly Answer[], wanted: Answer): number {
+  return responses.filter((response) => response === wanted).length;
 }
 
-export function isSettled(answers: readonly Answer[]): boolean {
-  return count(answers, 'y') >= MAJORITY || count(answers, 'n') > VOTES.length - MAJORITY;
+export function isSettled(responses: readonly Answer[]): boolean {
+  return count(responses, 'y') >= MAJORITY || count(responses, 'n') > VOTES.length - MAJORITY;
 }

@@ -351,7 +351,7 @@ export const faults = {
     if (from?.service === undefined || from === target || from.isPaused) return nothing;
     cluster.story.tell('admin', `moves the group from ${from.name} to ${target.name}`);
     cluster.administrator.move(from, target).then(
-      (answer) => cluster.story.tell('admin', `move: ${JSON.stringify(answer)}`),
+      (response) => cluster.story.tell('admin', `move: ${JSON.stringify(response)}`),
       (error: unknown) => cluster.unhandled(error),
     );
     return nothing;

@@ -119,8 +119,8 @@ function insist(cluster: SimulatedCluster, heir: SimulatedHost, isOver: () => bo
   const isEmpty = heir.liveView?.endLsn === 0;
   if (heir.service === undefined || heir.isPaused || isEmpty) return again();
   cluster.administrator.activate(heir).then(
-    (answer) => {
-      cluster.story.tell('admin', `activates ${heir.name} by force: ${JSON.stringify(answer)}`);
+    (response) => {
+      cluster.story.tell('admin', `activates ${heir.name} by force: ${JSON.stringify(response)}`);
       again();
     },
     (error: unknown) => cluster.unhandled(error),

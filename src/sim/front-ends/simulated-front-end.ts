@@ -105,8 +105,8 @@ export class SimulatedFrontEnd {
       copies: { all: [{ storageGroup, copy: this.host }], view: () => this.#viewOf(machine) },
       askView: async ({ copy }) => {
         const other = this.#others.find(({ name }) => name === copy);
-        const answers = other?.isUp === true && !other.isPaused && network.reaches(this.host, other.name);
-        return answers ? this.#viewOf(other) : undefined;
+        const responses = other?.isUp === true && !other.isPaused && network.reaches(this.host, other.name);
+        return responses ? this.#viewOf(other) : undefined;
       },
       clock,
       logger,

@@ -11,7 +11,7 @@ import type {
   CopyControl,
   CopyRequests,
   CopyView,
-  RequestAnswer,
+  RequestResult,
 } from '../../cluster/copy-control.ts';
 import { watchedView } from '../../cluster/decisions/hang.ts';
 import type { KnownCopies, LogPosition } from '../../cluster/register/register-document.ts';
@@ -183,11 +183,11 @@ export class PipedRequests implements CopyRequests {
     this.#service = options.requests;
   }
 
-  requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestAnswer> {
+  requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult> {
     return this.#calls.call(() => this.#service.requestShrink(storageGroup, epoch, inSync));
   }
 
-  requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestAnswer> {
+  requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult> {
     return this.#calls.call(() => this.#service.requestGrow(storageGroup, epoch, joiner));
   }
 
@@ -195,11 +195,11 @@ export class PipedRequests implements CopyRequests {
     this.#calls.notify(() => this.#service.nudge());
   }
 
-  publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
+  publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
     return this.#calls.call(() => this.#service.publishHint(storageGroup, epoch, hint));
   }
 
-  giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestAnswer> {
+  giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestResult> {
     return this.#calls.call(() => this.#service.giveUpLease(storageGroup, epoch, reason));
   }
 }

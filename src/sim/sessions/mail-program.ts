@@ -17,7 +17,7 @@ const PATIENCE_MS = 8_000;
 const CONNECT_TIMEOUT_MS = 1_000;
 
 /** `not-done`: certainly. */
-export type SessionAnswer<T = unknown> =
+export type SessionResponse<T = unknown> =
   | { readonly kind: 'answered'; readonly value: T }
   | { readonly kind: 'not-done' | 'unknown' };
 
@@ -42,7 +42,7 @@ export class MailProgram {
   }
 
   /** The value is missing where another copy has brought the message back first. */
-  append(folder: string, bytes: Buffer): Promise<SessionAnswer<{ uidValidity: number; uid: number } | undefined>> {
+  append(folder: string, bytes: Buffer): Promise<SessionResponse<{ uidValidity: number; uid: number } | undefined>> {
     return this.#with(undefined, async (line) => {
       const reply = await line.ask(`APPEND "${folder}" {${bytes.length}+}\r\n${bytes.toString('latin1')}`);
       const [, uidValidity, uid] = /\[APPENDUID (\d+) (\d+)\]/.exec(reply.line) ?? [];
@@ -51,7 +51,7 @@ export class MailProgram {
   }
 
   /** `copy`: asks the one on that host, active or not, as an access role would that has missed a takeover. */
-  list(name: string, copy?: string): Promise<SessionAnswer<SeenFolder>> {
+  list(name: string, copy?: string): Promise<SessionResponse<SeenFolder>> {
     return this.#with(copy, async (line) => {
       const opened = await line.ask(`EXAMINE "${name}"`);
       if (opened.status !== 'OK') return { kind: 'not-done' };
@@ -66,19 +66,19 @@ export class MailProgram {
     });
   }
 
-  createFolder(name: string): Promise<SessionAnswer> {
+  createFolder(name: string): Promise<SessionResponse> {
     return this.#with(undefined, async (line) => answerOf(await line.ask(`CREATE "${name}"`), undefined));
   }
 
   /** The value, here and in the next two: the message was there. */
-  flag(folder: string, uid: number): Promise<SessionAnswer<boolean>> {
+  flag(folder: string, uid: number): Promise<SessionResponse<boolean>> {
     return this.#inFolder(folder, async (line) => {
       const reply = await line.ask(`UID STORE ${uid} +FLAGS (\\Flagged)`);
       return answerOf(reply, shows(reply, uid));
     });
   }
 
-  move(folder: string, uid: number, target: string): Promise<SessionAnswer<boolean>> {
+  move(folder: string, uid: number, target: string): Promise<SessionResponse<boolean>> {
     return this.#inFolder(folder, async (line) => {
       const reply = await line.ask(`UID MOVE ${uid} "${target}"`);
       return answerOf(reply, textOf(reply).includes('[COPYUID '));
@@ -86,14 +86,14 @@ export class MailProgram {
   }
 
   /** Both commands leave together, so a takeover may find either of them done. */
-  expunge(folder: string, uid: number): Promise<SessionAnswer<boolean>> {
+  expunge(folder: string, uid: number): Promise<SessionResponse<boolean>> {
     return this.#inFolder(folder, async (line) => {
       const marked = line.ask(`UID STORE ${uid} +FLAGS (\\Deleted)`);
       return answerOf(await line.ask(`UID EXPUNGE ${uid}`), shows(await marked, uid));
     });
   }
 
-  #inFolder<T>(folder: string, work: (line: ImapLine) => Promise<SessionAnswer<T>>): Promise<SessionAnswer<T>> {
+  #inFolder<T>(folder: string, work: (line: ImapLine) => Promise<SessionResponse<T>>): Promise<SessionResponse<T>> {
     return this.#with(undefined, async (line) =>
       (await line.ask(`SELECT "${folder}"`)).status === 'OK' ? work(line) : { kind: 'not-done' },
     );
@@ -101,17 +101,17 @@ export class MailProgram {
 
   async #with<T>(
     copy: string | undefined,
-    work: (line: ImapLine) => Promise<SessionAnswer<T>>,
-  ): Promise<SessionAnswer<T>> {
+    work: (line: ImapLine) => Promise<SessionResponse<T>>,
+  ): Promise<SessionResponse<T>> {
     const access = this.#options.access();
     const place = copy === undefined ? access : copyEndpoint(copy, this.#options.storageGroup);
     this.underWay += 1;
     try {
       const line = this.#takeFree(place) ?? (await this.#connect(place, copy !== undefined));
       if (line === undefined || (await line.ready).status !== 'OK') return { kind: 'not-done' };
-      const answer = await work(line);
+      const response = await work(line);
       this.#free.set(place, [...(this.#free.get(place) ?? []), line]);
-      return answer;
+      return response;
     } finally {
       this.underWay -= 1;
     }
@@ -138,7 +138,7 @@ export class MailProgram {
   }
 }
 
-function answerOf<T>({ status }: Reply, value: T): SessionAnswer<T> {
+function answerOf<T>({ status }: Reply, value: T): SessionResponse<T> {
   return status === 'OK' ? { kind: 'answered', value } : { kind: status === 'NO' ? 'not-done' : 'unknown' };
 }
 

@@ -6,7 +6,7 @@
 import type { Random } from '../../base/random.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import type { Fate, History } from '../history.ts';
-import type { MailProgram, SessionAnswer } from './mail-program.ts';
+import type { MailProgram, SessionResponse } from './mail-program.ts';
 import type { SeenMessage } from './seen-mail.ts';
 
 export interface MessageChangesOptions {
@@ -64,8 +64,8 @@ export class MessageChanges {
     if (this.#foldersAsked >= MAX_FOLDERS) return undefined;
     this.#foldersAsked += 1;
     const name = `Folder ${this.#foldersAsked}`;
-    const answer = await program.createFolder(name);
-    if (answer.kind !== 'answered') return undefined;
+    const response = await program.createFolder(name);
+    if (response.kind !== 'answered') return undefined;
     history.folders.push({ name, atMs: trueNowMs() });
     return name;
   }
@@ -75,7 +75,7 @@ export class MessageChanges {
     folder: string,
     { sha256 }: SeenMessage,
     ends: { readonly maybe: Partial<Fate>; readonly done: Partial<Fate> },
-    change: () => Promise<SessionAnswer<boolean>>,
+    change: () => Promise<SessionResponse<boolean>>,
   ): Promise<boolean> {
     const { history, trueNowMs } = this.#options;
     const fate = history.bySha256(sha256)?.fate;
@@ -83,9 +83,9 @@ export class MessageChanges {
     if (fate === undefined || fate.isTaken || !isWhereSeen) return false;
     const before = { ...fate };
     Object.assign(fate, ends.maybe, { isTaken: true });
-    const answer = await change();
-    if (answer.kind === 'not-done') Object.assign(fate, before);
-    const isDone = answer.kind === 'answered' && answer.value;
+    const response = await change();
+    if (response.kind === 'not-done') Object.assign(fate, before);
+    const isDone = response.kind === 'answered' && response.value;
     if (isDone) Object.assign(fate, ends.done, { isTaken: false, changedMs: trueNowMs() });
     return isDone;
   }

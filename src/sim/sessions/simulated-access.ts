@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { Channel, Network } from '../../base/wire/network.ts';
-import { SharedReading } from '../../base/wire/shared-reading.ts';
+import { ReadScheduler } from '../../base/wire/shared-reading.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import { ImapLine, LOGIN_TAG } from './imap-line.ts';
@@ -30,7 +30,7 @@ export function serveAccess({ host, network, clock, finder, random, logger }: Ac
     protocol: imapProtocol,
     lanes: new CopyLanes(network, clock),
     unanswered: new UnansweredRoom(),
-    reading: new SharedReading(clock),
+    reading: new ReadScheduler(clock),
     clock,
     logger,
   };

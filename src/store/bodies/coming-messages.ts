@@ -11,7 +11,7 @@ import { SCHEMA_VERSION_WITH_PIECES } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import { type BodyPlace, PACK_HEAD_BYTES, type Packs, takePackBelow } from './packs.ts';
 
-export class ComingMessages {
+export class IncomingMessages {
   readonly #database: Database;
   readonly #packs: Packs;
   /** Behind the one that was settled last: a record brings in up to a thousand, in the order in which they came. */

@@ -11,12 +11,12 @@ import { crc32 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
-import { type ComingBytes, type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
-import { asComing } from '../../mail/transit/large-delivery.ts';
+import { type Delivery, type RemoteBytes, sizeOf } from '../../mail/transit/delivery.ts';
+import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import { BODIES_MEANWHILE } from '../limits.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
 import { CAME_IN_PIECES } from './piece-facts.ts';
 
@@ -44,7 +44,7 @@ export type Incoming = Pick<Delivery, 'bytes' | 'coming'>;
 type Coming = ReadonlyMap<number, Incoming>;
 
 /** Of the messages of one change. */
-interface Way {
+interface Transfer {
   /** Pieces that are not known to be committed, oldest first. */
   readonly underWay: { readonly lsn: number; readonly sizeBytes: number }[];
   /** For the next piece. */
@@ -66,7 +66,7 @@ export class LargeMessages {
    * Records what `plan` says of the present state. `messages`: all that it may bring in. Problem('FormatLevelTooLow')
    * for one that is not here.
    */
-  async bringIn<T>(messages: readonly Incoming[], plan: (present: Present) => Plan<T>): Promise<T> {
+  async bringIn<T>(messages: readonly Incoming[], plan: (present: PlanContext) => Plan<T>): Promise<T> {
     const isToCome = messages.some(({ coming }) => coming !== undefined);
     const isAllowed = this.#port.present().formatLevel >= neededLevel.pieces;
     if (isToCome && !isAllowed) throw levelTooLow();
@@ -87,7 +87,7 @@ export class LargeMessages {
     return result;
   }
 
-  async #inPieces<T>(messages: readonly Incoming[], plan: (present: Present) => Plan<T>): Promise<T> {
+  async #inPieces<T>(messages: readonly Incoming[], plan: (present: PlanContext) => Plan<T>): Promise<T> {
     const { facts, result, firstId } = await this.#port.change((present) => {
       return { ...plan(present), firstId: present.tally.nextBodyId };
     });
@@ -121,12 +121,12 @@ export class LargeMessages {
   }
 
   async #send(coming: Coming): Promise<void> {
-    const way: Way = { underWay: [], memory: Buffer.allocUnsafeSlow(this.#sizes.pieceBytes), isBegun: false };
+    const way: Transfer = { underWay: [], memory: Buffer.allocUnsafeSlow(this.#sizes.pieceBytes), isBegun: false };
     for (const [bodyId, message] of coming)
       await this.#sendOne(bodyId, message.coming ?? (await this.#here(message.bytes)), way);
   }
 
-  async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: ComingBytes, way: Way): Promise<void> {
+  async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: RemoteBytes, way: Transfer): Promise<void> {
     const { pieceBytes } = this.#sizes;
     let seen = 0;
     for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
@@ -137,21 +137,21 @@ export class LargeMessages {
       way.isBegun = true;
       const lsn = await this.#port.change(() => this.#port.record([{ type: 'MessagePiece', ...about, bytes }]));
       way.underWay.push({ lsn, sizeBytes: bytes.length });
-      await Promise.all([this.#port.giveWay(), this.#roomOn(way)]);
+      await Promise.all([this.#port.yieldTurn(), this.#roomOn(way)]);
     }
     if (seen !== checksum) throw notAsAnnounced();
   }
 
   /** Until another piece may follow. */
-  async #roomOn({ underWay }: Way): Promise<void> {
+  async #roomOn({ underWay }: Transfer): Promise<void> {
     const mostBytes = this.#sizes.underWayBytes - this.#sizes.pieceBytes;
     let lsn: number | undefined;
     while (underWay.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > mostBytes) lsn = underWay.shift()?.lsn;
     if (lsn !== undefined) await this.#port.committed(lsn);
   }
 
-  #here(message: Buffer): Promise<ComingBytes> {
-    return asComing(piecesOf(message), () => this.#port.giveWay());
+  #here(message: Buffer): Promise<RemoteBytes> {
+    return asRemoteBytes(piecesOf(message), () => this.#port.yieldTurn());
   }
 }
 

@@ -8,7 +8,7 @@ import { idFor } from '../delivery/further-recipients.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { planEndOfSessions, planLock } from '../recipients/plan-account.ts';
 import { recipientsSet, referencesTo } from '../recipients/plan-recipients.ts';
 import { tiedFolderCount } from '../sharing/folder-rights.ts';
@@ -72,7 +72,7 @@ export const directoryIdentity: DataKind = {
   ...ONLY_MOVED,
 };
 
-export function planIdentity({ queries }: Present, mailboxId: number, identity: string | undefined): Fact[] {
+export function planIdentity({ queries }: PlanContext, mailboxId: number, identity: string | undefined): Fact[] {
   if (queries.identities.identityOf(mailboxId) === identity) return [];
   return [{ type: 'IdentityBound', mailboxId, identity: identity ?? null }];
 }

@@ -7,10 +7,10 @@ import type * as v from 'valibot';
 import type { Table } from '../database/schema.ts';
 import type { Fact } from '../facts.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 
 /** A mounted storage group, or a copy that was made from a backup. */
-export type DataSource = Pick<Present, 'queries' | 'keeping'>;
+export type DataSource = Pick<PlanContext, 'queries' | 'keeping'>;
 
 export type FolderPlace = Pick<Folder, 'id' | 'mailboxId'>;
 
@@ -35,7 +35,7 @@ export interface Part<Owner, V = object> {
   readonly isSentLast?: boolean;
   read(source: DataSource, owner: Owner): V;
   /** The facts that give the arriving mailbox or folder this data. It has none from an earlier stay. */
-  plan(state: Present, owner: Owner, moved: V): readonly Fact[];
+  plan(state: PlanContext, owner: Owner, moved: V): readonly Fact[];
 }
 
 /** Checks `read` and `plan` against `fields`. */
@@ -75,12 +75,12 @@ export interface DataKind {
    */
   readonly restore: 'streamed' | null | Restorer;
   /** What somebody who knew the user's password may have set up. Null: only an administrator can change it. */
-  readonly revoke: null | ((state: Present, mailbox: Mailbox) => readonly Revocation[]);
+  readonly revoke: null | ((state: PlanContext, mailbox: Mailbox) => readonly Revocation[]);
 }
 
 export interface Restorer<V = object> {
   /** Each of `notes` is a sentence for the administrator. */
-  merge(state: Present, mailbox: Mailbox, saved: V): { readonly facts: readonly Fact[]; readonly notes: string[] };
+  merge(state: PlanContext, mailbox: Mailbox, saved: V): { readonly facts: readonly Fact[]; readonly notes: string[] };
 }
 
 /** For a kind that only moves with its mailbox and is erased with it. */

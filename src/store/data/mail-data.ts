@@ -6,7 +6,7 @@ import type { Fact } from '../facts.ts';
 import { isOf } from '../imported/imported-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
-import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
 import { sendersNote } from '../recipients/people-notes.ts';
 import { grantsOn, planRevocations } from '../sharing/folder-rights.ts';
 import {
@@ -184,7 +184,7 @@ export const annotations: DataKind = {
 };
 
 /** The shared ones and the owner's own. What other users have noted for themselves ends with their rights. */
-function annotationsOf(keeping: KeepingQueries, mailboxId: number, folderId: number): Annotations {
+function annotationsOf(keeping: MailboxStateQueries, mailboxId: number, folderId: number): Annotations {
   const owners = keeping.annotationOwners(mailboxId, folderId);
   return owners
     .filter((owner) => owner === SHARED || owner === mailboxId)

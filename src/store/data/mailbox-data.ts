@@ -9,7 +9,7 @@ import type { Table } from '../database/schema.ts';
 import type { Fact } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import * as accountData from './account-data.ts';
 import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation } from './data-kind.ts';
 import * as mailData from './mail-data.ts';
@@ -63,23 +63,23 @@ function readParts<Owner>(parts: readonly Part<Owner>[], source: DataSource, own
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 
-function sentBy<Owner>(parts: readonly Part<Owner>[], { formatLevel }: Present, hasLeft: boolean): Part<Owner>[] {
+function sentBy<Owner>(parts: readonly Part<Owner>[], { formatLevel }: PlanContext, hasLeft: boolean): Part<Owner>[] {
   return parts.filter(({ level = 0, isSentLast = false }) => level <= formatLevel && (hasLeft || !isSentLast));
 }
 
-export function describeMailboxData(state: Present, mailbox: Mailbox, hasLeft: boolean): object {
+export function describeMailboxData(state: PlanContext, mailbox: Mailbox, hasLeft: boolean): object {
   return readParts(sentBy(MAILBOX_PARTS, state, hasLeft), state, mailbox);
 }
 
-export function describeFolderData(state: Present, folder: FolderPlace, hasLeft: boolean): object {
+export function describeFolderData(state: PlanContext, folder: FolderPlace, hasLeft: boolean): object {
   return readParts(sentBy(FOLDER_PARTS, state, hasLeft), state, folder);
 }
 
-export function planMailboxData(state: Present, mailbox: Mailbox, moved: object): Fact[] {
+export function planMailboxData(state: PlanContext, mailbox: Mailbox, moved: object): Fact[] {
   return MAILBOX_PARTS.flatMap((each) => each.plan(state, mailbox, moved));
 }
 
-export function planFolderData(state: Present, folder: FolderPlace, moved: object): Fact[] {
+export function planFolderData(state: PlanContext, folder: FolderPlace, moved: object): Fact[] {
   return FOLDER_PARTS.flatMap((each) => each.plan(state, folder, moved));
 }
 
@@ -132,7 +132,7 @@ export class MailboxData {
    */
   async revoke(mailboxId: number): Promise<readonly Pick<Revocation, 'kind' | 'name'>[]> {
     const ended: Pick<Revocation, 'kind' | 'name'>[] = [];
-    for (let open = MAILBOX_DATA; ; await this.#port.giveWay()) {
+    for (let open = MAILBOX_DATA; ; await this.#port.yieldTurn()) {
       const kinds = open;
       open = await this.#port.change((state) => {
         const mailbox = mailboxOrProblem(state, mailboxId);
@@ -147,7 +147,7 @@ export class MailboxData {
   }
 }
 
-function mailboxOrProblem({ queries }: Present, mailboxId: number): Mailbox {
+function mailboxOrProblem({ queries }: PlanContext, mailboxId: number): Mailbox {
   const mailbox = queries.mailboxById(mailboxId);
   if (mailbox !== undefined && !queries.people.isGroup(mailboxId)) return mailbox;
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);

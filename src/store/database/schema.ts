@@ -35,7 +35,7 @@ export const SCHEMA_VERSION_WITH_OUTBOX = 5;
  * The same for people (people-rows.ts), of whom an earlier program would show those that were removed. The first
  * further address, new name or removal takes the step.
  */
-export const SCHEMA_VERSION_WITH_PEOPLE = 6;
+export const SCHEMA_VERSION_WITH_RECIPIENTS = 6;
 
 /** The same for large messages that come in pieces (coming-messages.ts): the first piece takes the step. */
 export const SCHEMA_VERSION_WITH_PIECES = 7;
@@ -44,7 +44,7 @@ export const KNOWN_SCHEMAS: readonly unknown[] = [
   SCHEMA_VERSION,
   SCHEMA_VERSION_WITH_HEADS,
   SCHEMA_VERSION_WITH_OUTBOX,
-  SCHEMA_VERSION_WITH_PEOPLE,
+  SCHEMA_VERSION_WITH_RECIPIENTS,
   SCHEMA_VERSION_WITH_PIECES,
   ...MIGRATIONS.map(({ version }) => version),
 ];

@@ -9,7 +9,7 @@ import { addressIn, keeperReference } from '../../mail/transit/recipient-referen
 import type { Fact } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { checkUidsLeft } from '../messages/room.ts';
 import { type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { Fate } from '../rules/plan-actions.ts';
@@ -53,7 +53,7 @@ export class Audience {
     return share !== undefined && (orForwards || share.fate.forwarding !== 'only');
   }
 
-  hasRoom({ formatLevel }: Present, mailboxes: number, away: readonly string[]): boolean {
+  hasRoom({ formatLevel }: PlanContext, mailboxes: number, away: readonly string[]): boolean {
     const maxInboxes = formatLevel >= neededLevel.largeGroups ? MAX_DELIVERY_INBOXES : EARLIER_DELIVERY_INBOXES;
     const { names } = this.#elsewhere;
     const awayCount = names.size + away.filter((address) => !names.has(address)).length;
@@ -83,7 +83,7 @@ export class Audience {
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 
-  facts(present: Present, delivery: Delivery): readonly Fact[] {
+  facts(present: PlanContext, delivery: Delivery): readonly Fact[] {
     const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(present, delivery, each, hops));
     const facts = [...planLeaving(present, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
     const bodyId = present.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
@@ -147,7 +147,7 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
  * An id that follows from who is to have it: an attempt that comes again finds what the first one has left. One that
  * has been redirected since is another. `moreHops`: 1 for a redirect.
  */
-function onwardOf(present: Present, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
+function onwardOf(present: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
   const { names, ruleOwners } = onward;
   if (names.size === 0) return [];
   const recipients = [...names.keys()].sort();

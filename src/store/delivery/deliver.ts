@@ -14,7 +14,7 @@ import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { DeliveryHow, Mailbox, MailStore } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { DeliveryScripts } from '../rules/delivery-scripts.ts';
 import { planActions, unruledFate } from '../rules/plan-actions.ts';
 import { ScriptFolders } from '../rules/script-folders.ts';
@@ -69,7 +69,7 @@ export class Deliverer {
     throw temporaryProblem('Busy', 'Cannot deliver the message: its recipients keep changing. Try again.');
   }
 
-  #plan(present: Present) {
+  #plan(present: PlanContext) {
     this.#failures.clear();
     const { facts, results, destinations } = planDelivery(present, this.#delivery, this.#fateOf(present));
     if (this.#scripts.hasPutOff || this.#wantedFolders.size > 0) return { facts: [], result: undefined };
@@ -77,7 +77,7 @@ export class Deliverer {
     return { facts, result: results };
   }
 
-  #fateOf(present: Present): FateOf {
+  #fateOf(present: PlanContext): FateOf {
     return (landing, arrival) => {
       const { mailbox, folder } = landing;
       const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, ...arrival });
@@ -115,7 +115,7 @@ export class Deliverer {
         // The next plan finds the folder, or tells its owner that it cannot be created.
         if (!isProblem(error) || error.temporary) throw error;
       }
-      await port.giveWay();
+      await port.yieldTurn();
     }
     this.#wantedFolders.clear();
   }
@@ -136,6 +136,6 @@ export class Deliverer {
       // The message is delivered, whatever becomes of its notice. The tracking log has the failure too.
       if (!isProblem(error)) throw error;
     }
-    await port.giveWay();
+    await port.yieldTurn();
   }
 }

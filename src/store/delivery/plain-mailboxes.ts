@@ -8,7 +8,7 @@ import { UNLIMITED } from '../../settings/setting.ts';
 import type { Fact, FactType } from '../facts.ts';
 import { PLAIN_ADDRESSES_KEPT } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
 import type { Queries } from '../queries.ts';
 import { mailboxFor } from './further-recipients.ts';
 
@@ -35,12 +35,12 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
 
 export class PlainMailboxes {
   readonly #queries: Queries;
-  readonly #keeping: KeepingQueries;
+  readonly #keeping: MailboxStateQueries;
   /** By the address or reference as it was asked for. Undefined: it is none. */
   readonly #known = new Map<string, Mailbox | undefined>();
   readonly #listeners = new Set<() => void>();
 
-  constructor(queries: Queries, keeping: KeepingQueries) {
+  constructor(queries: Queries, keeping: MailboxStateQueries) {
     this.#queries = queries;
     this.#keeping = keeping;
   }

@@ -34,10 +34,10 @@ import type { Fact } from '../facts.ts';
 import { MAX_MESSAGE_BYTES } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { messageTooLarge } from '../messages/plan-messages.ts';
 import { deliveryProblem, quotaOf } from '../messages/room.ts';
-import { whyNotOut } from '../outbox/plan-outgoing.ts';
+import { outboxRefusal } from '../outbox/plan-outgoing.ts';
 import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience, type Share } from './audience.ts';
@@ -74,7 +74,7 @@ export interface Destination {
 /** What the scripts of a mailbox make of the message. */
 export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>) => Fate;
 
-export function planDelivery(present: Present, delivery: Delivery, fateOf: FateOf): DeliveryPlan {
+export function planDelivery(present: PlanContext, delivery: Delivery, fateOf: FateOf): DeliveryPlan {
   const { deliveryId, acceptedMs, sender, trace, recipients, bytes } = delivery;
   assert(deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(recipients.length <= deliveryLimits.maxRecipients, 'The hub splits a longer list of recipients');
@@ -127,7 +127,7 @@ const NO_HEAD = Buffer.alloc(0);
  * all names are told that it was delivered.
  */
 function planRecipient(
-  present: Present,
+  present: PlanContext,
   incoming: Incoming,
   served: ReadonlySet<number>,
   audience: Audience,
@@ -155,7 +155,7 @@ function planRecipient(
   const isForAll = added.length === recipients.length && away.length === 0;
   const problem = isForAll && plain === undefined ? problemOfAll(present, added, sizeBytes) : undefined;
   if (problem !== undefined) return refused(recipient, problem, WHY[problem]);
-  const whyNot = away.length === 0 ? undefined : whyNotOut(present, sizeBytes);
+  const whyNot = away.length === 0 ? undefined : outboxRefusal(present, sizeBytes);
   if (whyNot !== undefined) return { recipient, outcome: 'refused', ...whyNot };
   const shares = added.map((each) => planner.shareOf(each));
   const reason = isForAll ? refusalBy(shares) : undefined;
@@ -169,12 +169,17 @@ class SharePlanner {
   /** Of the mailboxes that forward the message and keep no copy, if their scripts have done something. */
   readonly onlyForwarding: Share[] = [];
   readonly #shares = new Map<number, Share>();
-  readonly #present: Present;
+  readonly #present: PlanContext;
   readonly #incoming: Incoming;
   readonly #named: Mailbox | undefined;
   readonly #room: ReturnType<Audience['room']>;
 
-  constructor(present: Present, incoming: Incoming, named: Mailbox | undefined, room: ReturnType<Audience['room']>) {
+  constructor(
+    present: PlanContext,
+    incoming: Incoming,
+    named: Mailbox | undefined,
+    room: ReturnType<Audience['room']>,
+  ) {
     this.#present = present;
     this.#incoming = incoming;
     this.#named = named;
@@ -224,7 +229,7 @@ function hasEffect({ filed, redirects, marks, notes }: Fate): boolean {
 }
 
 /** Mail that is returned from a lost tail of the log finds its mailbox by this. */
-function recordedAs({ formatLevel }: Present, { guid }: Mailbox, recipient: string): string {
+function recordedAs({ formatLevel }: PlanContext, { guid }: Mailbox, recipient: string): string {
   const isAsGiven = formatLevel < neededLevel.recipientGuids || guidIn(recipient) !== undefined;
   return isAsGiven ? recipient : referenceTo({ guid, address: recipient });
 }
@@ -237,7 +242,7 @@ function fallbacksOf({ recipients, away, fallbacks }: Found): readonly Fallback<
 }
 
 /** Mail that a group of another storage group has sent on names the member, and is still called by the group. */
-function isOwnName({ queries }: Present, mailbox: Mailbox, name: string): boolean {
+function isOwnName({ queries }: PlanContext, mailbox: Mailbox, name: string): boolean {
   const isSame = (address: string): boolean => isTaggedForm(name, address);
   return name === mailbox.address || isSame(mailbox.address) || queries.people.addressesOf(mailbox.id).some(isSame);
 }
@@ -255,7 +260,7 @@ function refusalBy(shares: readonly Share[]): string | undefined {
 }
 
 /** A mailbox that went to another storage group: what it has from here it has there, and the rest goes after it. */
-function withoutMailbox({ queries }: Present, recipient: string, served: ReadonlySet<number>): DeliveryResult {
+function withoutMailbox({ queries }: PlanContext, recipient: string, served: ReadonlySet<number>): DeliveryResult {
   const [address, guid] = [addressIn(recipient), guidIn(recipient)];
   const departure = guid === undefined ? queries.people.departureOf(address) : departureByGuid(queries, guid);
   if ((guid === undefined || departure !== undefined) && queries.people.isExpected(address))
@@ -265,7 +270,7 @@ function withoutMailbox({ queries }: Present, recipient: string, served: Readonl
   return { recipient, outcome: 'refused', code: MAILBOX_MOVED, message: departure.storageGroup };
 }
 
-function departureByGuid(queries: Present['queries'], guid: string) {
+function departureByGuid(queries: PlanContext['queries'], guid: string) {
   const found = queries.mailboxByGuid(guid);
   const storageGroup = found?.isRemoved === true ? queries.people.moveOf(found.mailbox.id).storageGroup : undefined;
   return found && storageGroup !== undefined ? { mailboxId: found.mailbox.id, storageGroup } : undefined;
@@ -273,7 +278,7 @@ function departureByGuid(queries: Present['queries'], guid: string) {
 
 /** What a recipient would hear of a message of this size now; undefined when it would be taken. */
 export function planRefusal(
-  present: Present,
+  present: PlanContext,
   recipient: string,
   sizeBytes: number,
 ): 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall' | undefined {
@@ -283,7 +288,7 @@ export function planRefusal(
   return problemOfAll(present, found.recipients, sizeBytes);
 }
 
-function isElsewhere({ queries }: Present, recipient: string): boolean {
+function isElsewhere({ queries }: PlanContext, recipient: string): boolean {
   return queries.people.isExpected(recipient) || queries.people.departureOf(recipient) !== undefined;
 }
 
@@ -296,7 +301,7 @@ interface Found {
 
 /** Undefined: they are too many. Most mail goes nowhere else: that costs one look. */
 function recipientsWithInbox(
-  present: Present,
+  present: PlanContext,
   named: Mailbox | undefined,
   isJunk = false,
   mayForward?: ForwardingGate,
@@ -307,7 +312,7 @@ function recipientsWithInbox(
   return found && { ...withInboxes(present, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
 }
 
-function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[]): Found {
+function withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): Found {
   const recipients = mailboxes.flatMap((mailbox) => {
     const inbox = queries.folderByName(mailbox.id, INBOX);
     return inbox === undefined ? [] : { mailbox, inbox };
@@ -315,7 +320,7 @@ function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[]): Found
   return { recipients, away: [], fallbacks: [] };
 }
 
-function withJunkFolder({ queries }: Present, { mailbox, inbox }: Recipient): Recipient {
+function withJunkFolder({ queries }: PlanContext, { mailbox, inbox }: Recipient): Recipient {
   const junk = queries.folders(mailbox.id).find(({ specialUse }) => specialUse === '\\Junk');
   return { mailbox, inbox: junk ?? inbox };
 }
@@ -325,7 +330,7 @@ function withJunkFolder({ queries }: Present, { mailbox, inbox }: Recipient): Re
  * limits, because nobody would send it to them again.
  */
 function problemOfAll(
-  present: Present,
+  present: PlanContext,
   recipients: readonly Recipient[],
   sizeBytes: number,
 ): 'MailboxFull' | 'MailboxTooSmall' | undefined {

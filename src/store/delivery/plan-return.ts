@@ -8,7 +8,7 @@ import { present as mustBe } from '../../base/assert.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Folder, ReturnedMessage } from '../mail-store.ts';
 import { planFirstCount, rememberedFromMs } from '../messages/delivery-memory.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { planAppend } from '../messages/plan-messages.ts';
 import type { Growth } from '../messages/room.ts';
 import { planSaved } from '../messages/save-dates.ts';
@@ -16,7 +16,7 @@ import type { DeliveryTarget } from './delivery-facts.ts';
 
 /** Undefined when it came back already. Problem('MailboxFull' | 'FolderFull' | 'MessageTooLarge') */
 export function planReturn(
-  present: Present,
+  present: PlanContext,
   folder: Folder,
   message: ReturnedMessage,
   freed?: Growth,

@@ -16,7 +16,7 @@ import type { Fact } from '../facts.ts';
 import { IMPORTED_IDS } from '../limits.ts';
 import type { Folder, MessageRow, NewMessage } from '../mail-store.ts';
 import { sortedKeywords } from '../messages/changed-flags.ts';
-import { folderOrProblem, type Present, planRenewal } from '../messages/plan-folders.ts';
+import { folderOrProblem, type PlanContext, planRenewal } from '../messages/plan-folders.ts';
 import { movePairs, planAppend, planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/room.ts';
 import { toldNote } from '../messages/told-messages.ts';
@@ -148,7 +148,7 @@ export class ImportedMail {
   }
 }
 
-function currentImport({ queries }: Present, folder: Folder, oldValidity: number): FolderImport | undefined {
+function currentImport({ queries }: PlanContext, folder: Folder, oldValidity: number): FolderImport | undefined {
   return queries.imported.withValidity(folder.mailboxId, oldValidity).find((row) => isOf(row, folder));
 }
 
@@ -156,7 +156,7 @@ function importFact({ mailboxId }: ValidFolder, row: FolderImport, isEnded = fal
   return { type: 'FolderImported', mailboxId, ...row, isEnded };
 }
 
-function refusalOf(present: Present, folder: Folder, old: OldFolderIds): IdRefusal | null {
+function refusalOf(present: PlanContext, folder: Folder, old: OldFolderIds): IdRefusal | null {
   const { queries, keeping, tally } = present;
   if (old.uidNext > IMPORTED_IDS.maxUidNext) return 'UidsTooHigh';
   if (folder.messageCount > 0 || queries.hasRemovals(folder.id) || keeping.itemsOf(folder.id).length > 0)
@@ -170,7 +170,7 @@ function refusalOf(present: Present, folder: Folder, old: OldFolderIds): IdRefus
 }
 
 /** A takeover may have moved UIDNEXT on, and a folder made in the same second as the old one has its UIDVALIDITY. */
-function planBeginning(present: Present, folder: Folder, { uidValidity: oldValidity }: OldFolderIds): Fact[] {
+function planBeginning(present: PlanContext, folder: Folder, { uidValidity: oldValidity }: OldFolderIds): Fact[] {
   const { id: folderId, mailboxId, name } = folder;
   const isFresh = folder.uidNext === 1 && present.queries.imported.shownBy(folder) === undefined;
   const row = { name, oldValidity, folderId, isShown: false };
@@ -185,7 +185,7 @@ function planBeginning(present: Present, folder: Folder, { uidValidity: oldValid
 }
 
 /** Afterwards the folder does not show `oldValidity`, and no later folder of the mailbox gets it from the counter. */
-function planEnd(present: Present, folder: Folder, oldValidity: number): Fact[] {
+function planEnd(present: PlanContext, folder: Folder, oldValidity: number): Fact[] {
   const row = currentImport(present, folder, oldValidity);
   if (row !== undefined) return [importFact(folder, row, true)];
   const isKnown = present.queries.imported.withValidity(folder.mailboxId, oldValidity).length > 0;
@@ -209,7 +209,7 @@ function assignUids(folder: Folder, messages: readonly { readonly ids: WantedIds
 }
 
 /** Moves messages to the end of their folder. They keep their POP3 ids. */
-function planNewUids(present: Present, folder: Folder, row: FolderImport, wanted: readonly number[]): Fact[] {
+function planNewUids(present: PlanContext, folder: Folder, row: FolderImport, wanted: readonly number[]): Fact[] {
   const { imported } = present.queries;
   const { id: folderId } = folder;
   const moved = wanted.flatMap((uid) => imported.message(folderId, uid) ?? []);
@@ -225,13 +225,13 @@ function planNewUids(present: Present, folder: Folder, row: FolderImport, wanted
   ];
 }
 
-function isOfOldServer({ queries }: Present, folderId: number, uid: number): boolean {
+function isOfOldServer({ queries }: PlanContext, folderId: number, uid: number): boolean {
   const kind = queries.imported.message(folderId, uid)?.uidKind ?? 'own';
   return kind !== 'own' && queries.message(folderId, uid) !== undefined;
 }
 
 /** The successor gets the flag changes that were made here. Clients set \Deleted on a message that they have copied. */
-function planSuccession(present: Present, folderId: number, { uid, successor }: Outdated): Fact[] {
+function planSuccession(present: PlanContext, folderId: number, { uid, successor }: Outdated): Fact[] {
   if (successor === undefined || !isOfOldServer(present, successor.folderId, successor.uid)) return [];
   const { queries } = present;
   const [before, now] = [queries.imported.message(folderId, uid), queries.message(folderId, uid)];

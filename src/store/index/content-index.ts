@@ -8,13 +8,13 @@
 export type TextField = 'bcc' | 'cc' | 'from' | 'to' | 'subject' | 'body' | 'text' | 'header';
 
 /** Does `field` contain `text`, by foldForSearch? */
-export interface TextQuestion {
+export interface TextQuery {
   readonly field: TextField;
   readonly text: string;
 }
 
 /** UIDs ascend. A message below `uidNext` that is in neither list does not contain the text. */
-export interface TextAnswer {
+export interface TextMatches {
   /** These contain it. */
   readonly found: Uint32Array;
   /** The index cannot tell: to be read. */
@@ -25,12 +25,12 @@ export interface TextAnswer {
   readonly unlikely: Uint32Array;
 }
 
-export interface FolderAnswer {
+export interface FolderMatches {
   /** Messages from this UID on came too late for the index: to be read. */
   readonly uidNext: number;
   /** Everything up to here is in the index. */
   readonly indexedLsn: number;
-  readonly answers: readonly TextAnswer[];
+  readonly answers: readonly TextMatches[];
 }
 
 /** The words are the field's: Crawling = being built, or catching up. */
@@ -54,7 +54,7 @@ export interface ContentIndex {
   /** The database has committed: there may be news. */
   committed(): void;
   /** Undefined: it cannot help now. Never rejects, and always answers within a bound. */
-  search(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined>;
+  search(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
   /** Throws the index away and rebuilds it, in the background. */
   rebuild(): void;
   status(): ContentIndexStatus;

@@ -10,7 +10,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { constants, inflateRawSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
 import { LEAST_COMPRESSED_CHARACTERS, MAX_SCANNED_TEXT_BYTES } from '../limits.ts';
-import type { TextField, TextQuestion } from './content-index.ts';
+import type { TextField, TextQuery } from './content-index.ts';
 
 /** In the order of the columns of text_index, and then the whole header. */
 export const FIELDS = ['subject', 'from', 'to', 'cc', 'bcc', 'body', 'header'] as const satisfies readonly TextField[];
@@ -26,7 +26,7 @@ const QUICKEST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 const ZSTD_MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
 
 /** Places in the list of messages that was given. One that is in neither does not contain the text. */
-export interface ScanAnswer {
+export interface ScanResponse {
   readonly found: number[];
   readonly open: number[];
 }
@@ -64,8 +64,8 @@ export class DocumentTexts {
   }
 
   /** An answer to each question about the messages with these bodies. Undefined: their texts are too long together. */
-  scan(bodyIds: readonly number[], questions: readonly TextQuestion[]): readonly ScanAnswer[] | undefined {
-    const asked = questions.map((question) => new Asked(question));
+  scan(bodyIds: readonly number[], requests: readonly TextQuery[]): readonly ScanResponse[] | undefined {
+    const asked = requests.map((request) => new Asked(request));
     const ids = JSON.stringify(bodyIds);
     let scannedBytes = 0;
     for (const [field, read] of this.#read) {
@@ -103,7 +103,7 @@ class Asked {
   readonly #found = new Set<number>();
   readonly #open = new Set<number>();
 
-  constructor({ field, text }: TextQuestion) {
+  constructor({ field, text }: TextQuery) {
     this.fields = searchedFields(field);
     this.#folded = foldForSearch(text);
     this.#bytes = Buffer.from(this.#folded);
@@ -116,7 +116,7 @@ class Asked {
       (this.#isExact ? this.#found : this.#open).add(place);
   }
 
-  answer(): ScanAnswer {
+  answer(): ScanResponse {
     return { found: [...this.#found], open: [...this.#open.difference(this.#found)] };
   }
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { IndexPace } from './index-pace.ts';
+import { IndexRate } from './index-pace.ts';
 
 function watching() {
-  const pace = new IndexPace();
+  const pace = new IndexRate();
   return (second: number, indexed: number, backlog: number) =>
     pace.secondsLeft({ atMs: second * 1_000, indexed, backlog });
 }

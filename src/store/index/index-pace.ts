@@ -12,7 +12,7 @@ export interface PaceLook {
   readonly backlog: number;
 }
 
-export class IndexPace {
+export class IndexRate {
   /** Since the backlog began, oldest first. */
   #looks: PaceLook[] = [];
 

@@ -120,10 +120,10 @@ test('search: any mails, any text: a scan of their texts never says anything els
       fc.array(padded, { minLength: 1, maxLength: 4 }),
       fc.array(keys, { minLength: 1, maxLength: 6 }),
       (messages, asked) => {
-        const questions = asked.map((key) => ({ field: key.key, text: key.text }));
-        const answers = makeIndex(messages).texts.scan([...messages.keys()], questions);
+        const requests = asked.map((key) => ({ field: key.key, text: key.text }));
+        const responses = makeIndex(messages).texts.scan([...messages.keys()], requests);
         for (const [at, key] of asked.entries()) {
-          const { found, open } = answers?.[at] ?? assert.fail('The texts are short');
+          const { found, open } = responses?.[at] ?? assert.fail('The texts are short');
           if (key.key !== 'header' && key.text !== '') assert.deepEqual(open, []);
           for (const [id, bytes] of messages.entries().filter(([each]) => !open.includes(each)))
             assert.equal(

@@ -23,9 +23,9 @@ function makeIndex(texts: readonly string[]): SearchIndex {
 }
 
 function found(index: SearchIndex, text: string, field: TextField = 'body'): readonly number[] {
-  const answer = index.find(field, text, ALL);
-  assert.deepEqual(answer.open, []);
-  return answer.found.toSorted((one, other) => one - other);
+  const response = index.find(field, text, ALL);
+  assert.deepEqual(response.open, []);
+  return response.found.toSorted((one, other) => one - other);
 }
 
 test('search index: words, beginnings, middles and ends of words are found', () => {

@@ -78,14 +78,14 @@ export interface BodyRange {
 }
 
 /** Body ids; `open` = 'all' when the index cannot say anything. */
-export interface BodyAnswer {
+export interface BodyResponse {
   readonly found: readonly number[];
   readonly open: readonly number[] | 'all';
 }
 
 type Table = 'text' | 'header';
 
-const UNKNOWN: BodyAnswer = { found: [], open: 'all' };
+const UNKNOWN: BodyResponse = { found: [], open: 'all' };
 /** Column of text_index for the keys that have one. */
 const COLUMNS: Readonly<Record<Exclude<TextField, 'text' | 'header'>, string>> = {
   subject: 'subject',
@@ -241,7 +241,7 @@ export class SearchIndex {
   }
 
   /** Of the bodies in `range` that are at or below `lastBodyId`. */
-  find(field: TextField, text: string, range: BodyRange): BodyAnswer {
+  find(field: TextField, text: string, range: BodyRange): BodyResponse {
     const folded = foldForSearch(text);
     if (field === 'header') return openOnly(this.#findIn('header', '', folded, range));
     if (field !== 'text') return this.#findIn('text', COLUMNS[field], folded, range);
@@ -285,7 +285,7 @@ export class SearchIndex {
     return idsOf(this.#partial.all(range.first, range.last));
   }
 
-  #findIn(table: Table, column: string, folded: string, range: BodyRange): BodyAnswer {
+  #findIn(table: Table, column: string, folded: string, range: BodyRange): BodyResponse {
     const { words, isOneWord, startsWord, endsWord } = searchPieces(folded);
     const first = words[0];
     if (first === undefined) return UNKNOWN;
@@ -413,11 +413,11 @@ function idsOf(rows: unknown): number[] {
   return (rows as readonly [number][]).map(([id]) => id);
 }
 
-function openOnly({ found, open }: BodyAnswer): BodyAnswer {
+function openOnly({ found, open }: BodyResponse): BodyResponse {
   return open === 'all' ? UNKNOWN : { found: [], open: [...found, ...open] };
 }
 
-function either(one: BodyAnswer, other: BodyAnswer): BodyAnswer {
+function either(one: BodyResponse, other: BodyResponse): BodyResponse {
   const found = new Set([...one.found, ...other.found]);
   if (one.open === 'all' || other.open === 'all') return { found: [...found], open: 'all' };
   return { found: [...found], open: [...one.open, ...other.open].filter((id) => !found.has(id)) };

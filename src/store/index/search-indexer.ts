@@ -26,7 +26,7 @@ import {
   MAX_INDEXED_HEADER_BYTES,
   MAX_UNLIKELY_READ,
 } from '../limits.ts';
-import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
+import type { FolderMatches, TextMatches, TextQuery } from './content-index.ts';
 import { isScanCheaper } from './search-costs.ts';
 import type { BodyRange, SearchIndex } from './search-index.ts';
 
@@ -149,7 +149,7 @@ export class SearchIndexer {
   }
 
   /** Undefined when there is no such folder yet, or the index is not to be trusted. */
-  search(folderId: number, questions: readonly TextQuestion[]): FolderAnswer | undefined {
+  search(folderId: number, requests: readonly TextQuery[]): FolderMatches | undefined {
     if (!this.#isSwept) return undefined;
     return this.#inOneMoment(() => {
       const row: unknown = this.#folder.get(folderId);
@@ -157,41 +157,41 @@ export class SearchIndexer {
       if (uidNext === null) return undefined;
       // Heads follow the body that they share.
       const range = { first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES), last: last ?? 0 };
-      const scanned = this.#byScan({ id: folderId, messages, range }, questions);
-      const answers = questions.map((question) => scanned.get(question) ?? this.#byWords(folderId, question, range));
+      const scanned = this.#byScan({ id: folderId, messages, range }, requests);
+      const answers = requests.map((request) => scanned.get(request) ?? this.#byWords(folderId, request, range));
       return { uidNext, indexedLsn: this.#options.index.indexedLsn, answers };
     });
   }
 
   /** Answers to those questions for which that is the cheaper way (search-costs.ts). */
-  #byScan(folder: SearchedFolder, questions: readonly TextQuestion[]): ReadonlyMap<TextQuestion, TextAnswer> {
+  #byScan(folder: SearchedFolder, requests: readonly TextQuery[]): ReadonlyMap<TextQuery, TextMatches> {
     const { index, former } = this.#options;
     const { messages, range } = folder;
     // While it is rebuilt, only the former one's words can spare a large folder from being read.
     if (former !== undefined && messages > MAX_UNLIKELY_READ) return new Map();
-    const asked = questions.filter(({ field }) => {
+    const asked = requests.filter(({ field }) => {
       const words = index.wordsWalked(field) + (former?.wordsWalked(field) ?? 0);
       return isScanCheaper({ field, words, documents: range.last - range.first, messages });
     });
     if (asked.length === 0) return new Map();
     const rows = JSON.parse(String(this.#messages.get(folder.id)?.[0])) as readonly MessageRow[];
     const uidsAt = (places: readonly number[]) => Uint32Array.from(places, (place) => rows[place]?.[0] ?? 0).sort();
-    const answers =
+    const responses =
       index.texts.scan(
         rows.map(([, bodyId]) => bodyId),
         asked,
       ) ?? [];
     return new Map(
-      answers.map(({ found, open }, at) => [
+      responses.map(({ found, open }, at) => [
         present(asked[at], 'Each answer has its question'),
         { found: uidsAt(found), open: uidsAt(open), unlikely: new Uint32Array() },
       ]),
     );
   }
 
-  #byWords(folderId: number, question: TextQuestion, range: BodyRange): TextAnswer {
+  #byWords(folderId: number, request: TextQuery, range: BodyRange): TextMatches {
     const { index } = this.#options;
-    const { found, open } = index.find(question.field, question.text, range);
+    const { found, open } = index.find(request.field, request.text, range);
     const known = new Set(found);
     const partial = open === 'all' ? [] : index.partial(range).filter((id) => !known.has(id));
     const unsure = open === 'all' ? [] : this.#uidsIn(folderId, [...open, ...partial]);
@@ -202,17 +202,17 @@ export class SearchIndexer {
     return {
       found: Uint32Array.from(foundUids),
       open: Uint32Array.from(openUids).sort(),
-      unlikely: Uint32Array.from(open === 'all' ? [] : this.#unlikely(folderId, question, late)),
+      unlikely: Uint32Array.from(open === 'all' ? [] : this.#unlikely(folderId, request, late)),
     };
   }
 
   /** Those of `late` that the former index knows, and in which it does not find the text. */
-  #unlikely(folderId: number, question: TextQuestion, late: readonly number[]): readonly number[] {
+  #unlikely(folderId: number, request: TextQuery, late: readonly number[]): readonly number[] {
     const { index, former } = this.#options;
     // One that knows more than there is belongs to another history of the database.
     if (former === undefined || late.length === 0 || former.indexedLsn > this.databaseLsn()) return [];
     const range = { first: index.lastBodyId + 1, last: former.lastBodyId };
-    const bodies = former.likely(question.field, question.text, range);
+    const bodies = former.likely(request.field, request.text, range);
     if (bodies === 'all') return [];
     const likely = new Set(this.#uidsIn(folderId, bodies));
     for (const uid of uidsFrom(this.#uidsBehind.all(folderId, former.lastBodyId))) likely.add(uid);

@@ -15,13 +15,13 @@ import {
   fromName,
   MOVED_TO,
   type MovingKind,
-  PEOPLE,
+  RECIPIENTS_OWNER,
   type RecipientsElsewhere,
   SEND_AS,
   SENDERS,
   wordsOf,
 } from '../recipients/people-notes.ts';
-import { type Move, PeopleRows, type Removal } from '../recipients/people-rows.ts';
+import { type Move, RecipientRows, type Removal } from '../recipients/people-rows.ts';
 import { OwnersRows } from './owners-rows.ts';
 
 /** Its value is a RecipientsHere in JSON. */
@@ -32,13 +32,13 @@ export interface RecipientsHere {
   readonly takerIds: readonly number[];
 }
 
-export class AnnotatedPeople extends PeopleRows {
+export class AnnotatedRecipients extends RecipientRows {
   readonly people: OwnersRows;
   readonly senders: OwnersRows;
 
   constructor(database: Database) {
     super();
-    this.people = new OwnersRows(database, PEOPLE);
+    this.people = new OwnersRows(database, RECIPIENTS_OWNER);
     this.senders = new OwnersRows(database, SENDERS);
   }
 
@@ -141,7 +141,8 @@ export class AnnotatedPeople extends PeopleRows {
   }
 
   note({ mailboxId, ownerId, values }: FactOf<'AnnotationsSet'>): void {
-    for (const { name, value } of values) (ownerId === PEOPLE ? this.people : this.senders).set(mailboxId, name, value);
+    for (const { name, value } of values)
+      (ownerId === RECIPIENTS_OWNER ? this.people : this.senders).set(mailboxId, name, value);
   }
 
   forget(mailboxId: number): void {

@@ -115,7 +115,7 @@ test('leaving the annotations: at any place of a history: every answer is as wit
   for (let seed = 1; seed <= 12; seed++) {
     const world = await history(seed);
     const expected = answersOf(world.database);
-    for (const [name, answers] of Object.entries(expected)) if (answers.some(Boolean)) seen.add(name);
+    for (const [name, responses] of Object.entries(expected)) if (responses.some(Boolean)) seen.add(name);
     const count = world.journal.records.length;
     for (const at of [0, new SeededRandom(seed).below(count), count]) {
       const database = replayed(world, at);

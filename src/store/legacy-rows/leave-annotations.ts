@@ -8,10 +8,10 @@ import { type MigratedTable, SCHEMA_VERSION_WITH_OWN_TABLES, strayRows } from '.
 import { wholeRow } from '../database/row-sum.ts';
 import { TABLES } from '../database/schema.ts';
 import { wordsOf } from '../recipients/people-notes.ts';
-import { PeopleTables } from '../recipients/people-tables.ts';
+import { RecipientTables } from '../recipients/people-tables.ts';
 import { AnnotatedCommands } from './annotated-commands.ts';
 import { OUTGOING_STATES } from './annotated-outgoing.ts';
-import { AnnotatedPeople, RECIPIENTS, type RecipientsHere } from './annotated-people.ts';
+import { AnnotatedRecipients, RECIPIENTS, type RecipientsHere } from './annotated-people.ts';
 
 /** Problem('DatabaseDamaged') */
 export function leaveAnnotations(database: Database): void {
@@ -27,7 +27,7 @@ export function leaveAnnotations(database: Database): void {
 
 /** Both of these return the rows that they have copied, as SQL behind FROM. */
 function movePeople(database: Database): readonly string[] {
-  const [from, to] = [new AnnotatedPeople(database), new PeopleTables(database)];
+  const [from, to] = [new AnnotatedRecipients(database), new RecipientTables(database)];
   for (const removal of from.removals()) to.setRemoved(removal);
   for (const id of from.groupIds()) to.addGroup(id);
   for (const { mailboxId, name, value } of [...from.people.all(), ...from.senders.all()]) {

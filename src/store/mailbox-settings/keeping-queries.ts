@@ -50,7 +50,7 @@ const SQL = {
   periods: `SELECT ${wholeRow('meta')} FROM meta WHERE name = '${PERIODS_ROW}'`,
 };
 
-export class KeepingQueries {
+export class MailboxStateQueries {
   readonly granted: GrantedRights;
   readonly #rows: CheckedRows;
   readonly #sql: Prepared<typeof SQL>;

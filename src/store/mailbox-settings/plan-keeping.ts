@@ -14,14 +14,14 @@ import {
   type MailboxLimits,
   WHOLE_MAILBOX,
 } from '../mailbox-keeping.ts';
-import { folderOrProblem, type Present } from '../messages/plan-folders.ts';
+import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 import { checkRoom, checkUidsLeft, quotaOf } from '../messages/room.ts';
 import { removalOf, rightsEndingWith } from '../sharing/folder-rights.ts';
 import type { FolderRanges } from './keeping-facts.ts';
 
 /** Of the first messages of a folder, and whether there are no others. */
-export function planFirstRemoval(present: Present, folderId: number): { fact: Fact | undefined; isWhole: boolean } {
+export function planFirstRemoval(present: PlanContext, folderId: number): { fact: Fact | undefined; isWhole: boolean } {
   const folder = folderOrProblem(present, folderId);
   const uids = present.queries.firstUids(folderId, CHANGE_SLICE_MESSAGES);
   const fact = uids.length === 0 ? undefined : planRemoval(present, folder, runsOf(uids));
@@ -39,7 +39,7 @@ export function planPurge(items: readonly DeletedItem[]): FactOf<'RetainedPurged
 
 /** Problem('MailboxFull' | 'FolderFull') */
 export function planRestore(
-  present: Present,
+  present: PlanContext,
   target: Folder,
   items: readonly DeletedItem[],
 ): FactOf<'RetainedRestored'> {
@@ -51,7 +51,7 @@ export function planRestore(
 }
 
 export function planLimits(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   change: Partial<MailboxLimits>,
 ): FactOf<'MailboxLimitsSet'> {
@@ -63,7 +63,7 @@ export function planLimits(
 }
 
 /** Only what changes something. Problem('TooManyAnnotations' | 'FolderNotFound') */
-export function planAnnotations(present: Present, change: AnnotationChange): FactOf<'AnnotationsSet'> {
+export function planAnnotations(present: PlanContext, change: AnnotationChange): FactOf<'AnnotationsSet'> {
   const { mailboxId, folderId, owner } = change.place;
   if (folderId !== WHOLE_MAILBOX) folderOrProblem(present, folderId);
   const known = new Map(present.keeping.annotations(change.place).map(({ name, value }) => [name, value]));
@@ -97,7 +97,7 @@ function limitInvalid(): Problem {
 
 /** The next records of the end of a removed mailbox, each a short step; the last of them is MailboxPurged. */
 export function planEndOfMailbox(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
 ): { readonly facts: Fact[]; readonly size: number } {
   const items = present.keeping.deletedItems(mailboxId, CHANGE_SLICE_MESSAGES);

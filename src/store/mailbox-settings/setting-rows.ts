@@ -7,11 +7,11 @@ import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent, MailStore } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 
 /** `wanted`: all of them; one that is null is not set. Nothing where it is so already. */
 export function planMailboxSettings(
-  { queries }: Present,
+  { queries }: PlanContext,
   mailboxId: number,
   wanted: object,
 ): readonly FactOf<'SettingsSet'>[] {

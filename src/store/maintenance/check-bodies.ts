@@ -8,7 +8,7 @@ import { crc32 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { type BodyPlace, headOf } from '../bodies/packs.ts';
-import type { Finding, Pace } from './finding.ts';
+import type { Finding, OnBytesProcessed } from './finding.ts';
 import { GAP_BYTES, PLACES_AT_ONCE, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES, packName } from './pack-name.ts';
 
@@ -32,7 +32,7 @@ interface Run {
 export async function checkBodies(
   connection: DatabaseSync,
   disk: PackReader,
-  options: { pace?: Pace; pack?: number; afterBodyId?: number; limit?: number } = {},
+  options: { pace?: OnBytesProcessed; pack?: number; afterBodyId?: number; limit?: number } = {},
 ): Promise<BodyCheck & { readonly lastBodyId: number | undefined }> {
   const reader = new PlaceReader(connection);
   const findings: Finding[] = [];

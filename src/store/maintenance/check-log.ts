@@ -20,7 +20,7 @@ import {
   OPEN_NAME,
 } from '../../log/log-file.ts';
 import { damageBehind, scanRecords, searchBehindGap } from '../../log/scan.ts';
-import type { Finding, Pace } from './finding.ts';
+import type { Finding, OnBytesProcessed } from './finding.ts';
 import { MAX_LISTINGS, MAX_MISSING_FILES } from './limits.ts';
 
 export interface LogCheck {
@@ -35,7 +35,11 @@ export interface LogCheck {
 }
 
 /** Findings name files with `folder` in front. */
-export async function checkLog(disk: Disk, folder: string, options: { readonly pace?: Pace } = {}): Promise<LogCheck> {
+export async function checkLog(
+  disk: Disk,
+  folder: string,
+  options: { readonly pace?: OnBytesProcessed } = {},
+): Promise<LogCheck> {
   const check = new LogRun(disk, folder, options.pace ?? (() => undefined));
   for (let listing = 0; listing < MAX_LISTINGS; listing++) {
     const files = await listLogFiles(disk, folder, {
@@ -62,7 +66,7 @@ const UNREADABLE = 'unreadable';
 class LogRun {
   readonly #disk: Disk;
   readonly #folder: string;
-  readonly #pace: Pace;
+  readonly #pace: OnBytesProcessed;
   readonly #findings: Finding[] = [];
   #files = 0;
   #readBytes = 0;
@@ -74,7 +78,7 @@ class LogRun {
   /** The file before, when it was whole. */
   #last: LogFile | undefined;
 
-  constructor(disk: Disk, folder: string, pace: Pace) {
+  constructor(disk: Disk, folder: string, pace: OnBytesProcessed) {
     this.#disk = disk;
     this.#folder = folder;
     this.#pace = pace;

@@ -13,7 +13,7 @@ import { readTally, type Tally } from '../database/database.ts';
 import { databaseProblem } from '../database/database-problem.ts';
 import { enableRowSums } from '../database/row-sum.ts';
 import { BODY_PIECE_BYTES } from '../limits.ts';
-import type { Pace } from './finding.ts';
+import type { OnBytesProcessed } from './finding.ts';
 import { PLACES_AT_ONCE } from './limits.ts';
 
 /** The counters that say where bodies go. */
@@ -33,7 +33,7 @@ export interface DefragmentOptions {
   readonly targetPath: string;
   /** Empty. */
   readonly targetPacks: PackDevice;
-  readonly pace?: Pace;
+  readonly pace?: OnBytesProcessed;
   /** For tests, so that packs end soon. */
   readonly packBytes?: number;
 }

@@ -19,7 +19,7 @@ export interface Finding {
  * Told behind every piece that was read or written; the work goes on when it
  * resolves. Progress and throttling live there.
  */
-export type Pace = (bytes: number) => Promise<void> | void;
+export type OnBytesProcessed = (bytes: number) => Promise<void> | void;
 
 /** "packs/00000001.pack, bytes 20 to 4116: its checksum is wrong" */
 export function describeFinding({ file, fromByte, toByte, what }: Finding): string {

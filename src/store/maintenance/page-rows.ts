@@ -11,7 +11,7 @@ import type { Disk } from '../../log/disk.ts';
 import { MIGRATED_TABLES, type MigratedTable } from '../database/migrations.ts';
 import { isWhole, type Row } from '../database/row-sum.ts';
 import { SCHEMA_VERSION, TABLES, type Table, tablesAt } from '../database/schema.ts';
-import type { Pace } from './finding.ts';
+import type { OnBytesProcessed } from './finding.ts';
 import { PAGES_AT_ONCE } from './limits.ts';
 
 /** Those whose first column is the row's number and stands before the record, not in it. */
@@ -37,7 +37,7 @@ export interface FoundRow {
 export async function* rowsOfPages(
   disk: Disk,
   name: string,
-  pace: Pace = () => undefined,
+  pace: OnBytesProcessed = () => undefined,
 ): AsyncGenerator<FoundRow, void, undefined> {
   const file = new PageFile(disk, name, await headerOf(disk, name));
   const { pages, pageBytes } = file.header;

@@ -4,7 +4,7 @@
  * the damage. Where neither leaves a log that continues the database, the whole log is put aside, and the copy goes on
  * as one that was just seeded. Nothing is deleted: `quarantine/` keeps every file.
  */
-import { encodeNote } from '../../base/checked-note.ts';
+import { encodeCheckedJson } from '../../base/checked-note.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
 import { truncateAfter } from '../../log/divergence.ts';
@@ -80,7 +80,7 @@ export async function repairLog(options: LogRepairOptions): Promise<LogRepair> {
 /** The copy goes on as one that was just seeded. */
 async function beginAgain(options: LogRepairOptions, files: readonly FolderFile[], quarantine: string): Promise<void> {
   const { disk, folder, appliedLsn, signature } = options;
-  await disk.writeAtomically(SEEDED_FILE, encodeNote({ lsn: appliedLsn, signature }));
+  await disk.writeAtomically(SEEDED_FILE, encodeCheckedJson({ lsn: appliedLsn, signature }));
   const names = files.map(({ name }) => name);
   await putAside(disk, folder, names, quarantine);
 }

@@ -13,12 +13,12 @@ import {
   nextBodyOf,
   SCHEMA_VERSION_WITH_HEADS,
   SCHEMA_VERSION_WITH_OUTBOX,
-  SCHEMA_VERSION_WITH_PEOPLE,
   SCHEMA_VERSION_WITH_PIECES,
+  SCHEMA_VERSION_WITH_RECIPIENTS,
   UID_TOTAL_MASK,
 } from '../database/schema.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import { PEOPLE } from '../recipients/people-notes.ts';
+import { RECIPIENTS_OWNER } from '../recipients/people-notes.ts';
 import type { LostMessage } from './repair.ts';
 import type { LostRange } from './salvage.ts';
 
@@ -173,8 +173,8 @@ export function recount(target: DatabaseSync): void {
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM body WHERE ${NEXT_BODY} IS NOT NULL);
     UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_OUTBOX})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM folder WHERE mailbox = ${ALL_MAILBOXES});
-    UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_PEOPLE})
-      WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM annotation WHERE owner = ${PEOPLE});
+    UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_RECIPIENTS})
+      WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM annotation WHERE owner = ${RECIPIENTS_OWNER});
     UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_PIECES})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM meta WHERE name = 'longPack' AND value > 0);
   `);

@@ -24,7 +24,7 @@ import { bodiesFromLog } from './bodies-from-log.ts';
 import { checkBodies } from './check-bodies.ts';
 import { checkPages, type DatabaseFile } from './check-database.ts';
 import { checkSums } from './check-sums.ts';
-import type { Pace } from './finding.ts';
+import type { OnBytesProcessed } from './finding.ts';
 import { ENTRY_HEAD_BYTES, PACK_FOLDER, packName, packNumber } from './pack-name.ts';
 import { rowsOfPages } from './page-rows.ts';
 import { adoptBodies, adoptOrphans, dropMessages, missingBodies, recount, settleHeads } from './repair-rows.ts';
@@ -69,7 +69,7 @@ export interface RepairOptions {
   /** Must not exist. */
   readonly targetPath: string;
   readonly nowMs: number;
-  readonly pace?: Pace;
+  readonly pace?: OnBytesProcessed;
 }
 
 /** Problem('DatabaseUnusable') when not even the counters of the database can be read: then only a seed helps. */

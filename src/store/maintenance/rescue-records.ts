@@ -19,7 +19,7 @@ import { commitStore } from '../commit.ts';
 import type { Database } from '../database/database.ts';
 import { type Fact, factIfKnown } from '../facts.ts';
 import { Queries } from '../queries.ts';
-import type { Pace } from './finding.ts';
+import type { OnBytesProcessed } from './finding.ts';
 import { makeMissingFolder, recount } from './repair-rows.ts';
 
 export interface LsnRange {
@@ -44,7 +44,7 @@ export interface RescueOptions {
   readonly database: Database;
   readonly packs: Packs;
   readonly nowMs: number;
-  readonly pace?: Pace;
+  readonly pace?: OnBytesProcessed;
 }
 
 const MARK = 'rescued_lsn';

@@ -3,14 +3,14 @@
  * It runs beside the serving, in a thread of its own, and `pace` keeps it slow.
  */
 import type { DatabaseSync } from 'node:sqlite';
-import { decodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-note.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { checkBodies } from './check-bodies.ts';
 import { checkPages, type DatabaseFile } from './check-database.ts';
 import { checkLog } from './check-log.ts';
 import { stepsOfSums } from './check-sums.ts';
-import type { Finding, Pace } from './finding.ts';
+import type { Finding, OnBytesProcessed } from './finding.ts';
 
 export interface ScrubPass {
   readonly findings: readonly Finding[];
@@ -29,7 +29,7 @@ export async function scrubCopy(options: {
   readonly logFolder: string;
   readonly connection: DatabaseSync;
   readonly databaseName: string;
-  readonly pace: Pace;
+  readonly pace: OnBytesProcessed;
 }): Promise<ScrubPass> {
   const { disk, connection, pace, databaseName } = options;
   const log = await checkLog(disk, options.logFolder, { pace });
@@ -61,7 +61,7 @@ async function checkNotes(disk: Disk): Promise<readonly Finding[]> {
 
 async function faultOfNote(disk: Disk, name: string, sizeBytes: number): Promise<string | undefined> {
   try {
-    return decodeNote(await disk.read(name, 0, sizeBytes)) === undefined ? 'its checksum is wrong' : undefined;
+    return decodeCheckedJson(await disk.read(name, 0, sizeBytes)) === undefined ? 'its checksum is wrong' : undefined;
   } catch (error) {
     if (isProblem(error, 'FileMissing')) return undefined; // what it noted is over
     if (isProblem(error, 'DiskFailed')) return error.message;
@@ -72,7 +72,7 @@ async function faultOfNote(disk: Disk, name: string, sizeBytes: number): Promise
 /** About what a row has: the pace is told in bytes. */
 const ROW_BYTES = 64;
 
-async function checkRowSums(database: DatabaseFile, pace: Pace): Promise<readonly Finding[]> {
+async function checkRowSums(database: DatabaseFile, pace: OnBytesProcessed): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   for (const { rows, findings } of stepsOfSums(database)) {
     found.push(...findings);

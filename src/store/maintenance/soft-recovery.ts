@@ -11,7 +11,7 @@ import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { Packs } from '../bodies/packs.ts';
 import type { Database } from '../database/database.ts';
 import { Replayer } from '../replay.ts';
-import type { Pace } from './finding.ts';
+import type { OnBytesProcessed } from './finding.ts';
 
 export interface SoftRecovery {
   readonly fromLsn: number;
@@ -27,7 +27,7 @@ export interface SoftRecoveryOptions {
   readonly database: Database;
   readonly packs: Packs;
   readonly upTo: 'proven' | 'end';
-  readonly pace?: Pace;
+  readonly pace?: OnBytesProcessed;
   /** Commits of the database on the way, so that a stop does not cost the whole. */
   readonly bytesPerCommit: number;
 }

@@ -8,7 +8,7 @@ import { crc32 } from '../../base/checksum.ts';
 import type { Disk } from '../../log/disk.ts';
 import { decodeHead, PACK_MAGIC } from '../bodies/packs.ts';
 import { MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
-import type { Finding, Pace } from './finding.ts';
+import type { Finding, OnBytesProcessed } from './finding.ts';
 import { MAX_SEARCH_FACTOR, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 
@@ -33,7 +33,7 @@ export async function walkPack(
   disk: Disk,
   name: string,
   endByte: number,
-  pace: Pace = () => undefined,
+  pace: OnBytesProcessed = () => undefined,
 ): Promise<PackWalk> {
   const walk = new Walk(disk, name, endByte, pace);
   await walk.run();
@@ -46,12 +46,12 @@ class Walk implements PackWalk {
   readonly #disk: Disk;
   readonly #name: string;
   readonly #endByte: number;
-  readonly #pace: Pace;
+  readonly #pace: OnBytesProcessed;
   #window: Buffer = Buffer.alloc(0);
   #windowStart = 0;
   #searchBudget: number;
 
-  constructor(disk: Disk, name: string, endByte: number, pace: Pace) {
+  constructor(disk: Disk, name: string, endByte: number, pace: OnBytesProcessed) {
     this.#disk = disk;
     this.#name = name;
     this.#endByte = endByte;

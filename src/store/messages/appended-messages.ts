@@ -11,10 +11,10 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import type { AppendResult, Folder, MessagePlace, NewMessage } from '../mail-store.ts';
 import { returnIdOfCommand } from './append-facts.ts';
-import type { CommandAnswer } from './command-facts.ts';
-import { knownAnswer, noteOf, type Once, refuseSaidBefore, uidsOf } from './command-memory.ts';
+import type { CommandResponse } from './command-facts.ts';
+import { type IdempotencyKey, knownAnswer, noteOf, refuseSaidBefore, uidsOf } from './command-memory.ts';
 import { rememberedFromMs } from './delivery-memory.ts';
-import { folderOrProblem, type Present } from './plan-folders.ts';
+import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 import { planAppend, planRemoval } from './plan-messages.ts';
 import type { Growth } from './room.ts';
 import { planSaved } from './save-dates.ts';
@@ -22,11 +22,11 @@ import { planSaved } from './save-dates.ts';
 interface Asked {
   readonly folderId: number;
   readonly messages: readonly NewMessage[];
-  readonly once: Once | undefined;
+  readonly once: IdempotencyKey | undefined;
   readonly replaced: MessagePlace | undefined;
 }
 
-type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'present' | 'giveWay'>;
+type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'present' | 'yieldTurn'>;
 
 export async function appendMessages(port: Port, asked: Asked): Promise<AppendResult> {
   try {
@@ -55,12 +55,12 @@ async function append(port: Port, given: Asked): Promise<AppendResult> {
 
 async function allMadeWhole(port: Port, messages: readonly NewMessage[]): Promise<NewMessage[]> {
   const whole: NewMessage[] = [];
-  for (const message of messages) whole.push(await madeWhole(message, () => port.giveWay()));
+  for (const message of messages) whole.push(await madeWhole(message, () => port.yieldTurn()));
   return whole;
 }
 
 /** The copy before may have it in its log, and brings it back from there sooner or later. */
-function planAgain(present: Present, asked: Asked, once: Once): Plan<CommandAnswer> {
+function planAgain(present: PlanContext, asked: Asked, once: IdempotencyKey): Plan<CommandResponse> {
   const back = asked.messages.filter((_, index) => present.queries.delivery(returnIdOfCommand(once, index)));
   if (back.length === asked.messages.length)
     return { facts: planReplaced(present, asked), result: { uidValidity: 0, pairs: [] } };
@@ -68,7 +68,7 @@ function planAgain(present: Present, asked: Asked, once: Once): Plan<CommandAnsw
   return plan(present, asked, rememberedFromMs(present));
 }
 
-function plan(present: Present, asked: Asked, repeatedMs: number): Plan<CommandAnswer> {
+function plan(present: PlanContext, asked: Asked, repeatedMs: number): Plan<CommandResponse> {
   const { folderId, messages, once } = asked;
   const folder = folderOrProblem(present, folderId);
   const fact = planAppend(present, folder, messages, freedIn(present, folder, asked));
@@ -89,7 +89,7 @@ function plan(present: Present, asked: Asked, repeatedMs: number): Plan<CommandA
 }
 
 /** Only the difference counts against a limit (RFC 8508 3.4). Problem('MessageNotFound') */
-function freedIn({ queries }: Present, target: Folder, { replaced }: Asked): Growth | undefined {
+function freedIn({ queries }: PlanContext, target: Folder, { replaced }: Asked): Growth | undefined {
   if (replaced === undefined) return undefined;
   const row = queries.message(replaced.folder.id, replaced.uid);
   if (row === undefined)
@@ -97,7 +97,7 @@ function freedIn({ queries }: Present, target: Folder, { replaced }: Asked): Gro
   return replaced.folder.mailboxId === target.mailboxId ? { sizeBytes: row.sizeBytes, messages: 1 } : undefined;
 }
 
-function planReplaced(present: Present, { replaced }: Asked): Fact[] {
+function planReplaced(present: PlanContext, { replaced }: Asked): Fact[] {
   if (replaced === undefined) return [];
   const { folder, uid } = replaced;
   if (present.queries.message(folder.id, uid) === undefined) return [];

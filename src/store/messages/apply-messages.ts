@@ -10,7 +10,7 @@ import { FLAG_SEEN } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { BodyReferences } from '../bodies/body-references.ts';
-import type { ComingMessages } from '../bodies/coming-messages.ts';
+import type { IncomingMessages } from '../bodies/coming-messages.ts';
 import { headEntry, headStructure } from '../bodies/contents.ts';
 import type { Packs } from '../bodies/packs.ts';
 import { cameInPieces } from '../bodies/piece-facts.ts';
@@ -92,7 +92,7 @@ const SQL = {
 export class MessageWriter {
   readonly #database: Database;
   readonly #packs: Packs;
-  readonly #coming: ComingMessages;
+  readonly #coming: IncomingMessages;
   readonly #queries: Queries;
   readonly #retained: RetainedWriter;
   readonly #sql: Prepared<typeof SQL>;
@@ -102,7 +102,7 @@ export class MessageWriter {
     database: Database,
     packs: Packs,
     queries: Queries,
-    { coming, retained }: { coming: ComingMessages; retained: RetainedWriter },
+    { coming, retained }: { coming: IncomingMessages; retained: RetainedWriter },
   ) {
     this.#database = database;
     this.#packs = packs;

@@ -50,7 +50,7 @@ test('changed flags: any change of any messages: its answer, the cached rows and
     const before = stored();
     const unchangedSince = before.find((row) => row.uid === sinceUid)?.modseq;
     const change = { ...plain, ...(unchangedSince !== undefined && { unchangedSince }) };
-    const answer = await store.changeFlags(folderId, uids, change);
+    const response = await store.changeFlags(folderId, uids, change);
     const isMeant = (row: MessageRow): boolean => uids.has(row.uid) && row.modseq <= (unchangedSince ?? row.modseq);
     const now = stored();
     assert.deepEqual(
@@ -58,7 +58,7 @@ test('changed flags: any change of any messages: its answer, the cached rows and
       before.map((row) => (isMeant(row) ? flagsAfter(row, change) : [row.flags, row.keywords])),
     );
     assert.deepEqual(
-      answer,
+      response,
       now.filter((_, at) => isMeant(before[at] as MessageRow)),
     );
     assert.deepEqual(store.messages(folderId, 1_020, 1_030, 4), now.filter((row) => row.uid >= 1_020).slice(0, 4));

@@ -11,9 +11,9 @@ import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { FlagChange, MessageRow } from '../mail-store.ts';
 import { keywordColumn } from '../queries.ts';
 import { knownAnswer, noteOf, sameUids } from './command-memory.ts';
-import { folderOrProblem, type Present } from './plan-folders.ts';
+import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 
-type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'giveWay'>;
+type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'yieldTurn'>;
 type Flags = Pick<MessageRow, 'flags' | 'keywords'>;
 /** Of neighbours. */
 type Rows = readonly MessageRow[];
@@ -33,7 +33,7 @@ export async function changeFlags(port: Port, { folderId, uids, change }: Asked)
   folderOrProblem(port.present(), folderId);
   const rows: MessageRow[] = [];
   for (const [index, ranges] of slicesOf(queries, folderId, uids, CHANGE_SLICE_MESSAGES).entries()) {
-    if (index > 0) await port.giveWay();
+    if (index > 0) await port.yieldTurn();
     const part = (change.once?.part ?? 0) + index * CHANGE_SLICE_MESSAGES;
     const once = change.once && { ...change.once, part };
     await port.change((present) => {
@@ -47,7 +47,7 @@ export async function changeFlags(port: Port, { folderId, uids, change }: Asked)
 /** Returns those that were meant, now or when the same command was done before, as they are now. */
 function changeSlice(
   port: Port,
-  present: Present,
+  present: PlanContext,
   { folderId, ranges, change }: Omit<Asked, 'uids'> & { readonly ranges: readonly UidRange[] },
 ): readonly Rows[] {
   const { queries } = present;
@@ -59,8 +59,8 @@ function changeSlice(
   );
   const fact = planFlags(folderId, meant, change);
   if (fact === undefined) return meant;
-  const answer = change.once && sameUids(meant.map((rows) => rows.map(({ uid }) => uid)));
-  const modseq = port.record([...noteOf(present, change.once, answer), fact]);
+  const response = change.once && sameUids(meant.map((rows) => rows.map(({ uid }) => uid)));
+  const modseq = port.record([...noteOf(present, change.once, response), fact]);
   const newFlagsOf = newFlagsBy(change);
   return meant.map((rows) => rows.map((row) => withFlags(row, newFlagsOf(row), modseq)));
 }

@@ -19,11 +19,11 @@ import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, TestClock, type World } from '../testing/store-world.ts';
-import { commandId, type Once } from './command-memory.ts';
+import { commandId, type IdempotencyKey } from './command-memory.ts';
 
 const PIECES = { wholeBytes: 300, pieceBytes: 128, underWayBytes: 1_024 };
 const CONNECTION = Buffer.alloc(16, 5);
-const first: Once = { id: commandId(CONNECTION, 40) };
+const first: IdempotencyKey = { id: commandId(CONNECTION, 40) };
 
 function worldOf(): World {
   return makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }), pieceSizes: PIECES });
@@ -54,7 +54,7 @@ function contentsOf(store: StorageGroup): unknown {
     ]);
 }
 
-type Command = (store: StorageGroup, inbox: number, once: Once) => Promise<unknown>;
+type Command = (store: StorageGroup, inbox: number, once: IdempotencyKey) => Promise<unknown>;
 const trashOf = (store: StorageGroup): number => store.folderByName(1, 'Trash')?.id ?? 0;
 const everything = new UidSet().add(1, 1_200);
 
@@ -87,7 +87,7 @@ for (const [name, command] of Object.entries(commands)) {
     await world.store.copy(inbox.id, everything, full.id);
     const before = world.journal.records.length;
     const saidSinceLsn = world.database.appliedLsn;
-    const answer = await command(world.store, inbox.id, first);
+    const response = await command(world.store, inbox.id, first);
     const [contents, ends] = [contentsOf(world.store), world.journal.records.length];
     assert.ok(ends > before + 1, 'a note, and what it announces');
     for (let count = before; count <= ends; count++) {
@@ -95,7 +95,11 @@ for (const [name, command] of Object.entries(commands)) {
       const once = { ...first, saidSinceLsn };
       const known = next.answerTo(once);
       if (known === undefined || known.pairs.length > 0)
-        assert.deepEqual(await command(next, inbox.id, once), answer, `${count - before} of ${ends - before} records`);
+        assert.deepEqual(
+          await command(next, inbox.id, once),
+          response,
+          `${count - before} of ${ends - before} records`,
+        );
       assert.deepEqual(contentsOf(next), contents, `${count - before} of ${ends - before} records`);
       assert.ok(next.answerTo(once) !== undefined);
     }
@@ -197,11 +201,11 @@ test('command memory: the database is opened again: what was done is known', asy
   const database = new Database(options);
   const store = open(database);
   const { inbox } = await makeMailbox(store, 'ada@example.test');
-  const answer = await store.append(inbox.id, [newMessage('x')], first);
+  const response = await store.append(inbox.id, [newMessage('x')], first);
   await store.commitDatabase();
   database.close();
   const reopened = new Database(options);
-  assert.deepEqual(await open(reopened).append(inbox.id, [newMessage('x')], first), answer);
+  assert.deepEqual(await open(reopened).append(inbox.id, [newMessage('x')], first), response);
   reopened.close();
   rmSync(folder, { recursive: true });
 });

@@ -17,11 +17,11 @@ import { Problem } from '../../base/problem.ts';
 import type { UidPairs } from '../database/fact-fields.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { FactOf } from '../facts.ts';
-import { COMMAND_ID_BYTES, type CommandAnswer, commandAnswer } from './command-facts.ts';
-import type { Present } from './plan-folders.ts';
+import { COMMAND_ID_BYTES, type CommandResponse, commandAnswer } from './command-facts.ts';
+import type { PlanContext } from './plan-folders.ts';
 
 /** A command that may be said to two copies. */
-export interface Once {
+export interface IdempotencyKey {
   /** COMMAND_ID_BYTES, the same whichever copy hears it. */
   readonly id: Buffer;
   /** Another copy may have done it, behind this LSN. Absent: it is said for the first time. */
@@ -36,12 +36,15 @@ export function commandId(connectionId: Buffer, position: number): Buffer {
 }
 
 /** Undefined: it is to be done. Problem('CommandForgotten') */
-export function knownAnswer({ queries, tally }: Present, once: Once | undefined): CommandAnswer | undefined {
+export function knownAnswer(
+  { queries, tally }: PlanContext,
+  once: IdempotencyKey | undefined,
+): CommandResponse | undefined {
   if (once === undefined) return undefined;
   const { id, part = 0, saidSinceLsn } = once;
   for (const halfLsn of [tally.commandHalfLsn, tally.commandsFromLsn]) {
-    const answer = queries.commands.answerTo({ halfLsn, id, part });
-    if (answer !== undefined) return decodeStart(commandAnswer, answer);
+    const response = queries.commands.answerTo({ halfLsn, id, part });
+    if (response !== undefined) return decodeStart(commandAnswer, response);
   }
   if (saidSinceLsn !== undefined && saidSinceLsn < tally.commandsFromLsn) throw forgotten();
   return undefined;
@@ -51,9 +54,9 @@ export function knownAnswer({ queries, tally }: Present, once: Once | undefined)
  * To be recorded right before what decides. Nothing for a command that is said once, or that not every copy can know.
  */
 export function noteOf(
-  { formatLevel, wallMs }: Present,
-  once: Once | undefined,
-  { uidValidity, pairs }: CommandAnswer = { uidValidity: 0, pairs: [] },
+  { formatLevel, wallMs }: PlanContext,
+  once: IdempotencyKey | undefined,
+  { uidValidity, pairs }: CommandResponse = { uidValidity: 0, pairs: [] },
 ): readonly FactOf<'CommandNoted'>[] {
   if (once === undefined || formatLevel < neededLevel.commandIds) return [];
   const { id: commandId, part = 0 } = once;
@@ -61,18 +64,18 @@ export function noteOf(
 }
 
 /** For a change that its command's answer does not tell. Problem('CommandDone') */
-export function refuseDone(present: Present, once: Once | undefined): void {
+export function refuseDone(present: PlanContext, once: IdempotencyKey | undefined): void {
   if (knownAnswer(present, once) === undefined) return;
   throw new Problem('CommandDone', 'Cannot do the command: it was done before.');
 }
 
 /** Problem('CommandForgotten') for a command that may have been done and is not noted. */
-export function refuseSaidBefore(once: Once | undefined): void {
+export function refuseSaidBefore(once: IdempotencyKey | undefined): void {
   if (once?.saidSinceLsn !== undefined) throw forgotten();
 }
 
 /** An answer that names messages where they are. */
-export function sameUids(runs: readonly (readonly number[])[]): CommandAnswer {
+export function sameUids(runs: readonly (readonly number[])[]): CommandResponse {
   const ranges = runsOf(runs.flat());
   return {
     uidValidity: 0,

@@ -7,8 +7,8 @@ import type { ChangePort } from '../database/change-port.ts';
 import { endsOf, existingRuns } from '../database/existing.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { CopyHow, CopyResult } from '../mail-store.ts';
-import { knownAnswer, noteOf, type Once, uidsOf } from './command-memory.ts';
-import { folderOrProblem, type Present } from './plan-folders.ts';
+import { type IdempotencyKey, knownAnswer, noteOf, uidsOf } from './command-memory.ts';
+import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 import { checkCopy, planCopiedFlags, planCopy } from './plan-messages.ts';
 import { planSaved } from './save-dates.ts';
 
@@ -20,7 +20,7 @@ interface Asked extends CopyHow {
   readonly targetFolderId: number;
 }
 
-type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'giveWay'>;
+type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'yieldTurn'>;
 
 /** Whether all of it fits is asked before the first slice. */
 export async function copyOrMove(port: Port, type: CopyType, asked: Asked): Promise<CopyResult> {
@@ -29,7 +29,7 @@ export async function copyOrMove(port: Port, type: CopyType, asked: Asked): Prom
   const result = { uidValidity, sourceUids: [] as number[], targetUids: [] as number[] };
   let left: readonly number[] = existingRuns(port.present().queries, folderId, asked.uids).flat();
   for (let part = 0, isKnown = true; isKnown || left.length > 0; part++) {
-    if (part > 0) await port.giveWay();
+    if (part > 0) await port.yieldTurn();
     const once = asked.once && { ...asked.once, part };
     await port.change((present) => {
       const known = knownAnswer(present, once);
@@ -49,9 +49,14 @@ export async function copyOrMove(port: Port, type: CopyType, asked: Asked): Prom
 
 function copySlice(
   port: Port,
-  present: Present,
+  present: PlanContext,
   type: CopyType,
-  { slice, once, keeps, ...asked }: Asked & { readonly slice: readonly number[]; readonly once: Once | undefined },
+  {
+    slice,
+    once,
+    keeps,
+    ...asked
+  }: Asked & { readonly slice: readonly number[]; readonly once: IdempotencyKey | undefined },
 ) {
   const { queries } = present;
   const folders = foldersOf(present, asked);
@@ -75,6 +80,6 @@ function without(uids: readonly number[], done: readonly number[]): number[] {
   return uids.filter((uid) => !gone.has(uid));
 }
 
-function foldersOf(present: Present, { folderId, targetFolderId }: Pick<Asked, 'folderId' | 'targetFolderId'>) {
+function foldersOf(present: PlanContext, { folderId, targetFolderId }: Pick<Asked, 'folderId' | 'targetFolderId'>) {
   return { source: folderOrProblem(present, folderId), target: folderOrProblem(present, targetFolderId) };
 }

@@ -12,7 +12,7 @@ import type { Tally } from '../database/database.ts';
 import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { KnownDelivery, Queries } from '../queries.ts';
-import type { Present } from './plan-folders.ts';
+import type { PlanContext } from './plan-folders.ts';
 
 /** The mailboxes that already have the message of an attempt accepted at `acceptedMs`. */
 export function mailboxesServed(known: KnownDelivery | undefined, acceptedMs: number): Set<number> {
@@ -36,7 +36,7 @@ export function mayForget(
 }
 
 /** Precedes a delivery without heads, which would otherwise forget ids by their dates in a new storage group. */
-export function planFirstCount({ tally, formatLevel }: Present): readonly Fact[] {
+export function planFirstCount({ tally, formatLevel }: PlanContext): readonly Fact[] {
   const isDue = tally.countedFromLsn === 0 && formatLevel >= neededLevel.passedTime;
   return isDue ? [{ type: 'TimePassed', passedMs: 0, agedLsn: 0 }] : [];
 }
@@ -54,6 +54,6 @@ export function encodeMailboxes(mailboxIds: Iterable<number>): Buffer {
 }
 
 /** From now on. The clock of this copy must not say when: one that is ahead would have all other ids forgotten. */
-export function rememberedFromMs({ queries, wallMs }: Present): number {
+export function rememberedFromMs({ queries, wallMs }: PlanContext): number {
   return queries.newestAcceptedMs() || Math.floor(wallMs);
 }

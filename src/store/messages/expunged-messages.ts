@@ -13,7 +13,7 @@ export async function expungeMessages(port: ChangePort, folderId: number, uids =
   const folder = folderOrProblem(port.present(), folderId);
   const removed: number[] = [];
   for (let after = 0; after < MAX_UID; ) {
-    if (after > 0) await port.giveWay();
+    if (after > 0) await port.yieldTurn();
     await port.change((present) => {
       const marked = present.queries.deletedUids(folderId, after, CHANGE_SLICE_MESSAGES);
       after = marked.length < CHANGE_SLICE_MESSAGES ? MAX_UID : (marked.at(-1) ?? MAX_UID);

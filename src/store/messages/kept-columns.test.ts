@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EMPTY_COLUMN } from '../../mail/order/key-column.ts';
-import { KeptColumns } from './kept-columns.ts';
+import { SortKeyCache } from './kept-columns.ts';
 
 test('kept columns: more than there is room for: the one that was not asked for longest goes, and a giant stays out', () => {
-  const kept = new KeptColumns(1_000_000);
+  const kept = new SortKeyCache(1_000_000);
   const folder = (id: number) => ({ id, uidValidity: 7 });
   const column = (bytes: number) => ({ ...EMPTY_COLUMN, ranks: new Uint32Array(bytes / 4) });
   for (const id of [1, 2, 2, 2]) kept.keep(folder(id), 'date', column(400_000));

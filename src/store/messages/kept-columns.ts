@@ -13,7 +13,7 @@ const COLUMN_BYTES = 2_048;
 
 type KnownFolder = Pick<Folder, 'id' | 'uidValidity'>;
 
-export class KeptColumns {
+export class SortKeyCache {
   readonly #maxBytes: number;
   /** The one that was asked for last comes last. */
   readonly #columns = new Map<string, KeyColumn>();

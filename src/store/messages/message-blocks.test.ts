@@ -23,9 +23,9 @@ function row(uid: number): MessageRow {
 
 test('message blocks: any range with any limit, asked again: what the database says', () => {
   const there = Array.from({ length: COUNT }, (_, index) => row(index * 2 + 1));
-  let questions = 0;
+  let requests = 0;
   const messages = (_folder: number, first: number, last: number, limit: number): MessageRow[] => {
-    questions += 1;
+    requests += 1;
     return there.filter(({ uid }) => uid >= first && uid <= last).slice(0, limit);
   };
   const blocks = new MessageBlocks({ messages });
@@ -35,9 +35,9 @@ test('message blocks: any range with any limit, asked again: what the database s
         const expected = messages(1, first, last, limit);
         assert.deepEqual(blocks.messages(1, first, last, limit), expected, `${first}:${last}, ${limit}`);
       }
-  questions = 0;
+  requests = 0;
   blocks.messages(1, 1, 5_000, COUNT);
-  assert.equal(questions, 0);
+  assert.equal(requests, 0);
 });
 
 test('message blocks: flags of any messages, near and far, there or gone: as the rows have them', () => {

@@ -70,11 +70,11 @@ export class MessageIdentities {
     );
     const bodies: IdentifiedBody[] = [];
     for (let from = 0; from < bodyIds.length; from += IDENTITY_TURN.readAtOnce) {
-      await port.giveWay();
+      await port.yieldTurn();
       const some = bodyIds.slice(from, from + IDENTITY_TURN.readAtOnce);
       bodies.push(...(await port.change(() => some.flatMap((bodyId) => this.#identified(bodyId) ?? []))));
     }
-    await port.giveWay();
+    await port.yieldTurn();
     await port.committed(await port.change(() => port.record([{ type: 'MessagesIdentified', throughBodyId, bodies }])));
   }
 

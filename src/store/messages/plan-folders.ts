@@ -24,14 +24,14 @@ import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
 import type { Folder, SpecialUse } from '../mail-store.ts';
-import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
 import type { Queries } from '../queries.ts';
 import type { NewFolder } from './message-facts.ts';
 
 /** What a plan may look at. */
-export interface Present {
+export interface PlanContext {
   readonly queries: Queries;
-  readonly keeping: KeepingQueries;
+  readonly keeping: MailboxStateQueries;
   readonly plain: PlainMailboxes;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
@@ -51,7 +51,7 @@ const DEFAULT_FOLDERS: readonly { name: string; specialUse: SpecialUse | null }[
 ];
 
 export function planMailbox(
-  present: Present,
+  present: PlanContext,
   random: Random,
   request: { address: string; displayName: string; credential: string | null },
 ): FactOf<'MailboxCreated'> {
@@ -76,7 +76,7 @@ export function planMailbox(
 }
 
 export function planCredential(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   credential: string | null,
   isShared = present.queries.access.isShared(mailboxId),
@@ -89,7 +89,7 @@ export function planCredential(
 }
 
 export function planFolder(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   wanted: string,
   use?: SpecialUse,
@@ -102,7 +102,7 @@ export function planFolder(
 }
 
 /** For the last of the folders. One has each use: deliveries and clients would not agree on which of two is meant. */
-function withUse({ queries }: Present, fact: FactOf<'FoldersCreated'>, use: SpecialUse): FactOf<'FoldersCreated'> {
+function withUse({ queries }: PlanContext, fact: FactOf<'FoldersCreated'>, use: SpecialUse): FactOf<'FoldersCreated'> {
   if (queries.folders(fact.mailboxId).some(({ specialUse }) => specialUse === use))
     throw new Problem('SpecialUseTaken', `Cannot create the folder: another one is for ${use}. Rename that one.`);
   const above = fact.folders
@@ -119,7 +119,7 @@ interface RenamePlan {
 }
 
 /** A rename is one record, and one more before it when parents are missing; of INBOX, a new folder and a move. */
-export function planRename(present: Present, mailboxId: number, fromName: string, toName: string): RenamePlan {
+export function planRename(present: PlanContext, mailboxId: number, fromName: string, toName: string): RenamePlan {
   const from = present.queries.folderByName(mailboxId, validName(fromName));
   const fromPrefix = from?.name ?? spelledLike(present.queries.folderNames(mailboxId), validName(fromName));
   const subtree = [...(from === undefined ? [] : [from]), ...childrenOf(present, mailboxId, fromPrefix)];
@@ -142,7 +142,7 @@ export function planRename(present: Present, mailboxId: number, fromName: string
   };
 }
 
-export function planDelete(present: Present, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
+export function planDelete(present: PlanContext, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
   const folder = folderNamed(present, mailboxId, wanted);
   if (folder.name === INBOX) throw invalidName(folder.name);
   if (present.formatLevel < neededLevel.freeFolders && childrenOf(present, mailboxId, folder.name).length > 0) {
@@ -153,7 +153,7 @@ export function planDelete(present: Present, mailboxId: number, wanted: string):
 
 /** Undefined when it is so already. A name without a folder may be subscribed (RFC 3501 section 6.3.6). */
 export function planSubscription(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   wanted: string,
   subscribed: boolean,
@@ -174,32 +174,32 @@ function checkTexts(...texts: readonly string[]): void {
 }
 
 /** A group has no folders: with one it could not be removed. */
-function checkMailbox({ queries }: Present, mailboxId: number): void {
+function checkMailbox({ queries }: PlanContext, mailboxId: number): void {
   if (queries.mailboxById(mailboxId) !== undefined && !queries.people.isGroup(mailboxId)) return;
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
 }
 
-export function folderOrProblem(present: Present, folderId: number): Folder {
+export function folderOrProblem(present: PlanContext, folderId: number): Folder {
   const folder = present.queries.folderById(folderId);
   if (folder === undefined) throw folderNotFound(String(folderId));
   return folder;
 }
 
 /** The folder `name`, and those above it that are not there. */
-export function planMissing(present: Present, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
+export function planMissing(present: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
   const parents = planParents(present, mailboxId, name);
   return planFolders(present, mailboxId, [...parents.folders.map((folder) => folder.name), name]);
 }
 
 /** Maybe none. A deleted one whose name stands for others below it stays so (RFC 3501 6.3.4). */
-function planParents(present: Present, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
+function planParents(present: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
   const absent = parentNames(name).filter((each) => present.queries.folderByName(mailboxId, each) === undefined);
   const names = absent.length === 0 ? [] : present.queries.folderNames(mailboxId);
   const missing = absent.filter((each) => !names.some((known) => known.startsWith(`${each}/`)));
   return planFolders(present, mailboxId, missing);
 }
 
-function planFolders(present: Present, mailboxId: number, missing: readonly string[]): FactOf<'FoldersCreated'> {
+function planFolders(present: PlanContext, mailboxId: number, missing: readonly string[]): FactOf<'FoldersCreated'> {
   if (missing.length > 0 && present.queries.folders(mailboxId).length + missing.length > MAX_FOLDERS_PER_MAILBOX) {
     throw tooMany('folders');
   }
@@ -212,7 +212,7 @@ function planFolders(present: Present, mailboxId: number, missing: readonly stri
 }
 
 /** A Trash that was deleted and is made again is the Trash again. */
-function freeUseOf(present: Present, mailboxId: number, name: string): SpecialUse | null {
+function freeUseOf(present: PlanContext, mailboxId: number, name: string): SpecialUse | null {
   const use = DEFAULT_FOLDERS.find((folder) => folder.name === name)?.specialUse ?? null;
   const isTaken = use === null || present.queries.folders(mailboxId).some(({ specialUse }) => specialUse === use);
   return isTaken ? null : use;
@@ -232,7 +232,12 @@ export function validityAfterGap(last: number, timeMs: number, jump: number): nu
  * UIDVALIDITY is the time in seconds, but grows with every folder made, so that no name and value come twice. It skips
  * the values that the mailbox had on another server, and those of `avoided`.
  */
-function nextValidities(present: Present, mailboxId: number, count: number, avoided: readonly number[] = []): number[] {
+function nextValidities(
+  present: PlanContext,
+  mailboxId: number,
+  count: number,
+  avoided: readonly number[] = [],
+): number[] {
   const { queries, tally, wallMs } = present;
   const seconds = Math.floor(wallMs / 1000);
   const values: number[] = [];
@@ -244,7 +249,7 @@ function nextValidities(present: Present, mailboxId: number, count: number, avoi
   return values;
 }
 
-export function planRenewal(present: Present, folder: Folder, avoided?: number[]): FactOf<'UidValidityRenewed'> {
+export function planRenewal(present: PlanContext, folder: Folder, avoided?: number[]): FactOf<'UidValidityRenewed'> {
   const [uidValidity = 0] = nextValidities(present, folder.mailboxId, 1, avoided);
   return { type: 'UidValidityRenewed', folderId: folder.id, uidValidity };
 }
@@ -254,7 +259,7 @@ export function planRenewal(present: Present, folder: Folder, avoided?: number[]
  * new name: clients may know that name and value from the other folder. An imported one returns to its own value, which
  * keeps its MAILBOXID. `parents`: what the same change creates.
  */
-function planUnshared(present: Present, renamed: readonly Folder[], parents: FactOf<'FoldersCreated'>): Fact[] {
+function planUnshared(present: PlanContext, renamed: readonly Folder[], parents: FactOf<'FoldersCreated'>): Fact[] {
   const { queries } = present;
   const { mailboxId } = parents;
   const imports = Map.groupBy(queries.imported.ofMailbox(mailboxId), ({ oldValidity }) => oldValidity);
@@ -275,7 +280,7 @@ function planUnshared(present: Present, renamed: readonly Folder[], parents: Fac
 }
 
 function newFolders(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   folders: readonly { name: string; specialUse: SpecialUse | null }[],
 ): NewFolder[] {
@@ -288,13 +293,13 @@ function newFolders(
   }));
 }
 
-export function folderNamed(present: Present, mailboxId: number, wanted: string): Folder {
+export function folderNamed(present: PlanContext, mailboxId: number, wanted: string): Folder {
   const folder = present.queries.folderByName(mailboxId, validName(wanted));
   if (folder === undefined) throw folderNotFound(wanted);
   return folder;
 }
 
-function childrenOf(present: Present, mailboxId: number, name: string): Folder[] {
+function childrenOf(present: PlanContext, mailboxId: number, name: string): Folder[] {
   const prefix = `${name}/`;
   return present.queries.folders(mailboxId).filter((folder) => folder.name.startsWith(prefix));
 }
@@ -303,7 +308,7 @@ function childrenOf(present: Present, mailboxId: number, name: string): Folder[]
  * How a folder is to be called: as its maker wrote it, below the names that are there and not `leaving`.
  * Problem('FolderNameInvalid')
  */
-function nameToKeep(present: Present, mailboxId: number, wanted: string, leaving = new Set<string>()): string {
+function nameToKeep(present: PlanContext, mailboxId: number, wanted: string, leaving = new Set<string>()): string {
   const name = checkedName(wanted);
   const hasOneSpelling = isAscii(name) || present.formatLevel < neededLevel.freeFolders;
   if (hasOneSpelling) return validName(name);

@@ -16,13 +16,13 @@ import type { FlagMask, Folder, NewMessage } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-keeping.ts';
 import type { Queries } from '../queries.ts';
 import { planFlags, sortedKeywords } from './changed-flags.ts';
-import type { Present } from './plan-folders.ts';
+import type { PlanContext } from './plan-folders.ts';
 import { checkRoom, checkUidsLeft, type Growth, hasRoom, quotaOf } from './room.ts';
 import { hasRoomInTrash, hasRoomOutsideTrash, isTrash } from './trash.ts';
 
 /** `freed`: what leaves the mailbox by the same change. */
 export function planAppend(
-  present: Present,
+  present: PlanContext,
   folder: Folder,
   messages: readonly NewMessage[],
   freed: Growth = { sizeBytes: 0, messages: 0 },
@@ -60,7 +60,7 @@ export function planAppend(
 
 /** What an expunge of these UIDs is: kept as deleted items, unless the mailbox keeps none. */
 export function planRemoval(
-  present: Present,
+  present: PlanContext,
   folder: Folder,
   ranges: readonly UidRange[],
 ): FactOf<'MessagesRetained'> | FactOf<'MessagesExpunged'> {
@@ -79,7 +79,7 @@ interface CopyPlan {
 
 /** Undefined when there are no messages. Problem('MailboxFull' | 'FolderFull') */
 export function planCopy(
-  present: Present,
+  present: PlanContext,
   type: 'MessagesCopied' | 'MessagesMoved',
   plan: CopyPlan,
 ): FactOf<'MessagesCopied'> | FactOf<'MessagesMoved'> | undefined {
@@ -104,7 +104,7 @@ export function planCopiedFlags(
 }
 
 /** Problem('MailboxFull' | 'FolderFull') */
-export function checkCopy(present: Present, type: 'MessagesCopied' | 'MessagesMoved', plan: CopyPlan): void {
+export function checkCopy(present: PlanContext, type: 'MessagesCopied' | 'MessagesMoved', plan: CopyPlan): void {
   const { target, uids } = plan;
   checkUidsLeft(target, uids.length);
   const quota = quotaOf(present, target.mailboxId);
@@ -114,7 +114,7 @@ export function checkCopy(present: Present, type: 'MessagesCopied' | 'MessagesMo
 
 /** A move within a mailbox makes it no bigger, and a full one can be emptied (trash.ts). */
 function fitsWithinMailbox(
-  present: Present,
+  present: PlanContext,
   type: 'MessagesCopied' | 'MessagesMoved',
   plan: CopyPlan,
   quota: MailboxQuota,
@@ -127,7 +127,7 @@ function fitsWithinMailbox(
   return hasRoomOutsideTrash(quota, folders(), growthOf(present, plan));
 }
 
-function growthOf(present: Present, { source, uids }: CopyPlan): Growth {
+function growthOf(present: PlanContext, { source, uids }: CopyPlan): Growth {
   const sizes = runsOf(uids).map(({ first, last }) => present.queries.sizeBetween(source.id, first, last));
   return { sizeBytes: sizes.reduce((sum, size) => sum + size, 0), messages: uids.length };
 }

@@ -3,10 +3,10 @@ import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Folder } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-keeping.ts';
-import type { Present } from './plan-folders.ts';
+import type { PlanContext } from './plan-folders.ts';
 
 /** Problem('MailboxNotFound') */
-export function quotaOf(present: Pick<Present, 'keeping'>, mailboxId: number): MailboxQuota {
+export function quotaOf(present: Pick<PlanContext, 'keeping'>, mailboxId: number): MailboxQuota {
   const quota = present.keeping.quota(mailboxId);
   if (quota !== undefined) return quota;
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
@@ -33,7 +33,7 @@ export function deliveryProblem(quota: MailboxQuota, sizeBytes: number): 'Mailbo
 }
 
 /** Problem('MailboxFull') */
-export function checkRoom(present: Present, mailboxId: number, growth: Growth): void {
+export function checkRoom(present: PlanContext, mailboxId: number, growth: Growth): void {
   if (hasRoom(quotaOf(present, mailboxId), growth)) return;
   throw new Problem('MailboxFull', 'Cannot add to the mailbox: it is full. Delete messages, or raise its limit.');
 }

@@ -14,11 +14,11 @@ import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
 import type { FactOf } from '../facts.ts';
 import type { Folder } from '../mail-store.ts';
-import type { Present } from './plan-folders.ts';
+import type { PlanContext } from './plan-folders.ts';
 
 /** Of `count` messages that `folder` gets now. `internalDatesMs`: theirs, where they are at hand. */
 export function planSaved(
-  { formatLevel, wallMs }: Present,
+  { formatLevel, wallMs }: PlanContext,
   folder: Folder,
   count: number,
   internalDatesMs?: readonly number[],

@@ -10,11 +10,11 @@ import { BODY_PIECE_BYTES } from '../limits.ts';
 import type { FolderEvent, KeptStructure, MessageRow } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 import { FolderUids } from './folder-uids.ts';
-import { KeptColumns } from './kept-columns.ts';
+import { SortKeyCache } from './kept-columns.ts';
 import { MessageBlocks } from './message-blocks.ts';
 
 export class StoredMessages {
-  readonly columns = new KeptColumns();
+  readonly columns = new SortKeyCache();
   readonly #packs: Packs;
   readonly #blocks: MessageBlocks;
   readonly #bodies: KnownBodies;

@@ -26,7 +26,7 @@ export function toldNote(mailboxId: number, folderId: number, untoldFrom: number
   return { type: 'AnnotationsSet', mailboxId, folderId, ownerId: SERVER, values };
 }
 
-export class ToldMessages {
+export class RecentMarks {
   readonly #port: ChangePort;
 
   constructor(port: ChangePort) {

@@ -18,7 +18,7 @@ import type { Folder, Mailbox, MessageRow } from '../mail-store.ts';
 import { planEndOfMailbox, planPurge } from '../mailbox-settings/plan-keeping.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { keywordColumn } from '../queries.ts';
 import type { AddressClaims } from '../recipients/address-claims.ts';
 import { REMOVED_KEY } from '../recipients/mailbox-rows.ts';
@@ -62,7 +62,7 @@ export class ArrivingMailboxes {
   ): Promise<readonly { readonly id: number; readonly uidNext: number }[]> {
     checkFree(this.#port.present(), mailbox);
     checkAhead(this.#port.present(), mailbox);
-    while (!(await this.#port.change((state) => this.#isReady(state, mailbox, from)))) await this.#port.giveWay();
+    while (!(await this.#port.change((state) => this.#isReady(state, mailbox, from)))) await this.#port.yieldTurn();
     const { queries } = this.#port.present();
     const folders = new Map(queries.ownFolders(this.#idOf(mailbox.guid)).map((folder) => [folder.uidValidity, folder]));
     return mailbox.folders.map(({ id, uidValidity }) => {
@@ -88,7 +88,7 @@ export class ArrivingMailboxes {
   /** What is gone there goes here. Returns the deleted items that are missing. Problem('MoveNotPrepared') */
   async takeOutline(place: MovedPlace, outline: FolderOutline): Promise<readonly number[]> {
     if (place.uidValidity !== null)
-      while (await this.#port.change((state) => this.#removeSome(state, place, outline))) await this.#port.giveWay();
+      while (await this.#port.change((state) => this.#removeSome(state, place, outline))) await this.#port.yieldTurn();
     return this.#port.change((state) => {
       const folderId = this.#placeOfItems(state, place);
       const there = new Map(outline.items.map((item) => [item.uid, item.removedMs]));
@@ -171,7 +171,7 @@ export class ArrivingMailboxes {
   }
 
   /** One step towards it; true when nothing is left to do. */
-  #isReady(state: Present, mailbox: MovedMailbox, from: string): boolean {
+  #isReady(state: PlanContext, mailbox: MovedMailbox, from: string): boolean {
     const { guid, folders } = mailbox;
     const known = state.queries.mailboxByGuid(guid);
     if (known === undefined) {
@@ -205,7 +205,7 @@ export class ArrivingMailboxes {
   }
 
   /** Until it arrives, mail for it goes on to where it is in use: `from`. */
-  #beginning({ tally, wallMs }: Present, mailbox: MovedMailbox, from: string): readonly Fact[] {
+  #beginning({ tally, wallMs }: PlanContext, mailbox: MovedMailbox, from: string): readonly Fact[] {
     const { guid, address, displayName, credential, createdMs } = mailbox;
     const id = tally.nextMailboxId;
     const folders = mailbox.folders.flatMap(({ name, uidValidity, specialUse }) =>
@@ -222,7 +222,7 @@ export class ArrivingMailboxes {
   }
 
   /** Some of the messages that are not there any more; false when there are none. */
-  #removeSome(state: Present, place: MovedPlace, { runs, items }: FolderOutline): boolean {
+  #removeSome(state: PlanContext, place: MovedPlace, { runs, items }: FolderOutline): boolean {
     const folder = this.#folderAt(state, place);
     const there = new UidSet();
     for (let index = 0; index < runs.length; index += 2) there.add(runs[index] ?? 1, runs[index + 1]);
@@ -257,14 +257,14 @@ export class ArrivingMailboxes {
     throw notPrepared(guid);
   }
 
-  #folderAt({ queries }: Present, { guid, uidValidity }: MovedPlace): Folder {
+  #folderAt({ queries }: PlanContext, { guid, uidValidity }: MovedPlace): Folder {
     const folder = queries.ownFolders(this.#idOf(guid)).find((each) => each.uidValidity === uidValidity);
     if (folder === undefined) throw notPrepared(guid);
     return folder;
   }
 
   /** Undefined: nothing of it is here yet. */
-  #placeOfItems(state: Present, place: MovedPlace): number | undefined {
+  #placeOfItems(state: PlanContext, place: MovedPlace): number | undefined {
     if (place.uidValidity !== null) return this.#folderAt(state, place).id;
     return state.queries.people.arrivingFolder(this.#idOf(place.guid), place.id);
   }
@@ -275,7 +275,7 @@ function keysOf({ address, otherAddresses }: MovedMailbox): readonly string[] {
 }
 
 /** Problem('AddressTaken') */
-function checkFree({ queries }: Present, { address, otherAddresses }: MovedMailbox): void {
+function checkFree({ queries }: PlanContext, { address, otherAddresses }: MovedMailbox): void {
   for (const each of [address, ...otherAddresses]) {
     const owner = queries.mailboxByAddress(each);
     if (owner !== undefined)
@@ -287,13 +287,13 @@ function checkFree({ queries }: Present, { address, otherAddresses }: MovedMailb
  * Mail programs ask what has changed since a MODSEQ that they had there: what is recorded here must come later
  * (folder-changes.ts). Problem('EpochTooLow')
  */
-function checkAhead({ tally }: Present, { address, folders }: MovedMailbox): void {
+function checkAhead({ tally }: PlanContext, { address, folders }: MovedMailbox): void {
   const newest = folders.reduce((most, { modseq }) => Math.max(most, modseq), 0);
   if (tally.appliedLsn >= newest) return;
   throw new Problem('EpochTooLow', `Cannot move ${address} yet: this storage group is behind the one that has it.`);
 }
 
-function removalOf({ queries, keeping }: Present, folder: Folder): Fact {
+function removalOf({ queries, keeping }: PlanContext, folder: Folder): Fact {
   const items = keeping.itemsOf(folder.id).slice(0, CHANGE_SLICE_MESSAGES);
   if (items.length > 0) return planPurge(items);
   const uids = queries.firstUids(folder.id, CHANGE_SLICE_MESSAGES);
@@ -306,7 +306,7 @@ function contentsOf(messages: readonly MovedMessage[]): readonly { readonly byte
 }
 
 /** UIDs stay, and bodies get new ids. */
-function added({ tally }: Present, messages: readonly MovedMessage[]): MergedMessage[] {
+function added({ tally }: PlanContext, messages: readonly MovedMessage[]): MergedMessage[] {
   return messages.map(({ uid, flags, keywords, internalDateMs, contents }, index) => {
     const { structure, bytes, sender, trace } = mustBe(contents, 'What is not here comes with its contents');
     const bodyId = tally.nextBodyId + index;
@@ -326,7 +326,7 @@ function saveDatesOf(folder: Folder, messages: readonly MovedMessage[]): Fact[] 
   return runs.length === 0 ? [] : [{ type: 'MessagesSaved', folderId: folder.id, runs }];
 }
 
-function flagsThatDiffer({ queries }: Present, folder: Folder, messages: readonly MovedMessage[]): Fact[] {
+function flagsThatDiffer({ queries }: PlanContext, folder: Folder, messages: readonly MovedMessage[]): Fact[] {
   const lookOf = ({ flags, keywords }: Pick<MessageRow, 'flags' | 'keywords'>) => `${flags} ${keywordColumn(keywords)}`;
   const changed = messages.filter((message) => {
     const row = queries.message(folder.id, message.uid);

@@ -16,8 +16,8 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
-import type { ToldMessages } from '../messages/told-messages.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
+import type { RecentMarks } from '../messages/told-messages.ts';
 import type { Queries } from '../queries.ts';
 import type { RemovedMailbox } from '../recipients/people.ts';
 import { MOVED_TO, movingNote, peopleNote } from '../recipients/people-notes.ts';
@@ -60,9 +60,9 @@ export interface MessagesWanted {
 export class DepartingMailboxes {
   readonly #port: ChangePort;
   readonly #packs: Pick<Packs, 'read'>;
-  readonly #told: Pick<ToldMessages, 'untoldFrom'>;
+  readonly #told: Pick<RecentMarks, 'untoldFrom'>;
 
-  constructor(port: ChangePort, packs: Pick<Packs, 'read'>, told: Pick<ToldMessages, 'untoldFrom'>) {
+  constructor(port: ChangePort, packs: Pick<Packs, 'read'>, told: Pick<RecentMarks, 'untoldFrom'>) {
     this.#port = port;
     this.#packs = packs;
     this.#told = told;
@@ -172,7 +172,7 @@ export class DepartingMailboxes {
     });
   }
 
-  #folders(state: Present, mailboxId: number, hasLeft: boolean): MovedFolder[] {
+  #folders(state: PlanContext, mailboxId: number, hasLeft: boolean): MovedFolder[] {
     const counts = state.keeping.itemCounts(mailboxId);
     const folders = state.queries.ownFolders(mailboxId);
     const present = new Set(folders.map(({ id }) => id));
@@ -200,7 +200,7 @@ export class DepartingMailboxes {
 
 /** What is left is a removed mailbox, whose mail is sent on to `storageGroup`. */
 export function planDeparture(
-  state: Pick<Present, 'queries' | 'wallMs'>,
+  state: Pick<PlanContext, 'queries' | 'wallMs'>,
   mailbox: Pick<Mailbox, 'id' | 'address'>,
   storageGroup: string,
 ): readonly Fact[] {

@@ -3,12 +3,12 @@ import { planFolderData, planMailboxData } from '../data/mailbox-data.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { NewFolder } from '../messages/message-facts.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { toldNote } from '../messages/told-messages.ts';
 import type { MovedFolder, MovedMailbox } from './moving-mailbox.ts';
 
 /** Folders are the same when they have the same own UIDVALIDITY. None is there that is not among `wanted`. */
-export function planArrivalOfFolders(state: Present, mailboxId: number, wanted: readonly MovedFolder[]): Fact[] {
+export function planArrivalOfFolders(state: PlanContext, mailboxId: number, wanted: readonly MovedFolder[]): Fact[] {
   const { queries, tally } = state;
   const here = new Map(queries.ownFolders(mailboxId).map((folder) => [folder.uidValidity, folder]));
   const alive = wanted.filter(({ uidValidity }) => uidValidity !== null);
@@ -31,7 +31,7 @@ export function planArrivalOfFolders(state: Present, mailboxId: number, wanted: 
 }
 
 /** Gives a mailbox that has all its folders and messages the rest of its data, and puts it into use. */
-export function planArrival(state: Present, here: Mailbox, mailbox: MovedMailbox): Fact[] {
+export function planArrival(state: PlanContext, here: Mailbox, mailbox: MovedMailbox): Fact[] {
   const folders = new Map(state.queries.ownFolders(here.id).map((folder) => [folder.uidValidity, folder]));
   const ofFolders = mailbox.folders.flatMap((moved) => {
     const folder = folders.get(moved.uidValidity ?? 0);

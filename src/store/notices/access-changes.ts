@@ -7,7 +7,7 @@ import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Queries } from '../queries.ts';
-import { ELSEWHERE, isAboutPeople, type RecipientsElsewhere } from '../recipients/people-notes.ts';
+import { ELSEWHERE, isRecipientAnnotation, type RecipientsElsewhere } from '../recipients/people-notes.ts';
 
 export interface AccessChange {
   /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */
@@ -52,7 +52,7 @@ function newTargets(queries: Queries, fact: FactOf<'TakersSet' | 'AnnotationsSet
     const added = fact.recipientIds.filter((id) => !before.recipientIds.includes(id));
     return added.flatMap((id) => queries.mailboxById(id)?.address ?? []);
   }
-  const note = isAboutPeople(fact) ? fact.values.find(({ name }) => name === ELSEWHERE)?.value : undefined;
+  const note = isRecipientAnnotation(fact) ? fact.values.find(({ name }) => name === ELSEWHERE)?.value : undefined;
   const targets = note ? (JSON.parse(note.toString()) as RecipientsElsewhere).addresses : [];
   const identityOf = (reference: string): string => guidIn(reference) ?? addressIn(reference);
   const known = new Set(before.elsewhere.map(identityOf));

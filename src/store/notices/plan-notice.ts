@@ -16,7 +16,7 @@ import { planReturn } from '../delivery/plan-return.ts';
 import type { Fact } from '../facts.ts';
 import { MAX_NOTICES_A_DAY } from '../limits.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { newMark, noteOfMark } from '../rules/marks.ts';
 import type { Scripts } from '../rules/scripts.ts';
 import { accessChangesOf } from './access-changes.ts';
@@ -27,7 +27,7 @@ const BEYOND_QUOTA = { sizeBytes: Number.POSITIVE_INFINITY, messages: Number.POS
 
 /** `facts` change one mailbox. */
 export function withNotice(
-  present: Present,
+  present: PlanContext,
   facts: readonly Fact[],
   source: ChangeSource,
   scripts: Pick<Scripts, 'of'>,

@@ -9,7 +9,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
 import { MAX_SENDING_SETTINGS } from '../limits.ts';
 import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 
 export interface SettingsVersion {
   readonly version: number;
@@ -70,7 +70,7 @@ export class StoredOrganisationSettings implements OrganisationSettings {
   }
 }
 
-export function settingsOf({ keeping }: Present): readonly Annotation[] {
+export function settingsOf({ keeping }: PlanContext): readonly Annotation[] {
   return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
 }
 
@@ -78,7 +78,7 @@ export function settingsOf({ keeping }: Present): readonly Annotation[] {
  * Nothing where it is so already. A log may end between two records. A new version without its change does no harm, so
  * it goes first. Problem('TooManySettings')
  */
-export function planSetting(present: Present, name: string, value: Buffer | null): readonly FactOf<'SendingSet'>[] {
+export function planSetting(present: PlanContext, name: string, value: Buffer | null): readonly FactOf<'SendingSet'>[] {
   const { formatLevel, wallMs, tally } = present;
   const all = settingsOf(present);
   const known = all.filter((each) => each.name !== VERSION_SETTING);

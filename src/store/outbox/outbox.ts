@@ -10,7 +10,7 @@ import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { decodeOutgoing, encodeOutgoing, type OutgoingMessage } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder, MessageSource } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { type OrganisationSettings, StoredOrganisationSettings } from './organisation-settings.ts';
 import { outboxOf, planOutgoing } from './plan-outgoing.ts';
 
@@ -105,7 +105,7 @@ export class StoredOutbox implements Outbox {
   }
 }
 
-function stateOf({ queries }: Present, folder: Folder, uid: number): OutgoingMessage | undefined {
+function stateOf({ queries }: PlanContext, folder: Folder, uid: number): OutgoingMessage | undefined {
   const state = queries.outgoing.stateOf(folder.id, uid);
   return state && decodeOutgoing(state);
 }

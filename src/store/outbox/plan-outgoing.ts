@@ -11,7 +11,7 @@ import { MAX_MESSAGE_BYTES, MAX_OUTGOING_BYTES, MAX_OUTGOING_MESSAGES } from '..
 import type { Folder } from '../mail-store.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
-import { type Present, planMissing } from '../messages/plan-folders.ts';
+import { type PlanContext, planMissing } from '../messages/plan-folders.ts';
 import { checkUidsLeft } from '../messages/room.ts';
 import { settingsOf } from './organisation-settings.ts';
 
@@ -29,22 +29,22 @@ export interface Leaving {
 }
 
 export function planOutgoing(
-  present: Present,
+  present: PlanContext,
   delivery: Delivery,
   originalId?: Buffer,
 ): Plan<readonly DeliveryResult[]> {
   const { recipients } = delivery;
   if (wasTaken(present, delivery))
     return { facts: [], result: recipients.map((recipient) => ({ recipient, outcome: 'duplicate' })) };
-  const problem = whyNotOut(present, sizeOf(delivery));
+  const problem = outboxRefusal(present, sizeOf(delivery));
   if (problem !== undefined)
     return { facts: [], result: recipients.map((recipient) => ({ recipient, outcome: 'refused', ...problem })) };
   const result = recipients.map((recipient) => ({ recipient, outcome: 'delivered' }) as const);
   return { facts: planLeaving(present, [{ delivery, originalId }]), result };
 }
 
-/** Of those that the outbox has not had yet. The caller has asked `whyNotOut`. */
-export function planLeaving(present: Present, messages: readonly Leaving[]): readonly Fact[] {
+/** Of those that the outbox has not had yet. The caller has asked `outboxRefusal`. */
+export function planLeaving(present: PlanContext, messages: readonly Leaving[]): readonly Fact[] {
   const fresh = messages.filter(({ delivery }) => !wasTaken(present, delivery));
   if (fresh.length === 0) return [];
   const folder = outboxOf(present);
@@ -56,12 +56,12 @@ export function planLeaving(present: Present, messages: readonly Leaving[]): rea
   return [...created, ...fresh.map((message, index) => acceptance(present, message, places(index)))];
 }
 
-function wasTaken({ queries }: Present, { deliveryId, acceptedMs }: Delivery): boolean {
+function wasTaken({ queries }: PlanContext, { deliveryId, acceptedMs }: Delivery): boolean {
   return mailboxesServed(queries.delivery(deliveryId), acceptedMs).has(ALL_MAILBOXES);
 }
 
 /** Why a message of this size cannot be taken. */
-export function whyNotOut(present: Present, sizeBytes: number): { code: string; message: string } | undefined {
+export function outboxRefusal(present: PlanContext, sizeBytes: number): { code: string; message: string } | undefined {
   if (sizeBytes > MAX_MESSAGE_BYTES)
     return { code: 'MessageTooLarge', message: `Cannot send the message: ${sizeBytes} bytes are too many.` };
   const folder = outboxOf(present);
@@ -71,12 +71,12 @@ export function whyNotOut(present: Present, sizeBytes: number): { code: string; 
   return isFull ? { code: 'OutboxFull', message: 'Cannot send the message: too much waits already.' } : undefined;
 }
 
-export function outboxOf({ queries }: Present): Folder | undefined {
+export function outboxOf({ queries }: PlanContext): Folder | undefined {
   return queries.folderByName(ALL_MAILBOXES, OUTBOX);
 }
 
 function acceptance(
-  present: Present,
+  present: PlanContext,
   { delivery, originalId, ruleOwners, fallbacks }: Leaving,
   place: Pick<FactOf<'OutgoingAccepted'>, 'folderId' | 'uid' | 'bodyId'>,
 ): FactOf<'OutgoingAccepted'> {

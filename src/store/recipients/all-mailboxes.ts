@@ -63,7 +63,7 @@ async function* walk<Place, Item>(
     yield stretch;
     const { next } = stretch;
     if (next === undefined) return;
-    await port.giveWay();
+    await port.yieldTurn();
     stretch = await port.change(({ queries }) => read(queries, next));
   }
 }

@@ -2,7 +2,7 @@
 import type { Database, Prepared } from '../database/database.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
-import { SCHEMA_VERSION_WITH_PEOPLE, type Table, tablesAt } from '../database/schema.ts';
+import { SCHEMA_VERSION_WITH_RECIPIENTS, type Table, tablesAt } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
@@ -19,7 +19,7 @@ const SQL = {
   folders: 'SELECT id FROM folder WHERE mailbox = ?',
 };
 
-export class PeopleWriter {
+export class RecipientWriter {
   readonly #database: Database;
   readonly #sql: Prepared<typeof SQL>;
   readonly #queries: Queries;
@@ -33,7 +33,7 @@ export class PeopleWriter {
   }
 
   named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): FolderEvent[] {
-    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     expectRows(1, this.#sql.name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
     this.#queries.people.setAddresses(mailboxId, others);
     return [];
@@ -41,7 +41,7 @@ export class PeopleWriter {
 
   /** To whoever looks into its folders they are gone. */
   removed({ mailboxId, removedMs }: FactOf<'MailboxRemoved'>, lsn: number): FolderEvent[] {
-    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     expectRows(1, this.#sql.remove.run(mailboxId), 'the mailbox');
     this.#queries.people.setRemoved({ mailboxId, removedMs });
     noteRemoval(this.#database.tally, removedMs);
@@ -58,13 +58,13 @@ export class PeopleWriter {
   }
 
   recipientsSet(fact: FactOf<'TakersSet'>): FolderEvent[] {
-    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     this.#queries.people.setRecipients(fact);
     return [];
   }
 
   groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): FolderEvent[] {
-    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     this.#sql.insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
     this.#sql.insertUsage.run(id);
     this.#queries.people.addGroup(id);

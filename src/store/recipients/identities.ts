@@ -11,8 +11,8 @@ import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAILBOXES_A_TURN } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
-import { ToldMessages } from '../messages/told-messages.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
+import { RecentMarks } from '../messages/told-messages.ts';
 import { allMailboxes } from './all-mailboxes.ts';
 import type { NameChange } from './people.ts';
 import { planNames } from './plan-people.ts';
@@ -90,7 +90,7 @@ export class StoredIdentities implements Identities {
 
   async unbound(afterId: number, limit: number): Promise<readonly UnboundMailbox[]> {
     const found: UnboundMailbox[] = [];
-    const told = new ToldMessages(this.#port);
+    const told = new RecentMarks(this.#port);
     for await (const { mailboxes } of allMailboxes(this.#port).byId(afterId, MAILBOXES_A_TURN)) {
       const state = this.#port.present();
       const { queries } = state;
@@ -144,7 +144,7 @@ export class StoredIdentities implements Identities {
     }));
   }
 
-  #name(identity: string, change: (state: Present, mailbox: Mailbox) => NameChange): Promise<void> {
+  #name(identity: string, change: (state: PlanContext, mailbox: Mailbox) => NameChange): Promise<void> {
     return this.#port.change((state) => {
       const mailbox = state.queries.mailboxById(state.queries.identities.mailboxOf(identity) ?? 0);
       if (mailbox === undefined || isLocal(state, mailbox)) return;
@@ -158,11 +158,11 @@ function formerName({ guid }: Mailbox): string {
   return `former.${guid}@`;
 }
 
-function isLocal({ queries }: Present, { id, credential }: Mailbox): boolean {
+function isLocal({ queries }: PlanContext, { id, credential }: Mailbox): boolean {
   return credential !== null || queries.people.isGroup(id) || queries.access.isShared(id);
 }
 
-function mailboxAt({ queries }: Present, address: string): Mailbox {
+function mailboxAt({ queries }: PlanContext, address: string): Mailbox {
   const mailbox = queries.mailboxByAddress(address);
   if (mailbox !== undefined) return mailbox;
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${JSON.stringify(address)}: there is none here.`);

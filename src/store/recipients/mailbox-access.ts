@@ -11,7 +11,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSKEYS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { type Present, planMailbox } from '../messages/plan-folders.ts';
+import { type PlanContext, planMailbox } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import type { AppPassword, Passkey } from './access-facts.ts';
 import { refuseExpected } from './address-claims.ts';
@@ -197,7 +197,7 @@ export class StoredAccess implements MailboxAccess {
 
   #change(
     mailboxId: number,
-    plan: (state: Present, mailbox: Mailbox) => readonly Fact[],
+    plan: (state: PlanContext, mailbox: Mailbox) => readonly Fact[],
     source?: ChangeSource,
   ): Promise<void> {
     return this.#port.change((state) => {
@@ -211,7 +211,7 @@ export class StoredAccess implements MailboxAccess {
 }
 
 /** Nothing if the mailbox already has this type. */
-export function planType(state: Present, mailboxId: number, isShared: boolean): readonly Fact[] {
+export function planType(state: PlanContext, mailboxId: number, isShared: boolean): readonly Fact[] {
   const { access } = state.queries;
   if (access.isShared(mailboxId) === isShared) return [];
   const type: Fact = { type: 'MailboxTypeSet', mailboxId, isShared };

@@ -11,7 +11,7 @@ const address = b.struct({ address: b.string, key: b.string });
 const level = neededLevel.people;
 
 export type NamedAddress = b.ValueOf<typeof address>;
-export type PeopleFact = FactsOf<typeof peopleKinds>;
+export type RecipientFact = FactsOf<typeof peopleKinds>;
 
 export const peopleKinds = {
   /** How a mailbox is called from now on, with all further addresses. One that was removed is there again. */

@@ -7,7 +7,7 @@ import type { FactOf } from '../facts.ts';
 import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 
 /** Ids of mailboxes count from 1 and never come here. */
-export const PEOPLE = 0xff_ff_ff_fe;
+export const RECIPIENTS_OWNER = 0xff_ff_ff_fe;
 export const SENDERS = 0xff_ff_ff_fd;
 
 /** Its value is a list of GUIDs in JSON. */
@@ -28,8 +28,8 @@ export interface RecipientsElsewhere {
   readonly addresses: readonly string[];
 }
 
-export function isAboutPeople({ ownerId, folderId }: FactOf<'AnnotationsSet'>): boolean {
-  return folderId === WHOLE_MAILBOX && (ownerId === PEOPLE || ownerId === SENDERS);
+export function isRecipientAnnotation({ ownerId, folderId }: FactOf<'AnnotationsSet'>): boolean {
+  return folderId === WHOLE_MAILBOX && (ownerId === RECIPIENTS_OWNER || ownerId === SENDERS);
 }
 
 /** Null takes one away. */
@@ -41,7 +41,7 @@ export function peopleNote(
     name,
     value: text === null ? null : Buffer.from(text),
   }));
-  return { type: 'AnnotationsSet', mailboxId, folderId: WHOLE_MAILBOX, ownerId: PEOPLE, values: encoded };
+  return { type: 'AnnotationsSet', mailboxId, folderId: WHOLE_MAILBOX, ownerId: RECIPIENTS_OWNER, values: encoded };
 }
 
 /** These addresses lead to a mailbox that moves; with null, to none any more. */

@@ -21,7 +21,7 @@ export interface Move {
   readonly isArriving: boolean;
 }
 
-export abstract class PeopleRows {
+export abstract class RecipientRows {
   /** Whose further address this is. */
   abstract ownerOf(addressKey: string): number | undefined;
   /** The further ones, also of a mailbox that was removed. */

@@ -14,14 +14,14 @@ import {
   SEND_AS,
   wordsOf,
 } from './people-notes.ts';
-import { type Move, PeopleRows, type Removal } from './people-rows.ts';
+import { type Move, RecipientRows, type Removal } from './people-rows.ts';
 
 const ITS = 'mailbox = ?';
 const HELD = 'address_key = ? AND is_held';
 const MOVING = 'kind = ? AND address_key = ?';
 const FROM_FOLDER = 'mailbox = ? AND source_folder = ?';
 
-export class PeopleTables extends PeopleRows {
+export class RecipientTables extends RecipientRows {
   readonly #addresses: TableRows;
   readonly #removed: TableRows;
   readonly #groups: TableRows;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
-import { SCHEMA_VERSION, SCHEMA_VERSION_WITH_PEOPLE } from '../database/schema.ts';
+import { SCHEMA_VERSION, SCHEMA_VERSION_WITH_RECIPIENTS } from '../database/schema.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
@@ -126,7 +126,7 @@ test('people: a database from before: opens, and says from the first change on t
   assert.equal(versionOf(world), SCHEMA_VERSION);
   await world.store.people.rename(mailbox.id, { added: ['info@example.test'] });
   await world.store.commitDatabase();
-  assert.equal(versionOf(world), SCHEMA_VERSION_WITH_PEOPLE);
+  assert.equal(versionOf(world), SCHEMA_VERSION_WITH_RECIPIENTS);
   const again = makeWorld({ journal: before.journal, image: world.database.connection.serialize() });
   assert.equal(again.store.mailboxByAddress('info@example.test')?.id, mailbox.id);
 });

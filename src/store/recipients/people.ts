@@ -11,7 +11,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import type { Account } from './account-facts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
@@ -77,7 +77,7 @@ export interface RemovedMailbox extends Mailbox {
 }
 
 /** Mailboxes and groups have ids of the same row of numbers, and share what is said of a mailbox unless it says so. */
-export interface People {
+export interface Recipients {
   readonly all: AllMailboxes;
   /** Whose they are in a directory of people. */
   readonly identities: Identities;
@@ -159,7 +159,7 @@ export interface People {
   removeGroup(groupId: number): Promise<void>;
 }
 
-export class StoredPeople implements People {
+export class StoredRecipients implements Recipients {
   readonly all: AllMailboxes;
   readonly identities: Identities;
   readonly access: MailboxAccess;
@@ -356,13 +356,13 @@ export class StoredPeople implements People {
   }
 }
 
-function mailboxOrProblem({ queries }: Present, mailboxId: number): Mailbox {
+function mailboxOrProblem({ queries }: PlanContext, mailboxId: number): Mailbox {
   const mailbox = queries.mailboxById(mailboxId);
   if (mailbox === undefined || queries.people.isGroup(mailboxId)) throw notFound(mailboxId);
   return mailbox;
 }
 
-function groupOrProblem({ queries }: Present, groupId: number): Mailbox {
+function groupOrProblem({ queries }: PlanContext, groupId: number): Mailbox {
   const group = queries.mailboxById(groupId);
   if (group !== undefined && queries.people.isGroup(groupId)) return group;
   throw new Problem('GroupNotFound', `Cannot find group ${groupId}: it does not exist.`);

@@ -6,11 +6,11 @@ import { UNLIMITED } from '../../settings/setting.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
 import type { FactOf } from '../facts.ts';
 import { SENT_PERIOD_MS } from '../limits.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 
 /** `sinceMs` null: it is opened. Nothing where it is so already. */
 export function planLock(
-  { queries }: Present,
+  { queries }: PlanContext,
   mailboxId: number,
   sinceMs: number | null,
 ): readonly FactOf<'AccountSet'>[] {
@@ -20,7 +20,7 @@ export function planLock(
 }
 
 /** Below the format level that records a lock's owner, no lock counts as the operator's. */
-export function isLockedByOperator({ queries, formatLevel }: Present, mailboxId: number): boolean {
+export function isLockedByOperator({ queries, formatLevel }: PlanContext, mailboxId: number): boolean {
   if (formatLevel < neededLevel.lockOwners || queries.accounts.of(mailboxId).lockedMs === null) return false;
   return queries.settings.of(mailboxId).isLockedByCustomer === undefined;
 }
@@ -30,7 +30,7 @@ export function isLockedByOperator({ queries, formatLevel }: Present, mailboxId:
  * Problem('PermissionDenied')
  */
 export function lockOwnerAfter(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   isLocked: boolean,
   isByCustomer = false,
@@ -47,7 +47,7 @@ export function lockOwnerAfter(
 
 /** Below the format level that has accounts, sessions end because their mailbox is not found. */
 export function planEndOfSessions(
-  { queries, formatLevel }: Present,
+  { queries, formatLevel }: PlanContext,
   mailboxId: number,
 ): readonly FactOf<'AccountSet'>[] {
   if (formatLevel < neededLevel.accounts) return [];
@@ -66,7 +66,7 @@ export type SendingVerdict = 'allowed' | 'later' | 'too-many';
  * the organisation's, for a mailbox that has none of its own.
  */
 export function planSending(
-  { queries, wallMs }: Present,
+  { queries, wallMs }: PlanContext,
   mailboxId: number,
   wanted: number,
   limits: SendingLimits,
@@ -88,7 +88,7 @@ export function planSending(
 }
 
 /** The open accounts that were refused within about an hour. */
-export function limitedAddresses({ queries, wallMs }: Present): readonly string[] {
+export function limitedAddresses({ queries, wallMs }: PlanContext): readonly string[] {
   const refusals = queries.sentCounts.refusedSince(Math.floor(wallMs) - HOUR_MS - SENT_PERIOD_MS);
   const ids = new Set(refusals.filter(({ fromMs }) => fromMs <= wallMs + HOUR_MS).map(({ mailboxId }) => mailboxId));
   const open = [...ids].filter((id) => queries.accounts.of(id).lockedMs === null);

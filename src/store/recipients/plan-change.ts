@@ -6,7 +6,7 @@ import type { Fact } from '../facts.ts';
 import type { MailboxLimits } from '../mailbox-keeping.ts';
 import { planLimits } from '../mailbox-settings/plan-keeping.ts';
 import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
-import { type Present, planCredential } from '../messages/plan-folders.ts';
+import { type PlanContext, planCredential } from '../messages/plan-folders.ts';
 import { planType } from './mailbox-access.ts';
 import type { ForwardingChange, NameChange } from './people.ts';
 import { lockOwnerAfter, planEndOfSessions, planLock } from './plan-account.ts';
@@ -30,7 +30,7 @@ export interface MailboxChange {
 }
 
 /** Throws the Problem of the first planner that refuses. */
-export function planChange(present: Present, mailboxId: number, change: MailboxChange): readonly Fact[] {
+export function planChange(present: PlanContext, mailboxId: number, change: MailboxChange): readonly Fact[] {
   const { isLocked, isShared, credential, limits, forwarding, names } = change;
   const owner = isLocked === undefined ? undefined : lockOwnerAfter(present, mailboxId, isLocked, change.isByCustomer);
   const settings = owner === undefined ? change.settings : { ...change.settings, ...owner };

@@ -8,7 +8,7 @@ import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
 import type { NameChange } from './people.ts';
 import type { NamedAddress } from './people-facts.ts';
@@ -19,7 +19,11 @@ import { MOVED_TO, movingNote, peopleNote } from './people-notes.ts';
  * and people under way find the mailbox. Problem('AddressInvalid' | 'AddressTaken' | 'AddressNeeded' |
  * 'AddressUnknown' | 'TooManyAddresses')
  */
-export function planNames(present: Present, mailboxId: number, change: NameChange): FactOf<'MailboxNamed'> | undefined {
+export function planNames(
+  present: PlanContext,
+  mailboxId: number,
+  change: NameChange,
+): FactOf<'MailboxNamed'> | undefined {
   const mailbox = mailboxOrProblem(present, mailboxId);
   const known = present.queries.people.addressesOf(mailboxId);
   const address = change.address ?? mailbox.address;
@@ -38,7 +42,7 @@ export function planNames(present: Present, mailboxId: number, change: NameChang
  * taken since. Problem('AddressInvalid' | 'AddressTaken')
  */
 export function planReturnOfMailbox(
-  present: Pick<Present, 'queries'>,
+  present: Pick<PlanContext, 'queries'>,
   removed: Mailbox,
   wanted: string | null,
 ): readonly Fact[] {
@@ -57,7 +61,7 @@ export function planReturnOfMailbox(
   return [returned, movingNote('moved', keys, null), peopleNote(removed.id, { [MOVED_TO]: null })];
 }
 
-function mailboxOrProblem(present: Present, mailboxId: number): Mailbox {
+function mailboxOrProblem(present: PlanContext, mailboxId: number): Mailbox {
   const mailbox = present.queries.mailboxById(mailboxId);
   if (mailbox !== undefined) return mailbox;
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
@@ -97,7 +101,7 @@ function isSameName(before: FactOf<'MailboxNamed'>, after: FactOf<'MailboxNamed'
   return texts(before) === texts(after);
 }
 
-function checkFree(present: Pick<Present, 'queries'>, mailboxId: number, address: string): void {
+function checkFree(present: Pick<PlanContext, 'queries'>, mailboxId: number, address: string): void {
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is no mail address.`);
   const owner = present.queries.mailboxByAddress(address);

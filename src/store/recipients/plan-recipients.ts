@@ -11,9 +11,9 @@ import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn, referenceTo, UNRESOLVED_GUID } from '../../mail/transit/recipient-reference.ts';
 import { type FurtherRecipients, idFor, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
-import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
+import { EARLIER_GROUP_RECIPIENTS, MAX_GROUP_RECIPIENTS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
 import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
 import { ELSEWHERE, peopleNote } from './people-notes.ts';
@@ -21,7 +21,7 @@ import { ELSEWHERE, peopleNote } from './people-notes.ts';
 const GUID_BYTES = 16;
 
 /** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
-export function planForwarding(present: Present, mailboxId: number, change: ForwardingChange): readonly Fact[] {
+export function planForwarding(present: PlanContext, mailboxId: number, change: ForwardingChange): readonly Fact[] {
   const before = present.queries.people.recipientsOf(mailboxId);
   const wanted = change.to === null ? [] : [change.to ?? []].flat();
   const { recipientIds, elsewhere } =
@@ -35,7 +35,7 @@ export function planForwarding(present: Present, mailboxId: number, change: Forw
 
 /** Problem('AddressInvalid' | 'MailboxExists') */
 export function planGroup(
-  present: Present,
+  present: PlanContext,
   random: Random,
   { address, displayName }: NewGroup,
 ): FactOf<'GroupCreated'> {
@@ -57,7 +57,7 @@ export function planGroup(
 
 /** Problem('RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge') */
 export function planMembers(
-  present: Present,
+  present: PlanContext,
   group: Pick<Mailbox, 'id' | 'address'>,
   { added, removed, ...change }: MembersChange,
 ): readonly Fact[] {
@@ -78,11 +78,11 @@ export function planMembers(
   return recipientsSet(group.id, { keepsCopy: false, ...after }, before);
 }
 
-function refuseTooMany({ formatLevel }: Present, address: string, count: number): void {
+function refuseTooMany({ formatLevel }: PlanContext, address: string, count: number): void {
   const isEarlier = formatLevel < neededLevel.largeGroups;
-  const most = isEarlier ? EARLIER_GROUP_PEOPLE : MAX_GROUP_PEOPLE;
+  const most = isEarlier ? EARLIER_GROUP_RECIPIENTS : MAX_GROUP_RECIPIENTS;
   if (count <= most) return;
-  const next = isEarlier ? `After Set-ClusterVersion it may have ${MAX_GROUP_PEOPLE}.` : 'Divide it.';
+  const next = isEarlier ? `After Set-ClusterVersion it may have ${MAX_GROUP_RECIPIENTS}.` : 'Divide it.';
   throw new Problem(
     'GroupTooLarge',
     `Cannot add to ${address}: a group may have ${most} people, those of groups in it included. ${next}`,
@@ -90,7 +90,10 @@ function refuseTooMany({ formatLevel }: Present, address: string, count: number)
 }
 
 /** Whoever sends mail on to a mailbox goes on with it when it is in another storage group. */
-export function planRecipientLeft({ queries }: Pick<Present, 'queries'>, { id }: Pick<Mailbox, 'id'>): readonly Fact[] {
+export function planRecipientLeft(
+  { queries }: Pick<PlanContext, 'queries'>,
+  { id }: Pick<Mailbox, 'id'>,
+): readonly Fact[] {
   return queries.people.whoSendOnTo(id).flatMap((source) => {
     const before = queries.people.recipientsOf(source) ?? NO_RECIPIENTS;
     const recipientIds = before.recipientIds.filter((each) => each !== id);
@@ -118,7 +121,7 @@ export function recipientsSet(
 }
 
 /** The people behind these members, or the members, whichever are more. */
-function countOf({ queries }: Present, { recipientIds, elsewhere }: Taking): number {
+function countOf({ queries }: PlanContext, { recipientIds, elsewhere }: Taking): number {
   const people = recipientsOf(queries, recipientIds);
   if (people === undefined) return Number.POSITIVE_INFINITY;
   const all = new Set([...people.elsewhere, ...elsewhere]);
@@ -126,13 +129,13 @@ function countOf({ queries }: Present, { recipientIds, elsewhere }: Taking): num
 }
 
 /** Without those that are gone for good. */
-function known({ queries }: Present, ids: readonly number[]): readonly number[] {
+function known({ queries }: PlanContext, ids: readonly number[]): readonly number[] {
   const removed = new Set(queries.people.removals().map(({ mailboxId }) => mailboxId));
   return ids.filter((id) => removed.has(id) || queries.mailboxById(id) !== undefined);
 }
 
 /** A reference with a GUID names exactly one member, also where a removed one had the same address. */
-function memberNamed(present: Present, members: readonly Place[], name: string, { domains }: Naming): Place {
+function memberNamed(present: PlanContext, members: readonly Place[], name: string, { domains }: Naming): Place {
   const wanted = identityOf(settled(present, name));
   const exact = guidIn(name) === undefined ? undefined : members.find((member) => identityOf(member) === wanted);
   if (exact !== undefined) return exact;
@@ -161,11 +164,11 @@ function sorted(places: readonly Place[]): Taking {
   return { recipientIds: places.filter(isHere), elsewhere: places.filter((place) => !isHere(place)) };
 }
 
-function found(present: Present, addresses: readonly string[], change: Naming): Taking {
+function found(present: PlanContext, addresses: readonly string[], change: Naming): Taking {
   return sorted(placesOf(present, addresses, change));
 }
 
-function placesOf(present: Present, addresses: readonly string[], { elsewhere = [], domains }: Naming): Place[] {
+function placesOf(present: PlanContext, addresses: readonly string[], { elsewhere = [], domains }: Naming): Place[] {
   const references = new Map(elsewhere.map((reference) => [addressIn(reference), reference]));
   return addresses.map((address) => {
     const reference = references.get(address);
@@ -178,12 +181,12 @@ function placesOf(present: Present, addresses: readonly string[], { elsewhere = 
   });
 }
 
-export function settledRecipients(present: Present, stored: FurtherRecipients): FurtherRecipients {
+export function settledRecipients(present: PlanContext, stored: FurtherRecipients): FurtherRecipients {
   return { ...stored, ...sorted([...stored.recipientIds, ...stored.elsewhere.map((each) => settled(present, each))]) };
 }
 
 /** A GUID becomes an id once its mailbox is here. */
-function settled({ queries }: Present, reference: string): Place {
+function settled({ queries }: PlanContext, reference: string): Place {
   return (guidIn(reference) === undefined ? undefined : idFor(queries, reference)) ?? reference;
 }
 
@@ -196,12 +199,12 @@ function identityOf(place: Place): Place {
 }
 
 /** How another storage group names these mailboxes and groups. By GUID, a removed mailbox can be named too. */
-export function referencesTo(queries: Present['queries'], ids: readonly number[]): readonly string[] {
+export function referencesTo(queries: PlanContext['queries'], ids: readonly number[]): readonly string[] {
   if (!queries.hasRecipientGuids) return ids.flatMap((id) => queries.mailboxById(id)?.address ?? []);
   return ids.flatMap((id) => queries.mailboxEvenIfRemoved(id) ?? []).map(referenceTo);
 }
 
-function refuseLoop({ queries }: Present, id: number, recipientIds: readonly number[]): void {
+function refuseLoop({ queries }: PlanContext, id: number, recipientIds: readonly number[]): void {
   if (!leadsTo(queries, recipientIds, id)) return;
   const address = queries.mailboxById(id)?.address ?? '';
   throw new Problem(

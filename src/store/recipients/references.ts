@@ -86,6 +86,6 @@ export class StoredReferences implements References {
       if (after.every((each, index) => each === before.elsewhere[index])) return;
       this.#port.record(recipientsSet(id, { ...before, elsewhere: [...new Set(after)] }, before));
     });
-    await this.#port.giveWay();
+    await this.#port.yieldTurn();
   }
 }

@@ -8,7 +8,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import { mailboxFor, recipientsOf } from '../delivery/further-recipients.ts';
 import type { Fact } from '../facts.ts';
 import { COUNTED_MARK_MS } from '../limits.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { type MarkName, newMark, noteOfMark } from '../rules/marks.ts';
 import { planSending, type SendingVerdict } from './plan-account.ts';
 
@@ -80,7 +80,7 @@ export function senderAccounts(port: ChangePort): SenderAccounts {
 
 /** The marks precede the count: if the log ends between the two records, nothing is counted twice. */
 function planCount(
-  present: Present,
+  present: PlanContext,
   mailboxId: number,
   { messageKey, recipients, submission }: RecipientCount,
   limits: SendingLimits,

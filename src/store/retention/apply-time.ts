@@ -5,16 +5,16 @@ import { endPeriod, printPeriods } from '../database/passed-time.ts';
 import { PERIODS_ROW } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
 
 export class TimeWriter {
   readonly #database: Database;
-  readonly #keeping: KeepingQueries;
+  readonly #keeping: MailboxStateQueries;
   readonly #setPeriods: StatementSync;
 
   constructor(database: Database) {
     this.#database = database;
-    this.#keeping = new KeepingQueries(database);
+    this.#keeping = new MailboxStateQueries(database);
     this.#setPeriods = database.prepare(
       `INSERT INTO meta VALUES ('${PERIODS_ROW}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
     );

@@ -16,17 +16,17 @@ import {
 } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
 import type { DeletedItem, DeletedItems } from '../mailbox-keeping.ts';
-import type { KeepingQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
 import { planEndOfMailbox, planPurge, planRestore } from '../mailbox-settings/plan-keeping.ts';
-import { type Present, planFolder, validName } from '../messages/plan-folders.ts';
+import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';
 import { planSaved } from '../messages/save-dates.ts';
 
 export class StoredDeletedItems implements DeletedItems {
   readonly #port: ChangePort;
-  readonly #queries: KeepingQueries;
+  readonly #queries: MailboxStateQueries;
 
-  constructor(port: ChangePort, queries: KeepingQueries) {
+  constructor(port: ChangePort, queries: MailboxStateQueries) {
     this.#port = port;
     this.#queries = queries;
   }
@@ -45,7 +45,7 @@ export class StoredDeletedItems implements DeletedItems {
     const wanted = [...new Map(items.map((item) => [`${item.folderId}/${item.uid}`, item])).values()];
     let restored = 0;
     for (let from = 0; from < wanted.length; from += RESTORE_SLICE_MESSAGES) {
-      if (from > 0) await this.#port.giveWay();
+      if (from > 0) await this.#port.yieldTurn();
       const slice = wanted.slice(from, from + RESTORE_SLICE_MESSAGES);
       restored += await this.#port.change((state) => {
         const found = slice.flatMap(({ folderId, uid }) => this.#queries.deletedItem(mailboxId, folderId, uid) ?? []);
@@ -76,7 +76,7 @@ export class StoredDeletedItems implements DeletedItems {
     const periods = this.#queries.periods();
     for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
       const mailboxId = id;
-      if (looked % MAILBOXES_A_TURN === 0) await this.#port.giveWay();
+      if (looked % MAILBOXES_A_TURN === 0) await this.#port.yieldTurn();
       id = await this.#port.change((state) => {
         purged += this.#purge(state, periods, mailboxId, PURGED_AT_ONCE - purged);
         return purged < PURGED_AT_ONCE ? this.#queries.nextWithDeletedItems(mailboxId) : undefined;
@@ -86,7 +86,7 @@ export class StoredDeletedItems implements DeletedItems {
   }
 
   /** One step towards the end of a mailbox that was removed long ago. */
-  #purgeMailbox(state: Present, periods: readonly Period[]): number {
+  #purgeMailbox(state: PlanContext, periods: readonly Period[]): number {
     const recent = datesWithin(periods, state.tally, REMOVED_MAILBOX_RETENTION_MS);
     if (recent === undefined) return 0;
     const isRecent = (ms: number): boolean => recent !== null && ms >= recent.fromMs && ms <= recent.toMs;
@@ -97,7 +97,7 @@ export class StoredDeletedItems implements DeletedItems {
     return size;
   }
 
-  #purge(state: Present, periods: readonly Period[], mailboxId: number, limit: number): number {
+  #purge(state: PlanContext, periods: readonly Period[], mailboxId: number, limit: number): number {
     // Those of a removed mailbox go with it.
     if (state.queries.mailboxById(mailboxId) === undefined) return 0;
     const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
@@ -108,7 +108,7 @@ export class StoredDeletedItems implements DeletedItems {
   }
 
   /** Recreated when it is gone. */
-  #folder(state: Present, mailboxId: number, former: string): Folder {
+  #folder(state: PlanContext, mailboxId: number, former: string): Folder {
     const name = privateFolderName(former);
     const found = state.queries.folderByName(mailboxId, former) ?? state.queries.folderByName(mailboxId, name);
     if (found !== undefined) return found;

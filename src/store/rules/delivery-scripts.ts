@@ -9,7 +9,7 @@ import { Budget } from '../../mail/sieve/budget.ts';
 import type { Answered } from '../../mail/sieve/replies.ts';
 import { runScript } from '../../mail/sieve/run.ts';
 import { ScriptError } from '../../mail/sieve/script-error.ts';
-import type { Circumstances } from '../../mail/sieve/script-run.ts';
+import type { DeliveryContext } from '../../mail/sieve/script-run.ts';
 import { type Reading, TestedMessage } from '../../mail/sieve/tested-message.ts';
 import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { DEFAULT_TAG_SEPARATOR } from '../../mail/transit/recipient-names.ts';
@@ -72,7 +72,7 @@ export class DeliveryScripts {
     return this.#verdicts.get(mailboxId);
   }
 
-  /** Problem('NotActive'), and as of ComingBytes. */
+  /** Problem('NotActive'), and as of RemoteBytes. */
   async runPutOff(): Promise<void> {
     for (const arrival of this.#putOff.values()) {
       const run = this.#run(arrival);
@@ -127,7 +127,7 @@ export class DeliveryScripts {
     }
   }
 
-  #circumstances({ mailboxId, name, head, isKeeper }: Arrival): Circumstances {
+  #circumstances({ mailboxId, name, head, isKeeper }: Arrival): DeliveryContext {
     const present = this.#port.present();
     const { sender, deliveryId } = this.#delivery;
     const asked = <T>(steps: number, answer: () => T): T => {

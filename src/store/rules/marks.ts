@@ -5,7 +5,7 @@
  */
 import { sha256 } from '../../base/checksum.ts';
 import { MAX_MARK_MS } from '../limits.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
 
 export type MarkName = readonly [
@@ -18,7 +18,7 @@ const CLOCK_TOLERANCE_MS = 5 * 60_000;
 
 /** What the mark notes; undefined when there is none, or it has ended. `forMs`: how long such a mark lasts at most. */
 export function noteOfMark(
-  { queries, wallMs }: Present,
+  { queries, wallMs }: PlanContext,
   mailboxId: number,
   name: MarkName,
   forMs = MAX_MARK_MS,
@@ -30,7 +30,7 @@ export function noteOfMark(
     : undefined;
 }
 
-export function newMark({ wallMs }: Present, mailboxId: number, name: MarkName, forMs: number, note = 0): Mark {
+export function newMark({ wallMs }: PlanContext, mailboxId: number, name: MarkName, forMs: number, note = 0): Mark {
   return { mailboxId, key: keyOf(name), untilMs: Math.floor(wallMs) + forMs, note };
 }
 

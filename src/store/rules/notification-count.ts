@@ -6,18 +6,18 @@
  * The owner's sending limits are not used for this, because a stranger could then exhaust them by sending mail.
  */
 import { NOTIFICATION_LIMITS } from '../limits.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { newMark, noteOfMark } from './marks.ts';
 import type { Mark } from './rule-facts.ts';
 
 export class NotificationCount {
-  readonly #present: Present;
+  readonly #present: PlanContext;
   readonly #mailboxId: number;
   readonly #periods;
   #added = 0;
 
   /** The organisation's script has its own count, so that a user cannot use it up. */
-  constructor(present: Present, mailboxId: number, script: 'owner' | 'organisation') {
+  constructor(present: PlanContext, mailboxId: number, script: 'owner' | 'organisation') {
     this.#present = present;
     this.#mailboxId = mailboxId;
     this.#periods = NOTIFICATION_LIMITS.map((limit) => {

@@ -36,9 +36,9 @@ import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import { isInSite, type MailSite } from '../../mail/transit/site.ts';
 import { DELIVERY_MEMORY_MS, MAX_REDIRECT_HOPS } from '../limits.ts';
 import type { FlagMask, Folder, Mailbox } from '../mail-store.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { hasRoom, quotaOf } from '../messages/room.ts';
-import { type Leaving, whyNotOut } from '../outbox/plan-outgoing.ts';
+import { type Leaving, outboxRefusal } from '../outbox/plan-outgoing.ts';
 import { nameOfFolder } from '../sharing/other-users.ts';
 import { settableFlags } from '../sharing/rights.ts';
 import { noteOfDelivery, type Verdict } from './delivery-scripts.ts';
@@ -98,7 +98,7 @@ export interface Landing {
 }
 
 export interface Surroundings {
-  readonly present: Present;
+  readonly present: PlanContext;
   readonly delivery: Delivery;
   readonly scripts: StoredScripts;
   readonly site: MailSite;
@@ -175,7 +175,7 @@ function noted(fate: Fate, note: string): Fate {
 class ActionPlan {
   readonly #notes: string[] = [];
   readonly #surroundings: Surroundings;
-  readonly #present: Present;
+  readonly #present: PlanContext;
   readonly #landing: Landing;
   readonly #verdict: Verdict;
   readonly #mailboxId: number;
@@ -287,7 +287,7 @@ class ActionPlan {
     const { isJunk, hops, room, sizeBytes } = this.#landing;
     if (isJunk) return SPAM;
     if (this.#wasHere() || hops >= MAX_REDIRECT_HOPS) return LOOP;
-    return addresses.length > room.redirects || whyNotOut(this.#present, sizeBytes) ? NO_ROOM : undefined;
+    return addresses.length > room.redirects || outboxRefusal(this.#present, sizeBytes) ? NO_ROOM : undefined;
   }
 
   #checkWayOut(address: string): void {
@@ -321,7 +321,7 @@ class ActionPlan {
     if (this.#landing.isJunk) return SPAM;
     if (this.#isLocked()) return LOCKED;
     if (!this.#isReachable(this.#verdict.about.sender)) return 'no send connector takes mail for its sender';
-    return this.#landing.room.replies <= 0 || whyNotOut(this.#present, 0) ? NO_ROOM : undefined;
+    return this.#landing.room.replies <= 0 || outboxRefusal(this.#present, 0) ? NO_ROOM : undefined;
   }
 
   #reply(print: (stamp: ReplyStamp) => Buffer): Delivery {
@@ -353,7 +353,7 @@ class ActionPlan {
     // RFC 5436 2.7. Every notification has this field, so none causes another.
     if (isAutoSubmitted(this.#verdict.about.fields)) return 'it was sent automatically';
     if (isKeeper || this.#wasHere() || hops >= MAX_REDIRECT_HOPS) return LOOP;
-    return count > room || whyNotOut(this.#present, 0) ? NO_ROOM : undefined;
+    return count > room || outboxRefusal(this.#present, 0) ? NO_ROOM : undefined;
   }
 
   #notification(wanted: Notification, isOwners: boolean, count: NotificationCount): Leaving | undefined {

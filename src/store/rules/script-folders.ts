@@ -8,17 +8,17 @@ import { isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { Folder } from '../mail-store.ts';
 import { ALL_RIGHTS } from '../mailbox-keeping.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { rightsOf } from '../sharing/folder-rights.ts';
 import { type FolderPlace, placeOfName } from '../sharing/other-users.ts';
 import { hasAll } from '../sharing/rights.ts';
 
 export class ScriptFolders {
-  readonly #present: Present;
+  readonly #present: PlanContext;
   readonly #site: MailSite;
   readonly #mailboxId: number;
 
-  constructor(present: Present, site: MailSite, mailboxId: number) {
+  constructor(present: PlanContext, site: MailSite, mailboxId: number) {
     this.#present = present;
     this.#site = site;
     this.#mailboxId = mailboxId;

@@ -14,7 +14,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { SCRIPT_CACHE } from '../limits.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import type { Present } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import { CONNECTOR_SETTING, planSetting, settingsOf } from '../outbox/organisation-settings.ts';
@@ -60,7 +60,7 @@ export class StoredScripts implements Scripts {
 
   /** Slow scripts get one turn of the event loop each, in a queue: many at once delay other work no more than one. */
   nextTurn(): Promise<void> {
-    this.#lastTurn = this.#lastTurn.then(() => this.#port.giveWay());
+    this.#lastTurn = this.#lastTurn.then(() => this.#port.yieldTurn());
     return this.#lastTurn;
   }
 
@@ -115,7 +115,7 @@ export class StoredScripts implements Scripts {
     }
   }
 
-  #record(plan: (present: Present) => readonly Fact[], source?: ChangeSource): Promise<void> {
+  #record(plan: (present: PlanContext) => readonly Fact[], source?: ChangeSource): Promise<void> {
     return this.#port.change((present) => {
       if (present.formatLevel < neededLevel.rules) throw levelTooLow();
       const facts = plan(present);
@@ -153,7 +153,11 @@ export class StoredScripts implements Scripts {
 }
 
 /** Nothing where they are so already. */
-export function planScripts({ queries }: Present, mailboxId: number, wanted: ScriptSet): FactOf<'ScriptsChanged'>[] {
+export function planScripts(
+  { queries }: PlanContext,
+  mailboxId: number,
+  wanted: ScriptSet,
+): FactOf<'ScriptsChanged'>[] {
   const before = queries.rules.scriptsOf(mailboxId);
   const changed = wanted.filter(({ name, text }) => findScript(before, name)?.text !== text);
   const gone = before.filter(({ name }) => findScript(wanted, name) === undefined);
@@ -168,7 +172,7 @@ export function planScripts({ queries }: Present, mailboxId: number, wanted: Scr
 }
 
 /** As they were set: the store's checksums vouch for them. */
-function readOrganisation(present: Present): Organisation {
+function readOrganisation(present: PlanContext): Organisation {
   const settings = settingsOf(present);
   const read = (start: string): unknown[] =>
     settings.filter(({ name }) => name.startsWith(start)).map(({ value }): unknown => JSON.parse(value.toString()));

@@ -9,11 +9,11 @@ import type { Fact, FactOf } from '../facts.ts';
 import { MAX_RIGHTS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
 import { ALL_RIGHTS, ANYONE, DELEGATE_RIGHTS, type FolderRights, type InactiveRights } from '../mailbox-keeping.ts';
-import { folderOrProblem, type Present } from '../messages/plan-folders.ts';
+import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';
 import type { GrantedRight } from './granted-rights.ts';
 
-type Source = Pick<Present, 'queries' | 'keeping'>;
+type Source = Pick<PlanContext, 'queries' | 'keeping'>;
 
 /** Those of `anyone` and of the users in use here. Below format level 8 also those of removed users. */
 export function activeRights({ queries, keeping }: Source, folderId: number): FolderRights[] {
@@ -72,7 +72,7 @@ export function sharingPairs({ queries, keeping }: Source): { readonly owner: st
 }
 
 /** Nothing if it is so already. Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights') */
-export function planRights(present: Present, folderId: number, wanted: FolderRights): Fact[] {
+export function planRights(present: PlanContext, folderId: number, wanted: FolderRights): Fact[] {
   const { granteeId } = wanted;
   const { mailboxId } = folderOrProblem(present, folderId);
   if (granteeId !== ANYONE) quotaOf(present, granteeId);
@@ -90,7 +90,7 @@ export function planRights(present: Present, folderId: number, wanted: FolderRig
   return factsOf(present, folderId, { granteeId, rights });
 }
 
-function factsOf({ queries, formatLevel }: Present, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
+function factsOf({ queries, formatLevel }: PlanContext, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
   if (granteeId === ANYONE || formatLevel < neededLevel.grantedRights)
     return [{ type: 'RightsSet', folderId, granteeId, rights }];
   const user = queries.mailboxById(granteeId);
@@ -104,13 +104,13 @@ export function removalOf({ folderId, guid }: Pick<GrantedRight, 'folderId' | 'g
 }
 
 /** One list of facts for each entry of the folder, in effect or not. */
-export function planRevocations(present: Present, folderId: number): Fact[][] {
+export function planRevocations(present: PlanContext, folderId: number): Fact[][] {
   const active = activeRights(present, folderId).map((each) => factsOf(present, folderId, { ...each, rights: '' }));
   return [...active, ...inactiveRights(present, folderId).map(({ guid }) => [removalOf({ folderId, guid })])];
 }
 
 /** A new folder starts with the rights of its parent. Those that are not in effect now are among them. */
-export function inheritedRights(present: Present, created: FactOf<'FoldersCreated'>): Fact[] {
+export function inheritedRights(present: PlanContext, created: FactOf<'FoldersCreated'>): Fact[] {
   const [top] = created.folders;
   const parentName = top === undefined ? undefined : parentNames(top.name).at(-1);
   const parent = parentName && present.queries.folderByName(created.mailboxId, parentName);
@@ -142,7 +142,7 @@ export function inOrder(rights: string): string {
 
 /** All rights of a mailbox on a folder. `isAnyone`: whether those of `anyone` count. */
 export function rightsOf(
-  { keeping, queries }: Present,
+  { keeping, queries }: PlanContext,
   folderId: number,
   mailboxId: number,
   isAnyone: boolean,

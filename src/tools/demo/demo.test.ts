@@ -16,7 +16,7 @@ import { removeDescription, updateProcessGroup, writeDescription, writeProcessGr
 import { parseDemoOptions, parseHostOptions } from './options.ts';
 import { forEachAtATime, untilDone } from './patience.ts';
 import { checkPorts, firstFreeBase, portsOf } from './ports.ts';
-import { isServiceRunning, lastWords, runningGroup, signalHost } from './processes.ts';
+import { exitReason, isServiceRunning, runningGroup, signalHost } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { demoSpecification, MAX_NODES } from './specification.ts';
@@ -220,12 +220,12 @@ test('demo processes: a number that belongs to another process: not taken for th
 test('demo processes: why a host stopped: its last error, or its last line', () => {
   const dataFolder = join(root, 'log');
   mkdirSync(hostFiles.logFolder(dataFolder), { recursive: true });
-  assert.equal(lastWords(dataFolder), 'its log is empty');
+  assert.equal(exitReason(dataFolder), 'its log is empty');
   const lines = ['{"level":50,"msg":"the host stops","reason":"Cannot listen"}', '{"level":30,"msg":"bye"}', '\u001b'];
   writeFileSync(hostFiles.log(dataFolder), lines.slice(0, 2).join('\n'));
-  assert.equal(lastWords(dataFolder), 'the host stops: Cannot listen');
+  assert.equal(exitReason(dataFolder), 'the host stops: Cannot listen');
   writeFileSync(hostFiles.log(dataFolder), `${'x'.repeat(100_000)}\nSegmentation fault\n`);
-  assert.equal(lastWords(dataFolder), 'Segmentation fault');
+  assert.equal(exitReason(dataFolder), 'Segmentation fault');
 });
 
 test('demo.json: hosts that were started again, also at once: their new process groups, the rest as it was', () => {

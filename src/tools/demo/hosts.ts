@@ -4,7 +4,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { sleep } from '../../base/clock.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { Problem } from '../../base/problem.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
@@ -14,7 +14,7 @@ import { machineClock } from '../../platform/process/machine.ts';
 import { etcdAnswers, spawnEtcd } from './demo-etcd.ts';
 import { readProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
-import { lastWords, runningGroup, signalHost, spawnHost } from './processes.ts';
+import { exitReason, runningGroup, signalHost, spawnHost } from './processes.ts';
 import { dataOption } from './summary.ts';
 
 export interface RunningHost {
@@ -72,7 +72,7 @@ export class DemoHosts {
       this.checkStart();
       return etcdAnswers(port);
     };
-    if (await lookUntil(machineClock, bounds, isUp)) return;
+    if (await pollUntil(machineClock, bounds, isUp)) return;
     const log = hostFiles.log(this.#dataFolder(ETCD_NAME));
     throw new Problem('HostSilent', `Cannot start the demo: etcd does not answer. Its log is ${log}.`);
   }
@@ -102,7 +102,7 @@ export class DemoHosts {
       const dataFolder = this.#dataFolder(name);
       throw new Problem(
         'HostStopped',
-        `Cannot start ${name}: it stopped (${end}): ${lastWords(dataFolder)}. Its log is ${hostFiles.log(dataFolder)}.`,
+        `Cannot start ${name}: it stopped (${end}): ${exitReason(dataFolder)}. Its log is ${hostFiles.log(dataFolder)}.`,
       );
     }
   }

@@ -102,7 +102,7 @@ export function signalHost(group: number, signal: 'SIGTERM' | 'SIGKILL'): void {
 /**
  * Why a host stopped, as far as the end of its log says: the message of its last error, or its last line. No full stop.
  */
-export function lastWords(dataFolder: string): string {
+export function exitReason(dataFolder: string): string {
   const lines = readTail(hostFiles.log(dataFolder))
     .split('\n')
     .filter((line) => line.trim() !== '');

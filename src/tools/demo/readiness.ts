@@ -96,9 +96,9 @@ async function closedPort(ports: readonly ListenedPort[]): Promise<string | unde
 function accepts(place: ListenedPort): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: place.address, port: place.port, timeout: CONNECT_TIMEOUT_MS });
-    const end = (answer: boolean): void => {
+    const end = (response: boolean): void => {
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     };
     socket.once('connect', () => end(true));
     socket.once('error', () => end(false));

@@ -12,7 +12,7 @@ import { etcdAnswers, findEtcd, spawnEtcd } from './demo-etcd.ts';
 import { updateProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 import { parseHostOptions } from './options.ts';
-import { isServiceRunning, lastWords, runningGroup, spawnHost } from './processes.ts';
+import { exitReason, isServiceRunning, runningGroup, spawnHost } from './processes.ts';
 
 export async function startHost(words: readonly string[]): Promise<void> {
   const { folder, host } = parseHostOptions('start', words);
@@ -73,7 +73,7 @@ async function startAndWait(folder: string, host: string, etcdPort: number | und
     if (child.exitCode !== null || child.signalCode !== null) {
       throw new Problem(
         'HostStopped',
-        `Cannot start ${host}: ${lastWords(dataFolder)}. Its log is ${dataFolder}/log/host.log.`,
+        `Cannot start ${host}: ${exitReason(dataFolder)}. Its log is ${dataFolder}/log/host.log.`,
       );
     }
     if (machineClock.monotonicMs() > deadlineMs) {

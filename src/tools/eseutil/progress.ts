@@ -1,7 +1,7 @@
 /** How far a long command is: a line for every tenth of the way, with the rate and the time left, on standard error. */
 import { ByteProgress } from '../../base/byte-progress.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import type { Pace } from '../../store/maintenance/finding.ts';
+import type { OnBytesProcessed } from '../../store/maintenance/finding.ts';
 
 /** Less work than this is done before anybody has read a line. */
 const QUIET_BYTES = 8 * 1024 * 1024;
@@ -23,7 +23,7 @@ export class Progress {
   }
 
   /** For a step that works through about `totalBytes`. */
-  step(name: string, totalBytes: number): Pace {
+  step(name: string, totalBytes: number): OnBytesProcessed {
     if (totalBytes < QUIET_BYTES) return () => undefined;
     const progress = new ByteProgress(machineClock, totalBytes, (line) => this.say(`${name}: ${line}`));
     return (bytes) => progress.add(bytes);

@@ -3,7 +3,7 @@
  * from yet; with `--partial` the history before it stands in, as far as that came.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -160,7 +160,7 @@ async function fetchOnce({ top, untilMs, isPartial }: Line, id: string, order: G
   const endLsn = await new StreamReader(live, await listBases(live)).endLsn();
   const asked = JSON.stringify([id, signature, untilMs, endLsn, live.placeOf('')]);
   const notePath = `${to}.json`;
-  const note = existsSync(notePath) && existsSync(to) ? decodeNote(readFileSync(notePath)) : undefined;
+  const note = existsSync(notePath) && existsSync(to) ? decodeCheckedJson(readFileSync(notePath)) : undefined;
   if (note?.['asked'] === asked) {
     onProgress('it was fetched before');
     return note['fetched'] as FetchedGroup;
@@ -173,7 +173,7 @@ async function fetchOnce({ top, untilMs, isPartial }: Line, id: string, order: G
   const reachedMs = Math.min(sentMs ?? 0, untilMs ?? Number.POSITIVE_INFINITY);
   const log = { lsn, generation, endLsn: archiveEndLsn };
   const fetched = { log, signature, reachedMs, reached, shortfall, damage };
-  if (shortfall === null) replaceFile(notePath, encodeNote({ asked, fetched }));
+  if (shortfall === null) replaceFile(notePath, encodeCheckedJson({ asked, fetched }));
   return fetched;
 }
 

@@ -14,7 +14,7 @@ import { GUEST_PROTOCOL, holderOf } from '../../platform/network/tls-network.ts'
 import { machineClock } from '../../platform/process/machine.ts';
 import { JOIN_PROGRESS_NOTICE, joinLimits, welcomeSchema } from '../../service/join/join-protocol.ts';
 
-export interface ClusterQuestion<T> {
+export interface ClusterRequest<T> {
   readonly method: 'plan' | 'certify' | 'add';
   readonly request: object;
   readonly answer: z.ZodType<T>;
@@ -33,7 +33,7 @@ export async function ownAddress(token: JoinToken): Promise<string> {
 /** Problem('ClusterUnreachable' | 'ClusterForeign'), or what the host answers with. */
 export async function askCluster<T>(
   token: JoinToken,
-  question: ClusterQuestion<T>,
+  question: ClusterRequest<T>,
   reportProgress: (line: string) => void = () => undefined,
 ): Promise<T> {
   const { method, request, answer, timeoutMs } = question;

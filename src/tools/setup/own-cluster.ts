@@ -1,6 +1,6 @@
 /** Commands that `setup` and `join` give to the cluster, as its administrator, from the folder of their host. */
 import type { Row } from '../../admin/command.ts';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { AdminClient, findCluster } from '../shell/admin-client.ts';
@@ -35,7 +35,7 @@ export class OwnCluster {
         return false;
       }
     };
-    if (await lookUntil(machineClock, WAIT, look)) return;
+    if (await pollUntil(machineClock, WAIT, look)) return;
     const next = `${command} says more. Then run this command again: it continues where it stopped`;
     throw temporaryProblem('NotReady', `Cannot go on: ${state}${reason}. ${next}.`);
   }

@@ -13,7 +13,7 @@ import { SERVICE_DATA_FOLDER } from '../../platform/config/default-data-folder.t
 import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
 import { lockFolder } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
-import { lastWords } from '../demo/processes.ts';
+import { exitReason } from '../demo/processes.ts';
 import { invalid } from './words.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
@@ -125,7 +125,7 @@ function below(dataFolder: string): StartedService {
     if (isInterrupted) throw new Problem('Interrupted', 'The command was interrupted: run it again to continue.');
     throw new Problem(
       'HostStopped',
-      `Cannot start this host: ${lastWords(dataFolder)}. Fix that, then run the command again. Its log is ${hostFiles.log(dataFolder)}.`,
+      `Cannot start this host: ${exitReason(dataFolder)}. Fix that, then run the command again. Its log is ${hostFiles.log(dataFolder)}.`,
     );
   });
   return {

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { outcomeUnknown, PROGRESS_NOTICE, USER_NOTICE } from '../../admin/admin-protocol.ts';
-import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
+import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -23,7 +23,7 @@ import { refuseEvicted } from '../../service/host-config/host-list.ts';
 import { loginName } from './login-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
-const ANSWER_TIMEOUT_MS = 120_000;
+const RESPONSE_TIMEOUT_MS = 120_000;
 /** At most, by the monotonic clock. */
 const TIMERS_ARE_EARLY_MS = 100;
 /** They take as long as the database, the mail or the cluster is large. */
@@ -34,7 +34,9 @@ const LISTS = ['FromCsv', 'FromPasswdFile'];
 const SEED_TIMEOUT_MS = 24 * 60 * 60 * 1000;
 
 export function answerTimeoutMs({ command, parameters }: AdminRequest): number {
-  return LONG_COMMANDS.test(command) || LISTS.some((name) => name in parameters) ? SEED_TIMEOUT_MS : ANSWER_TIMEOUT_MS;
+  return LONG_COMMANDS.test(command) || LISTS.some((name) => name in parameters)
+    ? SEED_TIMEOUT_MS
+    : RESPONSE_TIMEOUT_MS;
 }
 
 export interface ClusterAccess {
@@ -108,7 +110,7 @@ export class AdminClient {
   }
 
   /** What the command answers, or its Problem. Problem('ClusterUnreachable') when no host answers. */
-  async run(request: AdminRequest): Promise<AdminAnswer> {
+  async run(request: AdminRequest): Promise<AdminResponse> {
     const connection = await this.#connect();
     try {
       return await ask(connection, request);
@@ -152,13 +154,13 @@ export class AdminClient {
   }
 }
 
-async function ask(connection: Rpc, request: AdminRequest): Promise<AdminAnswer> {
+async function ask(connection: Rpc, request: AdminRequest): Promise<AdminResponse> {
   const timeoutMs = answerTimeoutMs(request);
   const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
   try {
     connection.notify(USER_NOTICE, Buffer.from(loginName()));
-    const answer = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
-    return understand(answer);
+    const response = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
+    return understand(response);
   } catch (error) {
     if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
     if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
@@ -185,9 +187,9 @@ export async function hostAnswers(folder: string, host: string): Promise<boolean
   return await new AdminClient({ ...access, hosts: access.hosts.filter((each) => each.name === host) }).answers();
 }
 
-function understand(answer: Buffer): AdminAnswer {
+function understand(response: Buffer): AdminResponse {
   try {
-    const { rows, whatIf } = answerSchema.parse(JSON.parse(answer.toString('utf8')));
+    const { rows, whatIf } = answerSchema.parse(JSON.parse(response.toString('utf8')));
     return whatIf === undefined ? { rows } : { rows, whatIf };
   } catch (error) {
     throw new Problem(

@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { isatty } from 'node:tty';
 import { outcomeUnknown } from '../../admin/admin-protocol.ts';
-import type { AdminAnswer } from '../../admin/registry.ts';
+import type { AdminResponse } from '../../admin/registry.ts';
 import { unreachable } from '../../base/assert.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { nearestDataFolder } from '../../platform/config/default-data-folder.ts';
@@ -135,7 +135,7 @@ class Conversation {
   #hear(line: string): void {
     if (this.#sheet !== undefined) {
       const { format } = this.#sheet;
-      this.#streams.out(formatAnswer(this.#sheet, JSON.parse(line) as AdminAnswer, format));
+      this.#streams.out(formatAnswer(this.#sheet, JSON.parse(line) as AdminResponse, format));
       this.#sheet = undefined;
       return;
     }

@@ -4,7 +4,7 @@
  * turn its text around is escaped.
  */
 import type { Column, Command, Format, Row, Value } from '../../admin/command.ts';
-import type { AdminAnswer } from '../../admin/registry.ts';
+import type { AdminResponse } from '../../admin/registry.ts';
 import { unreachable } from '../../base/assert.ts';
 import { csvOf } from '../../web/console/csv.ts';
 
@@ -12,7 +12,7 @@ import { csvOf } from '../../web/console/csv.ts';
 type Printed = Pick<Command, 'columns' | 'table'>;
 
 /** What a command has answered: its objects, or with -WhatIf what would have been done. */
-export function formatAnswer(command: Printed, { rows, whatIf }: AdminAnswer, format: Format): string {
+export function formatAnswer(command: Printed, { rows, whatIf }: AdminResponse, format: Format): string {
   return whatIf === undefined ? formatRows(command, rows, format) : `What if: ${escapeControl(whatIf)}.\n`;
 }
 

@@ -6,7 +6,7 @@
  * was broken into has the same owner, and may not give commands.
  */
 import { createServer, type Server, type Socket } from 'node:net';
-import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
+import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { isApiToken } from '../../admin/security/api-token.ts';
 import { unreachable } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -22,7 +22,7 @@ export interface NearbyListenerOptions {
   readonly build: string;
   /** SHA-256 as hex; an administrator may change it. */
   readonly tokenSha256: () => string;
-  /** Runs a command as AdminService does; the answer is an AdminAnswer in JSON. */
+  /** Runs a command as AdminService does; the answer is an AdminResponse in JSON. */
   readonly command: (body: Buffer, reportProgress: (line: string) => void, user: string) => Promise<Uint8Array>;
   readonly logger: Logger;
 }
@@ -119,14 +119,17 @@ export class NearbyListener {
     say({ type: 'begins', command: command.name, withinMs: answerTimeoutMs(request) });
     for (const warning of given.warnings) error(`Warning: ${warning}\n`);
     const body = Buffer.from(JSON.stringify(request));
-    const answer = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`), user)).toString('utf8');
+    const response = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`), user)).toString(
+      'utf8',
+    );
     const { columns, table, defaultFormat, isFailure, isQuiet } = command;
-    if (isQuiet?.(given.parameters) === true) error(printQuietly(command, given, JSON.parse(answer) as AdminAnswer));
+    if (isQuiet?.(given.parameters) === true)
+      error(printQuietly(command, given, JSON.parse(response) as AdminResponse));
     else {
       say({ type: 'answer', columns, table, format: given.format ?? defaultFormat });
-      sayLine(answer);
+      sayLine(response);
     }
-    const hasFailed = isFailure?.(given.parameters, (JSON.parse(answer) as AdminAnswer).rows) === true;
+    const hasFailed = isFailure?.(given.parameters, (JSON.parse(response) as AdminResponse).rows) === true;
     return { type: 'ends', code: hasFailed ? 1 : 0 };
   }
 }

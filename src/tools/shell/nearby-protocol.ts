@@ -35,7 +35,7 @@ export type Said =
   | { readonly type: 'out' | 'error'; readonly text: string }
   /** From here on it may have been done. */
   | { readonly type: 'begins'; readonly command: string; readonly withinMs: number }
-  /** The next line is an AdminAnswer, to be printed so. */
+  /** The next line is an AdminResponse, to be printed so. */
   | {
       readonly type: 'answer';
       readonly columns: readonly Column[];

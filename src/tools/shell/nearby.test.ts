@@ -29,9 +29,9 @@ writeFileSync(clusterFiles.marker(root), JSON.stringify({ hosts: ['gone', 'hub1'
 type Command = NearbyListenerOptions['command'];
 
 const answering =
-  (answer: object): Command =>
+  (response: object): Command =>
   async () =>
-    Buffer.from(JSON.stringify(answer));
+    Buffer.from(JSON.stringify(response));
 
 async function openFrontEnd(context: TestContext, command: Command, build = BUILD): Promise<void> {
   const path = hostFiles.commands(HOST);

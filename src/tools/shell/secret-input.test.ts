@@ -47,9 +47,9 @@ class Terminal extends EventEmitter {
   readonly modes: boolean[] = [];
   readonly #answers: string[];
 
-  constructor(...answers: string[]) {
+  constructor(...responses: string[]) {
     super();
-    this.#answers = answers;
+    this.#answers = responses;
   }
 
   setRawMode(isRaw: boolean): void {

@@ -61,10 +61,10 @@ const BACKSPACE = '\u007f';
 /** Arrows and the like. */
 const KEY_SEQUENCE = new RegExp(`${ESCAPE}(?:\\[[0-9;]*[A-Za-z~]|O?.)`, 'g');
 
-function typed(input: NodeJS.ReadStream, question: string, say: (text: string) => void): Promise<string> {
+function typed(input: NodeJS.ReadStream, request: string, say: (text: string) => void): Promise<string> {
   const line = new SecretLine();
   const decoder = new StringDecoder('utf8');
-  say(question);
+  say(request);
   input.setRawMode(true);
   return new Promise((resolve, reject) => {
     const finish = (act: () => void): void => {

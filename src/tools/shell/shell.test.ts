@@ -19,7 +19,7 @@ function holdfast(...words: string[]) {
   return { status, stdout, stderr };
 }
 
-async function shell(words: string[], ask?: (question: string) => Promise<boolean>) {
+async function shell(words: string[], ask?: (request: string) => Promise<boolean>) {
   const out: string[] = [];
   const error: string[] = [];
   const secrets = () => assert.fail('no password is asked for');
@@ -56,13 +56,13 @@ test('shell: Get-Command and Get-Help: answered without a cluster', async () => 
 test('shell: a parameter that is a file: its text goes to the cluster, in whatever Unicode it was saved', async () => {
   const path = join(root, 'people.csv');
   writeFileSync(path, Buffer.from('\ufeffEmail;Name\r\na@b.test;A\r\n', 'utf16le'));
-  const questions: string[] = [];
-  const no = async (question: string) => {
-    questions.push(question);
+  const requests: string[] = [];
+  const no = async (request: string) => {
+    requests.push(request);
     return false;
   };
   await shell(['New-Mailbox', '-FromCsv', path, '-Confirm'], no);
-  assert.deepEqual(questions, ['Create the mailboxes of the list (1)? [y/N] ']);
+  assert.deepEqual(requests, ['Create the mailboxes of the list (1)? [y/N] ']);
   await assert.rejects(
     shell(['New-Mailbox', '-FromCsv', join(root, 'none.csv')]),
     /none\.csv for -FromCsv: there is no/,
@@ -70,9 +70,9 @@ test('shell: a parameter that is a file: its text goes to the cluster, in whatev
 });
 
 test('shell: a question at a terminal: no means that nothing is done, -Force and -Confirm:false ask nothing', async () => {
-  const questions: string[] = [];
-  const no = async (question: string) => {
-    questions.push(question);
+  const requests: string[] = [];
+  const no = async (request: string) => {
+    requests.push(request);
     return false;
   };
   const move = [
@@ -86,11 +86,11 @@ test('shell: a question at a terminal: no means that nothing is done, -Force and
     root,
   ];
   assert.equal((await shell(move, no)).error, 'Nothing was done.\n');
-  assert.deepEqual(questions, ['Move mbx01 to mbx01-node2? [y/N] ']);
+  assert.deepEqual(requests, ['Move mbx01 to mbx01-node2? [y/N] ']);
   for (const word of ['-Force', '-Confirm:false', '-WhatIf']) {
     await assert.rejects(shell([...move, word], no), { code: 'ClusterNotFound' });
   }
-  assert.equal(questions.length, 1);
+  assert.equal(requests.length, 1);
   await assert.rejects(shell(move), { code: 'ClusterNotFound' });
   await assert.rejects(shell([...move, '-Confirm']), { code: 'CannotAsk' });
 });

@@ -9,7 +9,7 @@ import type { Command, Row } from '../../admin/command.ts';
 import { helpText } from '../../admin/help.ts';
 import { nearestNames } from '../../admin/nearest-names.ts';
 import { type ParameterInfo, parametersOf } from '../../admin/parameters.ts';
-import { type AdminAnswer, executeLocally, registry } from '../../admin/registry.ts';
+import { type AdminResponse, executeLocally, registry } from '../../admin/registry.ts';
 import { Problem } from '../../base/problem.ts';
 import { nearestDataFolder } from '../../platform/config/default-data-folder.ts';
 import { AdminClient, findCluster } from './admin-client.ts';
@@ -21,7 +21,7 @@ export interface ShellStreams {
   readonly out: (text: string) => void;
   readonly error: (text: string) => void;
   /** Asks a person; undefined when nobody sits there. */
-  readonly ask: ((question: string) => Promise<boolean>) | undefined;
+  readonly ask: ((request: string) => Promise<boolean>) | undefined;
   /** What nobody else should see, typed or piped in. */
   readonly secrets: (names: readonly string[]) => Promise<readonly string[]>;
 }
@@ -78,11 +78,11 @@ function findCommand(name: string): Command {
 }
 
 /** Empty without objects, in every format: cron mails whatever is printed. */
-export function printQuietly(command: Command, given: ParsedArguments, answered: AdminAnswer): string {
+export function printQuietly(command: Command, given: ParsedArguments, answered: AdminResponse): string {
   return answered.rows.length === 0 ? '' : print(command, given, answered);
 }
 
-function print(command: Command, given: ParsedArguments, answered: AdminAnswer): string {
+function print(command: Command, given: ParsedArguments, answered: AdminResponse): string {
   if (command.name === 'Get-Help' && given.format === undefined) {
     return answered.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
   }
@@ -91,7 +91,7 @@ function print(command: Command, given: ParsedArguments, answered: AdminAnswer):
   return formatAnswer(command, answered, given.format ?? command.defaultFormat);
 }
 
-async function answerWithKey(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminAnswer> {
+async function answerWithKey(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
   const { parameters } = given;
   const key = filesOf(command, given).find(({ isKeyFile }) => isKeyFile);
   if (key === undefined) return await answer(command, given, streams);
@@ -102,7 +102,7 @@ async function answerWithKey(command: Command, given: ParsedArguments, streams: 
   );
 }
 
-async function answer(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminAnswer> {
+async function answer(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
   const request = { command: command.name, parameters: { ...given.parameters } };
   if (!command.needsCluster) return await executeLocally(request);
   const access = findCluster(given.data ?? nearestDataFolder());
@@ -141,8 +141,8 @@ async function withConsequence(
   const isSettled = parameters['WhatIf'] === true || parameters['Force'] === true || given.confirm === false;
   if (command.change?.consequence === undefined || isSettled || streams.ask === undefined) return given;
   const { whatIf } = await answer(command, { ...given, parameters: { ...parameters, WhatIf: true } }, streams);
-  const question = `${escapeControl(whatIf ?? '')}. Are you sure? [y/N] `;
-  return (await streams.ask(question)) ? { ...given, parameters: { ...parameters, Force: true } } : undefined;
+  const request = `${escapeControl(whatIf ?? '')}. Are you sure? [y/N] `;
+  return (await streams.ask(request)) ? { ...given, parameters: { ...parameters, Force: true } } : undefined;
 }
 
 function filesOf(command: Command, given: ParsedArguments): readonly ParameterInfo[] {
@@ -166,10 +166,10 @@ async function withSecrets(given: ParsedArguments, streams: ShellStreams): Promi
 }
 
 /** A question on the terminal; anything but y or yes is no. */
-export async function askOnTerminal(question: string): Promise<boolean> {
+export async function askOnTerminal(request: string): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    return /^\s*y(es)?\s*$/i.test(await terminal.question(question));
+    return /^\s*y(es)?\s*$/i.test(await terminal.question(request));
   } finally {
     terminal.close();
   }

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { freshFolder } from '../../platform/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';
 import { nameInRequests } from '../merge/merge-mailbox.ts';
@@ -12,7 +12,7 @@ import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
 import { type MailboxWriter, MaildirWriter } from './maildir-writer.ts';
 import { MboxWriter } from './mbox-writer.ts';
 
-export type ExportOrder = QuestionOf<typeof transferMethods.exportMailbox>;
+export type ExportOrder = RequestOf<typeof transferMethods.exportMailbox>;
 
 await runThread(async (port, onProgress) => {
   const { path, format, ...mailbox } = workerData as ExportOrder;

@@ -45,10 +45,10 @@ export async function filesOf(port: MergePort, address: string): Promise<readonl
 /** Page by page. What comes while it reads comes too. */
 export async function* messagesOf(port: MergePort, folderId: number): AsyncGenerator<readonly ExportedMessage[]> {
   for (let afterUid = 0; ; ) {
-    const question = { folderId, afterUid };
+    const request = { folderId, afterUid };
     const page = decode(
       exportedPage,
-      await patiently(port.rest, () => call(port, messageMethods.exportMessages, question)),
+      await patiently(port.rest, () => call(port, messageMethods.exportMessages, request)),
     );
     const last = page.at(-1);
     if (last === undefined) return;

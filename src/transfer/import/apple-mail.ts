@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
 import { FORWARDED, flagsOfBits } from '../../mail/mbox/kept-message.ts';
 import { findField, parseHeader } from '../../mail/message/header.ts';
-import { mendedContent } from '../../mail/message/mended-content.ts';
+import { repairedContent } from '../../mail/message/mended-content.ts';
 import { type Part, parseMessage } from '../../mail/message/mime.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import type { KeptMail } from './message-files.ts';
@@ -54,7 +54,7 @@ export function readEmlx(path: string, file: Buffer): KeptMail {
   const bits = numberOf('flags') ?? 1;
   const seconds = numberOf('date-received');
   const keywords = (bits & FORWARDED_BIT) === 0 ? [] : [FORWARDED];
-  const message = mendedContent(file.subarray(line.length, end));
+  const message = repairedContent(file.subarray(line.length, end));
   return {
     ...(/\.partial\.emlx$/i.test(path) ? withAttachments(path, message) : { bytes: message }),
     marks: { flags: flagsOfBits(bits, BITS), keywords, isGone: false },
@@ -84,7 +84,7 @@ function withAttachments(path: string, message: Buffer): Pick<KeptMail, 'bytes' 
     pieces.push(message.subarray(kept, part.headerStart), header, body, Buffer.from(isDelimiterNext ? '\r\n' : ''));
     kept = part.bodyEnd;
   }
-  const bytes = mendedContent(Buffer.concat([...pieces, message.subarray(kept)]));
+  const bytes = repairedContent(Buffer.concat([...pieces, message.subarray(kept)]));
   if (missing.length === 0) return { bytes };
   return {
     bytes,

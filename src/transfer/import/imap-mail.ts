@@ -10,7 +10,7 @@ import { crc32 } from '../../base/checksum.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { addKeywords, parseFlag } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';
-import { mendedContent } from '../../mail/message/mended-content.ts';
+import { repairedContent } from '../../mail/message/mended-content.ts';
 import type { UidlFormat } from '../../mail/uidl-format.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import type { Downloads } from './downloads.ts';
@@ -89,7 +89,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
       checkValidity(client, box, uidValidity);
       const message = await client.fetchOne(String(uid), { source: true }, { uid: true });
       const source = message ? message.source : undefined;
-      if (source?.length) bytes = mendedContent(source);
+      if (source?.length) bytes = repairedContent(source);
     });
     if (bytes === undefined) throw new Error(unreadable(why));
     this.#downloads.keep(key, contentOf(bytes, internalDateMs), bytes);
@@ -219,7 +219,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
       const query = { uid: true, flags: true, internalDate: true, source: true };
       for await (const message of client.fetch(uids.join(','), query, { uid: true }))
         if (message.source?.length && left.delete(message.uid))
-          this.#keep(folder, message, mendedContent(message.source));
+          this.#keep(folder, message, repairedContent(message.source));
     });
   }
 

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
 import { runThread } from '../merge/merge-thread.ts';
 import { Downloads } from './downloads.ts';
@@ -18,7 +18,7 @@ import { importLimits } from './limits.ts';
 import { progressLine } from './progress-line.ts';
 import { ReadBefore } from './read-before.ts';
 
-export type ImportOrder = QuestionOf<typeof transferMethods.importMailbox>;
+export type ImportOrder = RequestOf<typeof transferMethods.importMailbox>;
 
 /** Where what is fetched lies meanwhile, what is remembered of it, and a report that is too long for an answer. */
 export interface ImportPlaces {

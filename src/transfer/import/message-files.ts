@@ -8,7 +8,7 @@ import { exportedDateMs, exportedStateBytes } from '../../mail/mbox/exported-mbo
 import { type Marks, marksOf } from '../../mail/mbox/kept-message.ts';
 import { withoutState } from '../../mail/mbox/kept-state.ts';
 import { type MboxRange, MboxSplitter, separatorDateMs, withoutFromQuotes } from '../../mail/mbox/mbox.ts';
-import { mendedContent } from '../../mail/message/mended-content.ts';
+import { repairedContent } from '../../mail/message/mended-content.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import { isEmlx, readEmlx } from './apple-mail.ts';
 import { unpacked } from './compressed.ts';
@@ -48,7 +48,7 @@ export function beginningOf(path: string): Buffer {
 export function readSingle(path: string): KeptMail {
   const whole = unpacked(withFile(path, (file) => readRange(file, { start: 0, end: fstatSync(file).size })));
   if (isEmlx(basename(path), whole.toString('latin1', 0, 32))) return readEmlx(path, whole);
-  const bytes = withoutSeparator(mendedContent(plainText(whole)));
+  const bytes = withoutSeparator(repairedContent(plainText(whole)));
   // Thunderbird writes into the files of its Maildir as into an mbox file.
   const isOfThunderbird = /^X-(Mozilla-Status|Account-Key):/.test(bytes.toString('latin1', 0, 32));
   const isRewritten = isOfThunderbird && /[/\\]cur[/\\](\d+|[^/\\]+\.eml)$/.test(path);
@@ -68,7 +68,7 @@ export function rangesOf(file: number): readonly MboxRange[] {
 
 /** Of an mbox file. In an export of ours it is known which fields of state came with the message. */
 export function readPart(file: number, range: MboxRange): KeptMail {
-  const kept = withoutSeparator(mendedContent(withoutFromQuotes(plainText(readRange(file, range)))));
+  const kept = withoutSeparator(repairedContent(withoutFromQuotes(plainText(readRange(file, range)))));
   const before = readRange(file, { start: Math.max(0, range.start - importLimits.separatorBytes), end: range.start });
   const separator = before.toString('latin1', before.lastIndexOf('\n', -2) + 1);
   const dateMs = exportedDateMs(separator);

@@ -45,10 +45,10 @@ function mergerOf(
   const handlers = handlersOver(live.store);
   let asked = 0;
   const ask: Peer['ask'] = async (method, body) => {
-    const answer = await present(handlers[method], 'There is such a method')(Buffer.from(body), 'node1');
+    const response = await present(handlers[method], 'There is such a method')(Buffer.from(body), 'node1');
     asked += 1;
     if (fail(asked)) throw new Problem('ChannelClosed', 'Cannot ask: the channel is closed', { temporary: true });
-    return Buffer.from(answer);
+    return Buffer.from(response);
   };
   const copy = { queries: new Queries(backup.database), packs: backup.packs };
   const { source = ADA, targetFolder = null } = rest;

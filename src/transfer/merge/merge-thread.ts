@@ -16,7 +16,7 @@ export interface ToldProblem {
   readonly temporary: boolean;
 }
 
-export interface ThreadQuestion {
+export interface ThreadRequest {
   readonly method: string;
   readonly body: Uint8Array;
   readonly timeoutMs: number;
@@ -24,7 +24,7 @@ export interface ThreadQuestion {
 
 export type FromThread =
   | { readonly progress: string }
-  | ThreadQuestion
+  | ThreadRequest
   | { readonly result: unknown }
   | { readonly problem: ToldProblem };
 export type ToThread = { readonly answer: Uint8Array } | { readonly problem: ToldProblem };
@@ -53,10 +53,10 @@ export async function runThread(
     const answered = deferred<ToThread>();
     port.once('message', (message: ToThread) => answered.resolve(message));
     tell({ method, body, timeoutMs });
-    const answer = await answered.promise;
-    failures = 'answer' in answer ? 0 : failures + 1;
-    if ('answer' in answer) return Buffer.from(answer.answer);
-    const { code, message, temporary } = answer.problem;
+    const response = await answered.promise;
+    failures = 'answer' in response ? 0 : failures + 1;
+    if ('answer' in response) return Buffer.from(response.answer);
+    const { code, message, temporary } = response.problem;
     throw new Problem(code, message, { temporary });
   };
   try {

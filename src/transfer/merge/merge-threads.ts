@@ -11,7 +11,7 @@ import type { Register } from '../../cluster/register/register.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
-import type { ThreadQuestion, ToThread } from './merge-thread.ts';
+import type { ThreadRequest, ToThread } from './merge-thread.ts';
 import { resultOf } from './thread-result.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
@@ -32,12 +32,12 @@ export async function runMergeThread(
 ): Promise<unknown> {
   return await resultOf(startThread(thread, { name: 'merge', limitMs: threadLimits.patientMs, workerData }), {
     onProgress,
-    answer: (question) => answerOf(copy, question),
+    answer: (request) => answerOf(copy, request),
     failed: (reason) => new Problem('MergeFailed', `Cannot bring the mail: ${reason}. Run it again.`),
   });
 }
 
-async function answerOf(copy: ActiveCopy, { method, body, timeoutMs }: ThreadQuestion): Promise<ToThread> {
+async function answerOf(copy: ActiveCopy, { method, body, timeoutMs }: ThreadRequest): Promise<ToThread> {
   try {
     return { answer: await copy.ask(method, body, timeoutMs) };
   } catch (error) {

@@ -2,12 +2,12 @@
 import type { Worker } from 'node:worker_threads';
 import { deferred } from '../../base/deferred.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import type { FromThread, ThreadQuestion, ToThread } from './merge-thread.ts';
+import type { FromThread, ThreadRequest, ToThread } from './merge-thread.ts';
 
 interface ThreadTalk {
   readonly onProgress: (line: string) => void;
   /** Absent: it asks nothing. */
-  readonly answer?: (question: ThreadQuestion) => Promise<ToThread>;
+  readonly answer?: (request: ThreadRequest) => Promise<ToThread>;
   /** It ended without a word. */
   readonly failed: (reason: string) => Problem;
 }

@@ -6,7 +6,7 @@
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { lookUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/look-until.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { databaseIn } from '../../platform/disk/database-location.ts';
@@ -107,7 +107,7 @@ function digestAt(root: string): Digest {
 
 async function untilArchived(stream: Archive, lsn: number): Promise<void> {
   const wait = { limitMs: archiveLimits.drillWaitMs, pauseMs: archiveLimits.tickMs };
-  if (await lookUntil(machineClock, wait, async () => (await Array.fromAsync(listBatches(stream, lsn))).length > 0))
+  if (await pollUntil(machineClock, wait, async () => (await Array.fromAsync(listBatches(stream, lsn))).length > 0))
     return;
   const message = `Cannot test the archive: it has not reached ${formatLsn(lsn)} yet. Get-Archive says why it is behind.`;
   throw temporaryProblem('ArchiveBehind', message);

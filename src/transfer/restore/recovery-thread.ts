@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { type ArchiveAccess, openForRestore } from '../../platform/archive/open-archive.ts';
 import { backupsIn, folderOfBackups } from '../../platform/disk/backup-folder.ts';
 import { FilePackDevice } from '../../platform/disk/pack-device.ts';
@@ -28,7 +28,7 @@ interface OwnArchive {
   readonly history: string;
 }
 
-export interface RecoveryOrder extends QuestionOf<typeof transferMethods.restoreMailbox> {
+export interface RecoveryOrder extends RequestOf<typeof transferMethods.restoreMailbox> {
   /** A folder of backups, or the archive. */
   readonly from: string | OwnArchive;
   /** The recovery copy's folder: not there, or empty. */

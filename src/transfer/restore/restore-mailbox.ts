@@ -8,7 +8,7 @@ import { messageMethods } from '../../copy-api/message-methods.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { savedData } from '../../store/data/mailbox-data.ts';
 import type { Database } from '../../store/database/database.ts';
-import { KeepingQueries } from '../../store/mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from '../../store/mailbox-settings/keeping-queries.ts';
 import { Queries } from '../../store/queries.ts';
 import {
   MailboxMerger,
@@ -87,13 +87,17 @@ async function mergeFrom(
   port: MergePort,
   onProgress: (line: string) => void,
 ) {
-  const source = { queries: new Queries(copy.database), keeping: new KeepingQueries(copy.database), packs: copy.packs };
+  const source = {
+    queries: new Queries(copy.database),
+    keeping: new MailboxStateQueries(copy.database),
+    packs: copy.packs,
+  };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
   const result = await new MailboxMerger(mail, order, port).run(onProgress);
   // With a target folder the administrator wants to look at mail, and not to change the mailbox.
   if (order.guid !== undefined && order.targetFolder === null) {
-    const question = { address: order.guid, saved: savedData(source, mail.mailbox) };
-    for (const note of await patiently(port.rest, () => call(port, messageMethods.restoreData, question)))
+    const request = { address: order.guid, saved: savedData(source, mail.mailbox) };
+    for (const note of await patiently(port.rest, () => call(port, messageMethods.restoreData, request)))
       onProgress(note);
   }
   return { ...result, lsn: copy.lsn };

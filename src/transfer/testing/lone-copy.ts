@@ -14,7 +14,7 @@ import { CopyFolder } from '../../platform/disk/copy-folder.ts';
 import { machineClock, yieldTurn } from '../../platform/process/machine.ts';
 import type { BackupManifest, BackupType } from '../../replication/backup/backup-manifest.ts';
 import { CopyFiles } from '../../replication/copy-files.ts';
-import { CopyUpkeep } from '../../replication/maintenance/copy-upkeep.ts';
+import { CopyHousekeeping } from '../../replication/maintenance/copy-upkeep.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
 import type { Journal } from '../../store/database/journal.ts';
@@ -37,7 +37,7 @@ export class LoneCopy {
   readonly clock = { ...machineClock, wallMs: () => this.wallMs };
   readonly #folder = new CopyFolder(join(this.root, 'copy'), takeSnapshot);
   readonly files: CopyFiles;
-  readonly upkeep: CopyUpkeep;
+  readonly upkeep: CopyHousekeeping;
   isPassive = false;
   formatLevel = 2;
   #store: StorageGroup | undefined;
@@ -53,7 +53,7 @@ export class LoneCopy {
       yieldTurn,
     };
     this.files = new CopyFiles({ ...options, committedLsn: () => this.files.durableLsn });
-    this.upkeep = new CopyUpkeep({
+    this.upkeep = new CopyHousekeeping({
       ...options,
       host: 'node1',
       storageGroup: 'First Storage Group',

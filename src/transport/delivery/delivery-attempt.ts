@@ -6,13 +6,13 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import type { Rpc } from '../../base/wire/rpc.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
-import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { transferTimeMs } from '../../copy-api/line-time.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { pieceHandlers } from '../../copy-api/message-pieces.ts';
-import { type ComingBytes, type DeliveryResult, decodeDeliveryResults } from '../../mail/transit/delivery.ts';
+import { type DeliveryResult, decodeDeliveryResults, type RemoteBytes } from '../../mail/transit/delivery.ts';
 import {
   announceDelivery,
   asFrame,
@@ -62,15 +62,15 @@ export async function attemptDelivery(
 ): Promise<Attempt> {
   const { replaced, forget } = whenReplaced(finder, copy);
   const sizeBytes = parcelBytes(parcel);
-  const timeoutMs = limits.attemptTimeoutMs + lineTimeMs(copy.rpc, sizeBytes);
+  const timeoutMs = limits.attemptTimeoutMs + transferTimeMs(copy.rpc, sizeBytes);
   try {
-    const answer =
+    const response =
       isInMemory(parcel) && sizeBytes < limits.largeMessageBytes
         ? copy.rpc.ask(mailMethods.deliver.name, parcel, timeoutMs)
         : deliverLarge(copy, parcel, timeoutMs, () => sleep(clock, 0));
-    const body = await Promise.race([answer, replaced]);
+    const body = await Promise.race([response, replaced]);
     if (body === undefined) {
-      answer.catch(ignoreLateAnswer);
+      response.catch(ignoreLateAnswer);
       return { kind: 'unknown', asked: true };
     }
     return { kind: 'answered', results: decodeDeliveryResults(body), epoch: copy.epoch };
@@ -84,24 +84,29 @@ export async function attemptDelivery(
 }
 
 /** On a channel of its own: small mail and questions pass it there. The copy asks for its pieces. */
-async function deliverLarge(copy: ActiveCopy, parcel: Parcel, timeoutMs: number, giveWay: GiveWay): Promise<Buffer> {
-  const large = await asLarge(parcel, giveWay);
+async function deliverLarge(
+  copy: ActiveCopy,
+  parcel: Parcel,
+  timeoutMs: number,
+  yieldTurn: YieldTurn,
+): Promise<Buffer> {
+  const large = await asLarge(parcel, yieldTurn);
   const announcement = await announceDelivery(large);
   const line = await furtherLine(copy, large.message);
-  if (line === undefined) return copy.rpc.ask(mailMethods.deliver.name, await asFrame(parcel, giveWay), timeoutMs);
+  if (line === undefined) return copy.rpc.ask(mailMethods.deliver.name, await asFrame(parcel, yieldTurn), timeoutMs);
   try {
     return await line.ask(mailMethods.announce.name, announcement, timeoutMs);
   } catch (error) {
     // An earlier copy, or one that must write what an earlier one can read.
     if (!isProblem(error, 'UnknownMethod') && !isProblem(error, 'FormatLevelTooLow')) throw error;
-    return await line.ask(mailMethods.deliver.name, await asFrame(parcel, giveWay), timeoutMs);
+    return await line.ask(mailMethods.deliver.name, await asFrame(parcel, yieldTurn), timeoutMs);
   } finally {
     line.channel.close('the message was handed over');
   }
 }
 
 /** Undefined: there is none to be had, and the message goes with all others. */
-async function furtherLine(copy: ActiveCopy, message: ComingBytes): Promise<Rpc | undefined> {
+async function furtherLine(copy: ActiveCopy, message: RemoteBytes): Promise<Rpc | undefined> {
   try {
     return await copy.further(pieceHandlers(message));
   } catch (error) {

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Problem } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { DeliveryResult } from '../../mail/transit/delivery.ts';
 import { type Parcel, parcelBytes } from '../../mail/transit/large-delivery.ts';
@@ -26,15 +26,15 @@ export interface DeliveryClientOptions {
 
 export class DeliveryClient {
   readonly #options: DeliveryClientOptions;
-  readonly #turnstile: Turnstile;
+  readonly #turnstile: Semaphore;
   /** A message of 50 MB is alone in its turnstile, and everybody's small ones would wait until it is through. */
-  readonly #turnstileOfLarge: Turnstile;
+  readonly #turnstileOfLarge: Semaphore;
 
   constructor(options: DeliveryClientOptions) {
     this.#options = options;
     const { maxConcurrent: maxInside, maxConcurrentBytes: maxInsideBytes } = options.limits;
-    this.#turnstile = new Turnstile({ maxInside, maxInsideBytes });
-    this.#turnstileOfLarge = new Turnstile({ maxInside, maxInsideBytes });
+    this.#turnstile = new Semaphore({ maxInside, maxInsideBytes });
+    this.#turnstileOfLarge = new Semaphore({ maxInside, maxInsideBytes });
   }
 
   deliver(parcel: Parcel): Promise<DeliveryOutcome> {

@@ -26,7 +26,7 @@ export async function answersOf<R extends Pick<Route, 'take'>>(
   // Without a route the storage group has just come or gone, and the next attempt finds the way.
   const taken: Taken = (await route?.take(delivery)) ?? { kind: 'not-taken', reason: 'no-copy' };
   if (taken.kind === 'unknown') return undefined;
-  const answers = answersTo(taken, delivery);
+  const responses = answersTo(taken, delivery);
   const moved = taken.kind === 'answered' && passed < MAX_PASSED_ON ? movedRecipients(taken.results) : new Map();
   for (const [storageGroup, recipients] of moved) {
     const next = routes.get(storageGroup);
@@ -35,9 +35,9 @@ export async function answersOf<R extends Pick<Route, 'take'>>(
     const rest = isAlone ? { ...delivery, recipients } : passedOn(delivery, recipients);
     const further = await answersOf({ route: next, delivery: rest }, parts, routes, passed + 1);
     if (further === undefined) return undefined;
-    for (const [address, reply] of further) answers.set(address, reply);
+    for (const [address, reply] of further) responses.set(address, reply);
   }
-  return answers;
+  return responses;
 }
 
 export function isSuccess(reply: Reply): boolean {

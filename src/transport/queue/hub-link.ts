@@ -8,7 +8,7 @@ import type { Pieces } from '../../base/pieces.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Frame, frameLength, type Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
-import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { transferTimeMs } from '../../copy-api/line-time.ts';
 import { answerPieceQuestion } from '../../copy-api/message-pieces.ts';
 import { shadowLimits } from '../limits.ts';
 import { shadowEndpoint, shadowMethods } from './shadow-protocol.ts';
@@ -63,7 +63,11 @@ export class HubLink {
     if (rpc === undefined)
       throw temporaryProblem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`);
     try {
-      return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, frameLength(body) + moreBytes));
+      return await rpc.ask(
+        method,
+        body,
+        shadowLimits.holdTimeoutMs + transferTimeMs(rpc, frameLength(body) + moreBytes),
+      );
     } catch (error) {
       // Nobody may wait for it again. What it has done is found out by the next greeting.
       if (isProblem(error, 'TimedOut')) this.#lost(rpc, error.message);
@@ -81,8 +85,8 @@ export class HubLink {
     }
   }
 
-  #piece(question: Buffer): Promise<Buffer> {
-    if (this.#offered !== undefined) return answerPieceQuestion(question, this.#offered.read);
+  #piece(request: Buffer): Promise<Buffer> {
+    if (this.#offered !== undefined) return answerPieceQuestion(request, this.#offered.read);
     throw new Problem('NotOffered', `Cannot give ${this.host} a piece of a message: none is on its way there`);
   }
 
@@ -104,7 +108,7 @@ export class HubLink {
       if (this.#isClosed) return channel.close('no longer needed');
       const rpc: Rpc = new Rpc(channel, {
         clock,
-        handlers: { [shadowMethods.piece]: (question) => this.#piece(question) },
+        handlers: { [shadowMethods.piece]: (request) => this.#piece(request) },
         onClose: (reason) => this.#lost(rpc, reason),
       });
       this.#rpc = rpc;

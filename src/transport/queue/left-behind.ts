@@ -32,10 +32,10 @@ export async function passOnLeftBehind(options: LeftBehindOptions): Promise<void
 async function passOn(delivery: Delivery, { directory, queueOf }: LeftBehindOptions): Promise<boolean> {
   if (delivery.isOutgoing === true) return false;
   const byQueue = new Map<DeliveryQueue | undefined, string[]>();
-  const answers = await directory.locateAll(delivery.recipients);
+  const responses = await directory.locateAll(delivery.recipients);
   for (const [index, recipient] of delivery.recipients.entries()) {
-    const answer = answers[index];
-    const queue = answer?.outcome === 'known' ? queueOf(answer.storageGroup) : undefined;
+    const response = responses[index];
+    const queue = response?.outcome === 'known' ? queueOf(response.storageGroup) : undefined;
     byQueue.set(queue, [...(byQueue.get(queue) ?? []), recipient]);
   }
   for (const [queue, recipients] of byQueue) {

@@ -6,7 +6,7 @@ import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { wholeOf } from '../../base/pieces.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { shadowLimits } from '../limits.ts';
 import { HubLink } from './hub-link.ts';
@@ -34,12 +34,12 @@ export class OtherHubs {
   readonly #options: OtherHubsOptions;
   #queues: ShadowedQueue[] = [];
   readonly #links = new Map<string, HubLink>();
-  readonly #turnstile = new Turnstile({
+  readonly #turnstile = new Semaphore({
     maxInside: shadowLimits.maxConcurrent,
     maxInsideBytes: shadowLimits.maxConcurrentBytes,
   });
   /** A line of their own: short messages pass between their pieces. */
-  readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  readonly #large = new Semaphore({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
   #cancelLook: Cancel = () => undefined;
   /** Those whose version can keep the dumpster, as of their last greeting. */
   readonly #dumpsterKeepers = new WeakSet<HubLink>();

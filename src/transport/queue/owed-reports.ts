@@ -14,7 +14,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
 import type { RecipientDirectory } from '../../directory/recipients.ts';
-import { askForWayOut } from '../../directory/way-out-question.ts';
+import { checkOutboundRoute } from '../../directory/way-out-question.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
@@ -83,17 +83,17 @@ export class OwedReports {
   /** False: not now. */
   async #send(finder: CopyFinder, report: Delivery): Promise<boolean> {
     const [sender = ''] = report.recipients;
-    const [answer = { outcome: 'undecided' }] = await this.#options.directory.locateAll([sender]);
-    if (answer.outcome === 'known') {
-      const all = [answer, ...(answer.others ?? [])];
+    const [response = { outcome: 'undecided' }] = await this.#options.directory.locateAll([sender]);
+    if (response.outcome === 'known') {
+      const all = [response, ...(response.others ?? [])];
       const taken = all.map(({ address, storageGroup, isOutgoing }) =>
         this.#take(storageGroup, { ...report, recipients: [address], ...(isOutgoing && { isOutgoing }) }),
       );
       return (await Promise.all(taken)).every(Boolean);
     }
-    const isRelayed = answer.outcome === 'unknown' && this.#options.relay?.shares(sender) === true;
-    if (answer.outcome !== 'not-local' && !isRelayed) return answer.outcome === 'unknown';
-    const way = await askForWayOut(finder, sender);
+    const isRelayed = response.outcome === 'unknown' && this.#options.relay?.shares(sender) === true;
+    if (response.outcome !== 'not-local' && !isRelayed) return response.outcome === 'unknown';
+    const way = await checkOutboundRoute(finder, sender);
     if (way === 'open') return this.#take(finder.storageGroup, { ...report, isOutgoing: true });
     return way === 'invalid';
   }

@@ -5,7 +5,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Pieces, piecesInOrder, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import { type LogRecord, readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { DELIVERY_HEAD_BYTES, deliveryHeadOf } from '../../mail/transit/delivery.ts';
@@ -67,7 +67,7 @@ export class QueueJournal {
   readonly #options: QueueJournalOptions;
   readonly #placeNow: (deliveryId: Buffer) => Place | undefined;
   /** One large message after the other: other mail would wait for a piece of each. */
-  readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  readonly #large = new Semaphore({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
   #coming: Omit<MessageInPieces, 'head'> | undefined;
   /** Since when somebody waits for the log to get beyond this record. */
   #awaited = { durableLsn: -1, sinceMs: 0 };

@@ -1,8 +1,8 @@
 /** A message of a hub's queue on its way in or out. A short one is in memory, a large one is read piece by piece. */
 import { type Pieces, partOf } from '../../base/pieces.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import { type Delivery, decodeDelivery, encodeDelivery } from '../../mail/transit/delivery.ts';
-import { asComing, beginningOf, encodedInPieces } from '../../mail/transit/large-delivery.ts';
+import { asRemoteBytes, beginningOf, encodedInPieces } from '../../mail/transit/large-delivery.ts';
 
 /** encodeDelivery's bytes, here or not. */
 export type EncodedMessage = Buffer | Pieces;
@@ -24,7 +24,7 @@ export type Envelope = Pick<Delivery, 'deliveryId' | 'recipients' | 'acceptedMs'
 const FIRST_BYTES = 128 * 1024;
 
 /** Who reads pieces from the log need not give way: others have their turn while he waits for each. */
-export const whileTheDiskReads: GiveWay = () => Promise.resolve();
+export const whileTheDiskReads: YieldTurn = () => Promise.resolve();
 
 export function sizeOfEncoded(encoded: EncodedMessage): number {
   return Buffer.isBuffer(encoded) ? encoded.length : encoded.sizeBytes;
@@ -40,7 +40,7 @@ export async function deliveryOf(encoded: EncodedMessage): Promise<Delivery> {
   if (Buffer.isBuffer(encoded)) return decodeDelivery(encoded);
   const { sizeBytes, ...delivery } = await beginningOf(encoded, FIRST_BYTES);
   const message = partOf(encoded, encoded.sizeBytes - sizeBytes, encoded.sizeBytes);
-  return { ...delivery, coming: await asComing(message, whileTheDiskReads) };
+  return { ...delivery, coming: await asRemoteBytes(message, whileTheDiskReads) };
 }
 
 /** A short one is copied, a large one is not. */

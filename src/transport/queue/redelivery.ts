@@ -7,7 +7,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, type Problem } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { type DeliveryResult, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodedInPieces, parcelOf } from '../../mail/transit/large-delivery.ts';
@@ -35,7 +35,7 @@ export class Redelivery {
   readonly #undo: () => void;
   readonly #running: Promise<void>;
   readonly #stop: Deferred<undefined> = deferred();
-  readonly #turnstile = new Turnstile({
+  readonly #turnstile = new Semaphore({
     maxInside: redeliveryLimits.maxConcurrent,
     maxInsideBytes: redeliveryLimits.maxConcurrentBytes,
   });

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { RoomQuestion } from '../../directory/room-question.ts';
+import { QuotaCheck } from '../../directory/room-question.ts';
 import { redeliveryLimits } from '../limits.ts';
 import type { DeliveryQueue } from './queue.ts';
 
@@ -17,14 +17,14 @@ export interface RoomForOwedOptions {
 
 export class RoomForOwed {
   readonly #options: RoomForOwedOptions;
-  readonly #question: RoomQuestion;
+  readonly #question: QuotaCheck;
   /** By mailbox: when its mail was last tried for this reason. If it was refused all the same, we do not insist. */
   readonly #triedMs = new Map<string, number>();
   #isLooking = false;
 
   constructor(options: RoomForOwedOptions) {
     this.#options = options;
-    this.#question = new RoomQuestion(options.clock);
+    this.#question = new QuotaCheck(options.clock);
   }
 
   async look(): Promise<void> {

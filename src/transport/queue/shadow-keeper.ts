@@ -9,7 +9,7 @@ import type { Pieces } from '../../base/pieces.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
-import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { transferTimeMs } from '../../copy-api/line-time.ts';
 import { pieceQuestion } from '../../copy-api/message-pieces.ts';
 import { shadowLimits } from '../limits.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
@@ -145,7 +145,7 @@ function piecesAt(rpc: Rpc, sizeBytes: number): Pieces {
   const read = async (offset: number, length: number): Promise<Buffer> => {
     const wanted = Math.max(0, Math.min(length, sizeBytes - offset));
     // Short messages may be on the line before it.
-    const timeoutMs = shadowLimits.holdTimeoutMs + lineTimeMs(rpc, shadowLimits.maxConcurrentBytes + wanted);
+    const timeoutMs = shadowLimits.holdTimeoutMs + transferTimeMs(rpc, shadowLimits.maxConcurrentBytes + wanted);
     const piece = await rpc.ask(shadowMethods.piece, pieceQuestion(offset, wanted), timeoutMs);
     if (piece.length === wanted) return piece;
     throw new Problem('Malformed', `Cannot keep a message for another hub: ${piece.length} of ${wanted} bytes came`);

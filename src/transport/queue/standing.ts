@@ -12,7 +12,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { hasExpired, leastAttemptsUntilDelayed, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import { redeliveryLimits } from '../limits.ts';
-import { isForGood, type Reply, refusalOf } from '../replies.ts';
+import { isPermanent, type Reply, refusalOf } from '../replies.ts';
 import type { Envelope } from './queued-message.ts';
 
 export interface Standing {
@@ -129,7 +129,7 @@ export function reportDue(
 ): OwedReport | undefined {
   const { acceptedMs, times } = facts;
   const refused = recipients.filter(({ state }) => state.kind === 'refused');
-  const forGood = refused.filter(({ state }) => state.kind === 'refused' && isForGood(state.reply));
+  const forGood = refused.filter(({ state }) => state.kind === 'refused' && isPermanent(state.reply));
   if (forGood.length > 0) return { ...facts, kind: 'failed', recipients: forGood };
   if (refused.length === 0) return undefined;
   const expiresAfterMs = expiresMs === 0 ? times.expiresAfterMs : expiresMs - acceptedMs;

@@ -10,7 +10,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { GiveWay } from '../../base/turns.ts';
+import type { YieldTurn } from '../../base/turns.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
@@ -90,27 +90,27 @@ export class Acceptance {
     const { deliveryId, isRetry } = ids.idOf(sending);
     const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
-    let answers: Answers | undefined;
+    let responses: Answers | undefined;
     try {
-      answers = await this.#take(message, whole);
+      responses = await this.#take(message, whole);
     } finally {
-      const isAnswered = isRetry ? answers?.values().some(isSuccess) : answers !== undefined;
+      const isAnswered = isRetry ? responses?.values().some(isSuccess) : responses !== undefined;
       if (isAnswered !== true) ids.onUnanswered(sending, deliveryId);
     }
-    if (answers === undefined) return { kind: 'no-answer' };
-    const told = message.recipients.map(({ address }) => answers.get(address) ?? replies.internal);
+    if (responses === undefined) return { kind: 'no-answer' };
+    const told = message.recipients.map(({ address }) => responses.get(address) ?? replies.internal);
     this.#log(whole, told);
     return { kind: 'answer', replies: told };
   }
 
   /** Undefined when its file cannot be read. */
   async #lookThrough({ bytes, rest, addedBytes = 0 }: IncomingMessage): Promise<Findings | undefined> {
-    const giveWay = (): Promise<void> => sleep(this.#options.clock, 0);
+    const yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
     try {
       const pieces = rest && piecesOf(bytes, rest);
-      const structure = encodeStructure(await parseMessageInTurns(pieces ?? bytes, giveWay));
+      const structure = encodeStructure(await parseMessageInTurns(pieces ?? bytes, yieldTurn));
       if (pieces === undefined) return { structure, content: bytes.subarray(addedBytes) };
-      return { structure, ...(await sumsOf(pieces, addedBytes, giveWay)) };
+      return { structure, ...(await sumsOf(pieces, addedBytes, yieldTurn)) };
     } catch (error) {
       if (!isProblem(error)) throw error;
       this.#options.logger.warn({ problem: error.code }, 'reception: a message cannot be read back from its file');
@@ -126,11 +126,11 @@ export class Acceptance {
     const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
     const parts = [...this.#partsOf(incoming, whole), ...leaving];
     const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#routes)));
-    if (!all.every((answers) => answers !== undefined)) return undefined;
-    const answers = new Map(all.flatMap((each) => [...each]));
-    const successes = [...answers.values()].filter(isSuccess).length;
-    const isMixed = successes > 0 && successes < answers.size;
-    return isMixed && message.hasOneReply ? oweTheRest(parts, answers, whole.deliveryId) : answers;
+    if (!all.every((responses) => responses !== undefined)) return undefined;
+    const responses = new Map(all.flatMap((each) => [...each]));
+    const successes = [...responses.values()].filter(isSuccess).length;
+    const isMixed = successes > 0 && successes < responses.size;
+    return isMixed && message.hasOneReply ? oweTheRest(parts, responses, whole.deliveryId) : responses;
   }
 
   #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
@@ -140,13 +140,13 @@ export class Acceptance {
     });
   }
 
-  #log(delivery: Delivery, answers: readonly Reply[]): void {
-    const accepted = answers.filter(isSuccess).length;
+  #log(delivery: Delivery, responses: readonly Reply[]): void {
+    const accepted = responses.filter(isSuccess).length;
     this.#options.logger.info(
       {
         deliveryId: delivery.deliveryId.toString('hex'),
         bytes: sizeOf(delivery),
-        recipients: answers.length,
+        recipients: responses.length,
         accepted,
       },
       'message',
@@ -154,11 +154,11 @@ export class Acceptance {
   }
 }
 
-async function sumsOf(pieces: Pieces, addedBytes: number, giveWay: GiveWay): Promise<Omit<Findings, 'structure'>> {
+async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn): Promise<Omit<Findings, 'structure'>> {
   const digest = createHash('sha256');
   let checksum = 0;
   let position = 0;
-  for await (const piece of eachPiece(pieces, giveWay)) {
+  for await (const piece of eachPiece(pieces, yieldTurn)) {
     checksum = crc32(piece, checksum);
     digest.update(piece.subarray(Math.max(0, addedBytes - position)));
     position += piece.length;
@@ -183,14 +183,14 @@ function outgoingOf(whole: Delivery): Delivery {
  */
 async function oweTheRest(
   parts: readonly Part<Route>[],
-  answers: Answers,
+  responses: Answers,
   deliveryId: Buffer,
 ): Promise<Answers | undefined> {
   const kept = parts.map(async ({ route, delivery }) => {
-    const recipients = delivery.recipients.filter((address) => !isSuccess(answers.get(address) ?? replies.internal));
-    return recipients.length === 0 || route?.owe({ ...delivery, recipients }, answers);
+    const recipients = delivery.recipients.filter((address) => !isSuccess(responses.get(address) ?? replies.internal));
+    return recipients.length === 0 || route?.owe({ ...delivery, recipients }, responses);
   });
   if (!(await Promise.all(kept)).every((isKept) => isKept === true)) return undefined;
   const accepted = replies.accepted(deliveryId);
-  return new Map([...answers.keys()].map((address) => [address, accepted]));
+  return new Map([...responses.keys()].map((address) => [address, accepted]));
 }

@@ -8,9 +8,9 @@
  * for clients that send a byte now and then.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { isProblem } from '../../base/problem.ts';
-import { BYTES_A_TURN } from '../../base/turns.ts';
+import { BYTES_PER_TURN } from '../../base/turns.ts';
 import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
 import { ContentScanner } from '../../mail/message/content.ts';
 import { deliveryClientLimits, type ReceptionLimits } from '../limits.ts';
@@ -42,7 +42,7 @@ export type ReadMessage =
 export interface MessageReaderOptions {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly clock: Clock;
 }
 
@@ -106,7 +106,7 @@ export class MessageReader implements SlowMessage {
     this.#leaveTurn = undefined;
   }
 
-  giveWay(): void {
+  evict(): void {
     this.#end({ kind: 'too-slow' });
     this.release();
   }
@@ -123,7 +123,7 @@ export class MessageReader implements SlowMessage {
   #watchPace(sizeBytes = 0): void {
     const { clock, limits } = this.#options;
     this.#cancelPace = clock.after(limits.paceWindowMs, () => {
-      if (this.#scanner.sizeBytes - sizeBytes < limits.minWindowBytes) this.giveWay();
+      if (this.#scanner.sizeBytes - sizeBytes < limits.minWindowBytes) this.evict();
       else this.#watchPace(this.#scanner.sizeBytes);
     });
   }
@@ -143,7 +143,7 @@ export class MessageReader implements SlowMessage {
   #isToBeStored(): boolean {
     const { inMemoryBytes, isInFile } = this.#received;
     if (this.#options.memory.isCrowded) return inMemoryBytes > (isInFile ? 0 : SHORT_MESSAGE_BYTES);
-    return inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_A_TURN);
+    return inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_PER_TURN);
   }
 
   async #store(): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { discard } from '../../base/discard.ts';
-import type { NamelessFile, OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile, TempFile } from '../../base/nameless-file.ts';
 import { type Pieces, partOf } from '../../base/pieces.ts';
 
 export interface HeldMessage {
@@ -15,14 +15,14 @@ export interface HeldMessage {
 }
 
 export class ReceivedBytes {
-  readonly #openFile: OpenNamelessFile;
+  readonly #openFile: OpenTempFile;
   #chunks: Buffer[] = [];
   #inMemoryBytes = 0;
-  #file: NamelessFile | undefined;
+  #file: TempFile | undefined;
   #sizeBytes = 0;
   #isCleared = false;
 
-  constructor(openFile: OpenNamelessFile) {
+  constructor(openFile: OpenTempFile) {
     this.#openFile = openFile;
   }
 
@@ -41,7 +41,7 @@ export class ReceivedBytes {
     this.#inMemoryBytes += chunk.length;
   }
 
-  /** Puts what is in memory into the file. Problems as of NamelessFile. */
+  /** Puts what is in memory into the file. Problems as of TempFile. */
   async store(): Promise<void> {
     const chunks = this.#chunks;
     this.#chunks = [];
@@ -56,7 +56,7 @@ export class ReceivedBytes {
 
   /**
    * Everything that was added, once: all of it is in the file, or none. At most `firstBytes` of a file come into
-   * memory. Problems as of NamelessFile.
+   * memory. Problems as of TempFile.
    */
   async message(firstBytes: number): Promise<HeldMessage> {
     if (this.#file === undefined) return { bytes: this.#joined() };

@@ -4,13 +4,13 @@
  * has fallen silent gives way, and then whoever has taken longest.
  */
 import type { Clock } from '../../base/clock.ts';
-import { Turnstile } from '../../base/turnstile.ts';
-import { SharedReading } from '../../base/wire/shared-reading.ts';
+import { Semaphore } from '../../base/turnstile.ts';
+import { ReadScheduler } from '../../base/wire/shared-reading.ts';
 import type { ReceptionLimits } from '../limits.ts';
 
 export interface SlowMessage {
   /** Ends it, and gives back what it holds. */
-  giveWay(): void;
+  evict(): void;
 }
 
 type MemoryLimits = Pick<
@@ -25,24 +25,24 @@ interface Times {
 }
 
 export class ReceivingMemory {
-  readonly reading: SharedReading;
+  readonly reading: ReadScheduler;
   /** A line of its own: each recipient of a message would stand behind all long messages once more. */
-  readonly commands: SharedReading;
+  readonly commands: ReadScheduler;
   readonly #clock: Clock;
   readonly #limits: MemoryLimits;
   /** Messages that are not here as a whole: the one that has taken longest first. */
   readonly #coming = new Map<SlowMessage, Times>();
-  readonly #whole: Turnstile;
+  readonly #whole: Semaphore;
   #bytes = 0;
   /** Of what comes, and is in no file. */
   inMemoryBytes = 0;
 
   constructor(clock: Clock, limits: MemoryLimits) {
-    this.reading = new SharedReading(clock);
-    this.commands = new SharedReading(clock);
+    this.reading = new ReadScheduler(clock);
+    this.commands = new ReadScheduler(clock);
     this.#clock = clock;
     this.#limits = limits;
-    this.#whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });
+    this.#whole = new Semaphore({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });
   }
 
   /** What comes now belongs into a file. */
@@ -86,7 +86,7 @@ export class ReceivingMemory {
       const slow = this.#whoGivesWay();
       if (slow === undefined) return false;
       this.#coming.delete(slow);
-      slow.giveWay();
+      slow.evict();
     }
     this.#bytes += bytes;
     return true;

@@ -37,8 +37,8 @@ test('reception: EHLO on each port: announces what works and nothing else', asyn
 test('reception: a message: stored bytes are the ones sent, dots undone, nothing inserted', async () => {
   const story = await new ReceptionStory('smtp').start();
   const client = await begun(story);
-  const answer = await sendMessage(client, 'Subject: dots\r\n\r\n..one dot\r\n...two\r\n..\r\nend');
-  assert.match(answer, /^250 2\.0\.0 OK [0-9a-f]{32}\r\n$/);
+  const response = await sendMessage(client, 'Subject: dots\r\n\r\n..one dot\r\n...two\r\n..\r\nend');
+  assert.match(response, /^250 2\.0\.0 OK [0-9a-f]{32}\r\n$/);
   assert.deepEqual(story.bodies(), ['Subject: dots\r\n\r\n.one dot\r\n..two\r\n.\r\nend\r\n']);
   assert.match(
     story.accepted[0]?.trace ?? '',

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readFinding } from './rspamd-protocol.ts';
 
-const read = (answer: object) => readFinding({ status: 200, text: JSON.stringify({ action: 'no action', ...answer }) });
+const read = (response: object) =>
+  readFinding({ status: 200, text: JSON.stringify({ action: 'no action', ...response }) });
 
 test('rspamd: an answer that is no verdict: says what it is', () => {
   assert.throws(() => readFinding({ status: 503, text: 'busy\r\n' }), /it answers 503 busy$/);

@@ -1,7 +1,7 @@
 /** The words of rspamd's `/checkv2`: what it is told beside a message, and what its answer means. */
 import * as v from 'valibot';
 import { plainAddress } from '../../base/wire/address-set.ts';
-import type { PostAnswer } from '../../base/wire/http-post.ts';
+import type { PostResponse } from '../../base/wire/http-post.ts';
 import { spamFilterLimits } from '../limits.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 import type { ClientName, SpamSession } from './spam-filter.ts';
@@ -89,7 +89,7 @@ const NO_VIRUS = /_(FAIL|ENCRYPTED|MACRO)$/;
 const SCANNER_SAYS = /virus found: "(.*)"$/;
 
 /** Throws, with the reason in words, when it is no verdict. */
-export function readFinding({ status, text }: PostAnswer): Finding {
+export function readFinding({ status, text }: PostResponse): Finding {
   if (status !== 200) throw new Error(`it answers ${status} ${plainLine(text)}`.trim());
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), answerSchema), text);
   if (!parsed.success) throw new Error('its answer is not that of rspamd');

@@ -20,12 +20,12 @@ import {
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
-import { inTurns } from '../../base/turns.ts';
-import type { ConnectionRoom } from '../../base/wire/connection-room.ts';
-import type { RecipientAnswer } from '../../directory/recipients.ts';
+import { runInTurns } from '../../base/turns.ts';
+import type { ConnectionLimiter } from '../../base/wire/connection-room.ts';
+import type { RecipientLookup } from '../../directory/recipients.ts';
 import { authorsOf } from '../../mail/transit/authors.ts';
 import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -57,7 +57,7 @@ export type WayOut = 'open' | keyof typeof replies.wayOut;
 /** What the reception wants from the rest of the hub. */
 export interface ReceptionPorts {
   /** `sizeBytes`: as the client declared it, or 0. */
-  resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientAnswer>;
+  resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
   /** For an address in another domain: may somebody of this storage group send there? */
   wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
   /** For an address that is none of the user's own. */
@@ -96,9 +96,9 @@ export interface SmtpListenerOptions extends ReceptionPorts {
   /** Passwords may come without TLS: only sensible over loopback. */
   readonly allowPlaintextLogin: boolean;
   readonly limits: ReceptionLimits;
-  readonly room: ConnectionRoom;
+  readonly room: ConnectionLimiter;
   readonly memory: ReceivingMemory;
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -133,7 +133,7 @@ interface SessionState {
 export class SmtpListener extends SMTPServer implements SessionHost {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly clock: Clock;
   readonly eventLog: Logger;
   readonly isLmtp: boolean;
@@ -298,12 +298,12 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const { recipients, rcpts } = this.#stateOf(session);
     if (rcpts.length >= this.limits.maxRecipients) return callback(errorOf(replies.tooManyRecipients));
     this.#resolve(recipient.address, session).then(
-      (answer) => {
-        if ('code' in answer) return callback(errorOf(answer));
-        if (recipients.length + answer.length > maxRecipientsAt(this.#ports.formatLevel?.() ?? 1))
+      (response) => {
+        if ('code' in response) return callback(errorOf(response));
+        if (recipients.length + response.length > maxRecipientsAt(this.#ports.formatLevel?.() ?? 1))
           return callback(errorOf(replies.tooManyRecipients));
         rcpts.push(recipients.length);
-        recipients.push(...answer.map((each) => ({ name: recipient.address, ...each })));
+        recipients.push(...response.map((each) => ({ name: recipient.address, ...each })));
         callback();
       },
       (error: unknown) => this.#fail(error, callback),
@@ -316,12 +316,12 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (typeof back === 'string') return replies.wayOut[back];
     if (back !== undefined) return senderOf(session) === '' ? [back] : replies.onlyReports;
     const storageGroup = loginOf(session)?.storageGroup;
-    const answer = await this.#ports.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
-    if (answer.outcome === 'known') {
-      const { outcome: _known, others = [], ...first } = answer;
+    const response = await this.#ports.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
+    if (response.outcome === 'known') {
+      const { outcome: _known, others = [], ...first } = response;
       return [first, ...others];
     }
-    if (answer.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[answer.outcome];
+    if (response.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[response.outcome];
     const way = await this.#ports.wayOut(recipient, storageGroup);
     return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.wayOut[way];
   }
@@ -406,7 +406,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
       spamFilter !== undefined && kind !== 'submission' ? spamFilter.judge(message, names, way) : NOT_JUDGED,
     ]);
     if (verdict.kind !== 'judged' || verdict.subject === undefined) return [checked, verdict];
-    const bytes = await inTurns(withSubject(checked.bytes, verdict.subject), () => sleep(this.clock, 0));
+    const bytes = await runInTurns(withSubject(checked.bytes, verdict.subject), () => sleep(this.clock, 0));
     return [{ ...checked, bytes }, verdict];
   }
 
@@ -426,7 +426,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const ports = this.#ports;
     if (login === undefined)
       return { origin: ports.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
-    const authors = await inTurns(authorsOf(message), () => sleep(this.clock, 0));
+    const authors = await runInTurns(authorsOf(message), () => sleep(this.clock, 0));
     const mayUse = (author: string) => this.#mayBeAuthor(login, author);
     return originOfSubmitted(authors, {
       mayUse,
@@ -439,7 +439,9 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const acceptedMs = this.clock.wallMs();
     const id = `${acceptedMs.toString(36)}.${session.id}.${session.transaction}`;
     const identity = { id, sender: senderOf(session) || login.address, acceptedMs };
-    return inTurns(asSubmitted(message, identity, needsSender ? login.address : undefined), () => sleep(this.clock, 0));
+    return runInTurns(asSubmitted(message, identity, needsSender ? login.address : undefined), () =>
+      sleep(this.clock, 0),
+    );
   }
 
   #stateOf(session: SMTPServerSession): SessionState {

@@ -12,7 +12,7 @@ import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
 import type { Clock } from '../../base/clock.ts';
 import { discard } from '../../base/discard.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { messageOf } from '../../base/problem.ts';
 import { READ_BYTES_A_TURN } from '../../base/wire/shared-reading.ts';
 import type { ReceptionLimits } from '../limits.ts';
@@ -55,7 +55,7 @@ export interface RefusedCommand {
 export interface SessionHost {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly clock: Clock;
   readonly eventLog: Logger;
   readonly isLmtp: boolean;

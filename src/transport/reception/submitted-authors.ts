@@ -1,5 +1,5 @@
 /** Whether somebody who has logged in may send a message with the authors that it names (mail/transit/authors.ts). */
-import type { SendAsAnswer } from '../../directory/send-as.ts';
+import type { SendAsResponse } from '../../directory/send-as.ts';
 import { isRelatedDomain } from '../../mail/domains.ts';
 import type { Authors } from '../../mail/transit/authors.ts';
 import type { Origin } from '../../mail/transit/origin.ts';
@@ -8,7 +8,7 @@ import { type Reply, replies } from '../replies.ts';
 
 export interface AuthorRules {
   /** Of an address, or of a name without a domain. */
-  readonly mayUse: (author: string) => Promise<SendAsAnswer>;
+  readonly mayUse: (author: string) => Promise<SendAsResponse>;
   /** False while a hub of an earlier version may send the message: it would sign it as its author's. */
   readonly mayRedirect: boolean;
   readonly acceptedDomains: readonly string[];
@@ -28,9 +28,9 @@ export async function originOfSubmitted(
   if (authors === 'not-one-from') return replies.notOneFrom;
   if (authors === 'too-many') return replies.tooManyAuthors;
   const resent = await firstRefusal(authors.resent ?? [], mayUse);
-  const answer = resent ?? (await firstRefusal(authors.written, mayUse));
-  if (answer === undefined) return { origin: 'login' };
-  if (answer === 'undecided') return replies.sendAs.undecided;
+  const response = resent ?? (await firstRefusal(authors.written, mayUse));
+  if (response === undefined) return { origin: 'login' };
+  if (response === 'undecided') return replies.sendAs.undecided;
   if (resent !== undefined || authors.resent === undefined) return replies.authorNotLogin;
   if (!mayRedirect) return replies.noRedirectYet;
   // External mail stays unchanged, because its DKIM signature may cover the Sender field.
@@ -46,10 +46,10 @@ const PLAIN_DOMAIN = /@[\p{L}\p{M}\p{N}-]+(?:\.[\p{L}\p{M}\p{N}-]+)+$/u;
 async function firstRefusal(
   authors: readonly string[],
   mayUse: AuthorRules['mayUse'],
-): Promise<Exclude<SendAsAnswer, 'allowed'> | undefined> {
+): Promise<Exclude<SendAsResponse, 'allowed'> | undefined> {
   for (const author of authors) {
-    const answer = await mayUse(author);
-    if (answer !== 'allowed') return answer;
+    const response = await mayUse(author);
+    if (response !== 'allowed') return response;
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 /** Decides whether the user of a submission session may use a sender address now. */
-import type { SendAsAnswer } from '../../directory/send-as.ts';
+import type { SendAsResponse } from '../../directory/send-as.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { LoginOutcome } from './login-port.ts';
@@ -8,7 +8,7 @@ import type { ReceptionPorts } from './smtp-listener.ts';
 
 type Ports = Pick<ReceptionPorts, 'login' | 'maySendAs'>;
 
-export async function maySendAs(ports: Ports, login: Login, sender: string): Promise<SendAsAnswer> {
+export async function maySendAs(ports: Ports, login: Login, sender: string): Promise<SendAsResponse> {
   const own = [login.address, ...login.others].map(canonicalAddress);
   return own.includes(canonicalAddress(sender)) ? 'allowed' : await ports.maySendAs(sender, login);
 }
@@ -24,6 +24,6 @@ export async function refusalOfSender(
   if (typeof now === 'string') return now === 'gone' ? replies.accountChanged : replies.sendAs.undecided;
   Object.assign(login, { address: now.address, others: now.others ?? [] });
   // Read receipts and other reports come from nobody, so that nothing answers them (RFC 8098 3, RFC 5321 4.5.5).
-  const answer = sender === '' ? 'allowed' : await maySendAs(ports, login, sender);
-  return answer === 'allowed' ? undefined : replies.sendAs[answer];
+  const response = sender === '' ? 'allowed' : await maySendAs(ports, login, sender);
+  return response === 'allowed' ? undefined : replies.sendAs[response];
 }

@@ -3,7 +3,7 @@
  * addresses. Recipients share a transaction only where they get the same envelope sender and the same fields.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import { inTurns } from '../../base/turns.ts';
+import { runInTurns } from '../../base/turns.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { isRelatedDomain } from '../../mail/domains.ts';
@@ -83,7 +83,7 @@ export class Departures {
 
   /** Or one above or below it, which DMARC lets count as well. */
   async #namesOurDomain(message: Buffer): Promise<boolean> {
-    const named = await inTurns(authorDomainsOf(message), () => sleep(this.#options.clock, 0));
+    const named = await runInTurns(authorDomainsOf(message), () => sleep(this.#options.clock, 0));
     return named?.some((domain) => isRelatedDomain(this.#options.acceptedDomains, domain)) ?? true;
   }
 

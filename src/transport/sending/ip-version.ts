@@ -29,14 +29,14 @@ export async function smartHostTargets(
 ): Promise<Exchangers> {
   if (version === undefined)
     return { kind: 'found', targets: smartHosts.map((each) => ({ ...each, address: each.host })) };
-  const answers = await Promise.allSettled(
+  const responses = await Promise.allSettled(
     smartHosts.map(async ({ host, port }) => {
       const addresses = isIP(host) !== 0 ? [host] : ((await lookUp?.(host, version)) ?? []);
       return addresses.filter((address) => isIP(address) === version).map((address) => ({ host, address, port }));
     }),
   );
-  const targets = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  const targets = responses.flatMap((response) => (response.status === 'fulfilled' ? response.value : []));
   if (targets.length > 0) return { kind: 'found', targets };
-  const failure = answers.find((answer) => answer.status === 'rejected');
+  const failure = responses.find((response) => response.status === 'rejected');
   return noAddress('no smarthost', version, failure && ` (${messageOf(failure.reason)})`);
 }

@@ -4,7 +4,7 @@
  * first server without 8BITMIME is met, with a signature of its own. All other mail has one form: as it came.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
 import { wireMessage } from '../../mail/transit/wire-message.ts';
@@ -15,7 +15,7 @@ export interface LeavingFormsOptions {
   readonly contents: LeavingBytes;
   readonly isWrittenHere: boolean;
   readonly sign: (contents: LeavingBytes) => Promise<Buffer | undefined>;
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly clock: Clock;
 }
 
@@ -59,7 +59,7 @@ export class LeavingForms {
     this.#made.push(message);
     try {
       // A copy of each, because the message frees what it is given.
-      for await (const piece of wireMessage(pieces, { isSevenBit, giveWay: () => sleep(clock, 0) }))
+      for await (const piece of wireMessage(pieces, { isSevenBit, yieldTurn: () => sleep(clock, 0) }))
         if (piece.length > 0) await message.add(Buffer.from(new Uint8Array(piece).buffer));
       return await this.#signed(await message.bytes());
     } catch (error) {

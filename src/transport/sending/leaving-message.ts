@@ -2,7 +2,7 @@
  * A message that leaves, while this hub is at it. It is read for its signatures, and once more for each server that is
  * tried. A large one lies in a file meanwhile, so it takes no more memory than a piece.
  */
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { LineFlaws } from '../../mail/transit/line-flaws.ts';
 import { outgoingSenderLimits } from '../limits.ts';
@@ -20,19 +20,19 @@ export class LeavingMessage {
   readonly #flaws = new LineFlaws();
 
   /** `sizeBytes`: about. */
-  constructor(sizeBytes: number, openFile: OpenNamelessFile) {
+  constructor(sizeBytes: number, openFile: OpenTempFile) {
     this.#received = new ReceivedBytes(openFile);
     this.#isLarge = sizeBytes > outgoingSenderLimits.wholeBytes;
   }
 
-  /** The piece is nobody else's from now on. Problems as of NamelessFile. */
+  /** The piece is nobody else's from now on. Problems as of TempFile. */
   async add(piece: Buffer): Promise<void> {
     this.#flaws.add(piece);
     this.#received.add(piece);
     if (this.#isLarge) await this.#received.store();
   }
 
-  /** Once, when all has come. Good until `release`. Problems as of NamelessFile. */
+  /** Once, when all has come. Good until `release`. Problems as of TempFile. */
   async bytes(): Promise<LeavingBytes> {
     const { bytes, rest } = await this.#received.message(outgoingSenderLimits.firstBytes);
     const { hasEightBit, hasLongLine } = this.#flaws;

@@ -9,12 +9,12 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { transferTimeMs } from '../../copy-api/line-time.ts';
 import { type OutgoingWorkItem, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 import { type AttemptResult, domainOf, OVER_SENDING_LIMIT } from '../../mail/transit/outgoing.ts';
@@ -76,7 +76,7 @@ export interface OutgoingSenderOptions {
   /** Absent: mail leaves as it is. */
   readonly signer?: MailSigner | undefined;
   /** For large messages. */
-  readonly openFile: OpenNamelessFile;
+  readonly openFile: OpenTempFile;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -164,13 +164,13 @@ export class OutgoingSender {
     // A server that does not answer is known as one when the attempt has failed, half a minute later.
     const late = [...this.#held.values()].filter(({ sinceMs }) => askedMs - sinceMs > outgoingSenderLimits.slowAfterMs);
     const slow = new Set([...late.flatMap(({ domains }) => domains), ...this.#slow.all]);
-    const question = {
+    const request = {
       holding: [...this.#held.keys()],
       room: Math.max(0, Math.min(maxHeld - this.#held.size + late.length, maxHeldWithSlow - this.#held.size)),
       roomBytes: Math.max(0, maxHeldBytes - heldBytes),
       places: { perDomain: maxPerDomain, slow: [...slow].slice(0, directoryLimits.maxHeldMessages), maxSlow },
     };
-    const { kept, leaseMs, work, retries = 0, ...ways } = await call(copy.rpc, outgoingMethods.take, question);
+    const { kept, leaseMs, work, retries = 0, ...ways } = await call(copy.rpc, outgoingMethods.take, request);
     if (retries !== this.#retries) this.#options.transport.tryAgain?.();
     this.#retries = retries;
     for (const id of kept) {
@@ -297,7 +297,7 @@ export class OutgoingSender {
         const copy = await finder.whenActive(outgoingMethods.contents.timeoutMs);
         if (copy === undefined) return undefined;
         asked = copy;
-        const timeoutMs = outgoingMethods.contents.timeoutMs + lineTimeMs(copy.rpc, 0);
+        const timeoutMs = outgoingMethods.contents.timeoutMs + transferTimeMs(copy.rpc, 0);
         const piece = await call(copy.rpc, outgoingMethods.contents, { id, from, ...form }, timeoutMs);
         const isLast = piece.length < directoryLimits.outgoingPieceBytes;
         from += piece.length;
@@ -326,15 +326,15 @@ export class OutgoingSender {
   }
 }
 
-interface Way {
+interface SendRoute {
   readonly connector: SendConnector | undefined;
   readonly domain: string;
   readonly recipients: string[];
 }
 
 /** A smarthost takes all of its recipients at once, the servers of a domain those of that domain. */
-function jobsFor(recipients: readonly string[], connectors: readonly SendConnector[]): readonly Way[] {
-  const ways = new Map<string, Way>();
+function jobsFor(recipients: readonly string[], connectors: readonly SendConnector[]): readonly SendRoute[] {
+  const ways = new Map<string, SendRoute>();
   for (const address of recipients) {
     const domain = domainOf(address);
     const connector = connectorFor(connectors, domain);

@@ -17,12 +17,12 @@ import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
-import { asComing } from '../../mail/transit/large-delivery.ts';
+import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
 import type { HeldMessage } from '../reception/received-bytes.ts';
-import { isForGood, type Reply, replies } from '../replies.ts';
+import { isPermanent, type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 
 export interface SendingOnOptions {
@@ -34,7 +34,7 @@ export interface SendingOnOptions {
   readonly clock: Clock;
 }
 
-export interface MailToPeople extends Pick<OutgoingWorkItem, 'messageId' | 'sender' | 'recipients'> {
+export interface MailToDirectoryUsers extends Pick<OutgoingWorkItem, 'messageId' | 'sender' | 'recipients'> {
   readonly arrival: NonNullable<OutgoingWorkItem['arrival']>;
 }
 
@@ -62,7 +62,7 @@ export class SendingOn {
    * be read; undefined when nobody can say that now.
    */
   async send(
-    mail: MailToPeople,
+    mail: MailToDirectoryUsers,
     read: () => Promise<HeldMessage | string | undefined>,
   ): Promise<readonly AttemptResult[]> {
     const results = await this.#attempt(mail, read);
@@ -71,7 +71,7 @@ export class SendingOn {
   }
 
   async #attempt(
-    mail: MailToPeople,
+    mail: MailToDirectoryUsers,
     read: () => Promise<HeldMessage | string | undefined>,
   ): Promise<readonly AttemptResult[]> {
     const { located: all, results } = await this.#locate(mail);
@@ -82,24 +82,24 @@ export class SendingOn {
     if (message === undefined) return results;
     if (typeof message === 'string')
       return [...results, ...located.map(({ address }) => resultOf(address, { code: 451, text: message }))];
-    const answers = await this.#deliver(await this.#deliveryOf(mail, located, message), mail, located);
-    return [...results, ...located.flatMap((each) => resultsOf(each, answers))];
+    const responses = await this.#deliver(await this.#deliveryOf(mail, located, message), mail, located);
+    return [...results, ...located.flatMap((each) => resultsOf(each, responses))];
   }
 
-  async #locate({
-    recipients,
-    arrival,
-  }: MailToPeople): Promise<{ readonly located: readonly Located[]; readonly results: readonly AttemptResult[] }> {
+  async #locate({ recipients, arrival }: MailToDirectoryUsers): Promise<{
+    readonly located: readonly Located[];
+    readonly results: readonly AttemptResult[];
+  }> {
     const located: Located[] = [];
     const results: AttemptResult[] = [];
     // A move ends within moments, so recent mail waits without backing off. Older mail is deferred, and can expire.
     const isRecent = Math.abs(this.#options.clock.wallMs() - arrival.acceptedMs) < directoryLimits.movingWaitMs;
-    const answers = await this.#options.directory.locateAll(recipients);
-    for (const [index, answer] of answers.entries()) {
+    const responses = await this.#options.directory.locateAll(recipients);
+    for (const [index, response] of responses.entries()) {
       const address = recipients[index] ?? '';
-      if (answer.outcome === 'known') located.push({ address, mailboxes: [answer, ...(answer.others ?? [])] });
-      else if (answer.outcome !== 'undecided' || guidIn(address) === undefined || !isRecent)
-        results.push(resultOf(address, replies.recipient[answer.outcome]));
+      if (response.outcome === 'known') located.push({ address, mailboxes: [response, ...(response.others ?? [])] });
+      else if (response.outcome !== 'undecided' || guidIn(address) === undefined || !isRecent)
+        results.push(resultOf(address, replies.recipient[response.outcome]));
     }
     if (located.length + results.length === 0) await sleep(this.#options.clock, directoryLimits.movingPauseMs);
     return { located, results };
@@ -114,11 +114,11 @@ export class SendingOn {
 
   /** Whoever is called otherwise by now still finds the name that the sender used, or the script that redirected it. */
   async #deliveryOf(
-    { sender, arrival }: MailToPeople,
+    { sender, arrival }: MailToDirectoryUsers,
     located: readonly Located[],
     { bytes, rest }: HeldMessage,
   ): Promise<Delivery> {
-    const giveWay = (): Promise<void> => sleep(this.#options.clock, 0);
+    const yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
     const pieces = rest && piecesOf(bytes, rest);
     const { names, ...trace } = decodeTrace(arrival.trace);
     const nameOf = (address: string): string => (trace.redirects ? address : (names.get(address) ?? address));
@@ -132,12 +132,12 @@ export class SendingOn {
       recipients: [],
       trace: encodeTrace({ ...trace, names: new Map(named) }),
       bytes,
-      coming: pieces && (await asComing(pieces, giveWay)),
-      structure: encodeStructure(await parseMessageInTurns(pieces ?? bytes, giveWay)),
+      coming: pieces && (await asRemoteBytes(pieces, yieldTurn)),
+      structure: encodeStructure(await parseMessageInTurns(pieces ?? bytes, yieldTurn)),
     };
   }
 
-  async #deliver(whole: Delivery, { messageId }: MailToPeople, located: readonly Located[]): Promise<Answers> {
+  async #deliver(whole: Delivery, { messageId }: MailToDirectoryUsers, located: readonly Located[]): Promise<Answers> {
     const ownId = Buffer.from(messageId, 'hex').subarray(0, deliveryLimits.idBytes);
     const routes = new Map(
       [...this.#options.routes].map(([name, route]) => [
@@ -152,21 +152,21 @@ export class SendingOn {
         return { route: routes.get(name), delivery: { ...whole, recipients } };
       },
     );
-    const answers = await Promise.all(parts.map((part) => answersOf(part, parts, routes)));
-    return new Map(answers.flatMap((each) => [...(each ?? [])]));
+    const responses = await Promise.all(parts.map((part) => answersOf(part, parts, routes)));
+    return new Map(responses.flatMap((each) => [...(each ?? [])]));
   }
 }
 
 /** None while one of its mailboxes has not answered: then the message is still owed, and comes again. */
-function resultsOf({ address, mailboxes }: Located, answers: Answers): readonly AttemptResult[] {
-  const own = mailboxes.map((mailbox) => answers.get(mailbox.address));
+function resultsOf({ address, mailboxes }: Located, responses: Answers): readonly AttemptResult[] {
+  const own = mailboxes.map((mailbox) => responses.get(mailbox.address));
   if (own.includes(undefined)) return [];
   const refusals = own.filter((reply) => reply !== undefined && !isSuccess(reply));
-  const reply = refusals.find((each) => each && !isForGood(each)) ?? refusals[0] ?? own[0];
+  const reply = refusals.find((each) => each && !isPermanent(each)) ?? refusals[0] ?? own[0];
   return reply === undefined ? [] : [resultOf(address, reply)];
 }
 
 function resultOf(address: string, reply: Reply): AttemptResult {
-  const refused = isForGood(reply) ? 'refused' : 'deferred';
+  const refused = isPermanent(reply) ? 'refused' : 'deferred';
   return { address, outcome: isSuccess(reply) ? 'delivered' : refused, reply: `${reply.code} ${reply.text}` };
 }

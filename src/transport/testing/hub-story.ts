@@ -6,7 +6,7 @@ import { piecesOf } from '../../base/pieces.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import type { RecipientAnswer } from '../../directory/recipients.ts';
+import type { RecipientLookup } from '../../directory/recipients.ts';
 import { MemoryDisk, type MemoryLogDevice } from '../../log/testing/memory-disk.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
@@ -148,7 +148,7 @@ export class HubStory {
   }
 
   /** The senders of these stories. */
-  #locate(address: string): RecipientAnswer {
+  #locate(address: string): RecipientLookup {
     if (!address.endsWith('@example.com')) return { outcome: 'not-local' };
     const isKnown = this.store.mailboxByAddress(address) !== undefined;
     return isKnown ? { outcome: 'known', address, storageGroup: STORAGE_GROUP } : { outcome: 'unknown' };

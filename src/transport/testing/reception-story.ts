@@ -3,8 +3,8 @@ import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import { type ConnectionLimits, ConnectionRoom } from '../../base/wire/connection-room.ts';
-import type { RecipientAnswer } from '../../directory/recipients.ts';
+import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-room.ts';
+import type { RecipientLookup } from '../../directory/recipients.ts';
 import { defaultSmtpConnections } from '../../settings/transport-settings.ts';
 import { receptionLimits } from '../limits.ts';
 import type { IncomingMessage, Verdict } from '../reception/acceptance.ts';
@@ -54,7 +54,7 @@ export class ReceptionStory {
       certificate: testCertificate(),
       allowPlaintextLogin,
       limits: all,
-      room: new ConnectionRoom(() => all),
+      room: new ConnectionLimiter(() => all),
       memory: this.memory,
       openFile: openMemoryFile,
       clock: realClock,
@@ -130,7 +130,7 @@ export class ReceptionStory {
 
 const KNOWN = { outcome: 'known', storageGroup: 'First Storage Group' } as const;
 
-function resolve(recipient: string): RecipientAnswer {
+function resolve(recipient: string): RecipientLookup {
   if (recipient === 'postmaster') return { ...KNOWN, address: 'postmaster@example.com' };
   if (!recipient.endsWith('@example.com')) return { outcome: 'not-local' };
   if (recipient.startsWith('nobody')) return { outcome: 'unknown' };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { pictureOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/picture-of.ts';
 import { size } from '../parts/sizes.ts';
 import { commandLine } from './command-line.ts';
 import { EventReader } from './event-reader.ts';
@@ -43,9 +43,9 @@ test('console: the command line: a shell reads it as it was typed in the form', 
 
 test('console: a takeover: told as it goes', async () => {
   const cluster = new FakeCluster();
-  const before = await pictureOf(cluster);
+  const before = await overviewOf(cluster);
   cluster.silentHosts.add('mbx01-node1');
-  const during = await pictureOf(cluster);
+  const during = await overviewOf(cluster);
   assert.deepEqual(
     happeningsBetween(before, during).map(({ text }) => text),
     ['mbx01-node1 stopped responding.', 'First Storage Group has no active copy.'],
@@ -53,7 +53,7 @@ test('console: a takeover: told as it goes', async () => {
   cluster.group = { ...cluster.group, active: 'mbx01-node2', inSync: ['mbx01-node2'] };
   cluster.changeView('mbx01-node2', { state: 'active' });
   assert.deepEqual(
-    happeningsBetween(during, await pictureOf(cluster)).map(({ level, text }) => `${level}: ${text}`),
+    happeningsBetween(during, await overviewOf(cluster)).map(({ level, text }) => `${level}: ${text}`),
     [
       'good: First Storage Group is now active on mbx01-node2.',
       'weak: The copy of First Storage Group on mbx01-node1 is out of sync.',
@@ -62,7 +62,7 @@ test('console: a takeover: told as it goes', async () => {
 });
 
 test('console: copies and numbers: in words', async () => {
-  const { groups } = await pictureOf(new FakeCluster());
+  const { groups } = await overviewOf(new FakeCluster());
   const copy = groups[0]?.copies[1];
   assert.ok(copy !== undefined);
   assert.equal(copyStory(copy), 'Passive, up to date');
@@ -75,7 +75,7 @@ test('console: copies and numbers: in words', async () => {
 test('console: a copy that was repaired works its log off: a bar, and the time left once it is known', async () => {
   const cluster = new FakeCluster();
   cluster.changeView('mbx01-node2', { copyQueueLength: 100, replayQueueLength: 300 });
-  const [active, copy] = (await pictureOf(cluster)).groups[0]?.copies ?? [];
+  const [active, copy] = (await overviewOf(cluster)).groups[0]?.copies ?? [];
   assert.ok(active !== undefined && copy !== undefined);
   assert.deepEqual([workOf(active), workOf(copy)], [[], [{ text: '400 log files to replay', share: 0 }]]);
   const backlogs = [{ kind: 'index', left: 5_000, percent: 75, secondsLeft: 100 }] as const;

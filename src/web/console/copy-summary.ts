@@ -2,22 +2,22 @@
  * The copies of one machine in a few lines, for a cluster that has too many to show each. What is well is counted. What
  * is not is told once for each state, with some names.
  */
-import type { CopyPicture } from '../../admin/monitoring/cluster-picture.ts';
-import { copyStory, someOf } from './words.ts';
+import type { CopyOverview } from '../../admin/monitoring/cluster-picture.ts';
+import { abbreviatedList, copyStory } from './words.ts';
 
 export interface HeldCopy {
   /** The storage group, as people call it. */
   readonly group: string;
-  readonly copy: CopyPicture;
+  readonly copy: CopyOverview;
 }
 
-export function isWell({ status }: CopyPicture): boolean {
+export function isWell({ status }: CopyOverview): boolean {
   return status === 'Active' || status === 'Healthy';
 }
 
 /** `7 active, 6 passive`; undefined when none is well. */
 export function wellCopies(held: readonly HeldCopy[]): string | undefined {
-  const count = (status: CopyPicture['status']): number => held.filter(({ copy }) => copy.status === status).length;
+  const count = (status: CopyOverview['status']): number => held.filter(({ copy }) => copy.status === status).length;
   return held.some(({ copy }) => isWell(copy)) ? `${count('Active')} active, ${count('Healthy')} passive` : undefined;
 }
 
@@ -27,6 +27,6 @@ export function unwellCopies(held: readonly HeldCopy[]): readonly string[] {
   return [...new Set(unwell.map(({ copy }) => copy.status))].map((status) => {
     const same = unwell.filter(({ copy }) => copy.status === status);
     const story = copyStory(same[0]!.copy);
-    return `${same.length > 1 ? story.replace(/[,:].*/, '') : story}: ${someOf(same.map(({ group }) => group))}`;
+    return `${same.length > 1 ? story.replace(/[,:].*/, '') : story}: ${abbreviatedList(same.map(({ group }) => group))}`;
   });
 }

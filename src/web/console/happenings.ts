@@ -1,7 +1,7 @@
 /** What has happened between two pictures of the cluster, in sentences: so a takeover can be followed as it goes. */
 
-import type { ClusterPicture, GroupPicture } from '../../admin/monitoring/cluster-picture.ts';
-import { someOf } from './words.ts';
+import type { ClusterOverview, GroupOverview } from '../../admin/monitoring/cluster-picture.ts';
+import { abbreviatedList } from './words.ts';
 
 export interface Happening {
   readonly atMs: number;
@@ -12,7 +12,7 @@ export interface Happening {
 /** The latest first; more than this nobody reads. */
 export const MAX_HAPPENINGS = 100;
 
-export function happeningsBetween(before: ClusterPicture, after: ClusterPicture): readonly Happening[] {
+export function happeningsBetween(before: ClusterOverview, after: ClusterOverview): readonly Happening[] {
   const news = after.groups.flatMap((group) => {
     const earlier = before.groups.find(({ name }) => name === group.name);
     return earlier === undefined ? [] : aboutGroup(earlier, group).map((told) => ({ name: group.shownName, told }));
@@ -23,14 +23,14 @@ export function happeningsBetween(before: ClusterPicture, after: ClusterPicture)
     const { text } = told('', false);
     sameNews.set(text, { told, names: [...(sameNews.get(text)?.names ?? []), name] });
   }
-  const ofGroups = [...sameNews.values()].map(({ told, names }) => told(someOf(names), names.length > 1));
+  const ofGroups = [...sameNews.values()].map(({ told, names }) => told(abbreviatedList(names), names.length > 1));
   return [...aboutHosts(before, after), ...ofGroups].map((each) => ({ atMs: after.atMs, ...each }));
 }
 
 type Said = Omit<Happening, 'atMs'>;
 type Told = (names: string, areSeveral: boolean) => Said;
 
-function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Said[] {
+function aboutHosts(before: ClusterOverview, after: ClusterOverview): readonly Said[] {
   return after.hosts.flatMap(({ name, isReachable, maintenance }) => {
     const earlier = before.hosts.find((host) => host.name === name);
     if (earlier === undefined) return [good(`${name} joined the cluster.`)];
@@ -45,7 +45,7 @@ function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Sai
   });
 }
 
-function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Told[] {
+function aboutGroup(before: GroupOverview, after: GroupOverview): readonly Told[] {
   const [was, is] = [activeOf(before), activeOf(after)];
   const told: Told[] = [];
   if (is !== undefined && is !== was)
@@ -68,7 +68,7 @@ function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Told[] 
   return told;
 }
 
-function activeOf({ copies }: GroupPicture): string | undefined {
+function activeOf({ copies }: GroupOverview): string | undefined {
   return copies.find(({ status }) => status === 'Active')?.name;
 }
 

@@ -1,6 +1,6 @@
 /** The live state of the cluster, and the events derived from its changes. */
 import { useEffect, useState } from 'preact/hooks';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import { Refusal } from '../parts/request.ts';
 import { type Happening, happeningsBetween, MAX_HAPPENINGS } from './happenings.ts';
 import { type Server, sentenceOf } from './server.ts';
@@ -8,17 +8,17 @@ import { type Server, sentenceOf } from './server.ts';
 const RETRY_MS = 2_000;
 
 interface Seen {
-  readonly picture: ClusterPicture | undefined;
+  readonly picture: ClusterOverview | undefined;
   readonly happenings: readonly Happening[];
 }
 
 /** Reconnects while `isWatched`: an administrator is logged in and the tab is visible. */
-export function usePictures(server: Server, isWatched: boolean): Seen & { readonly fault: string } {
+export function useOverviews(server: Server, isWatched: boolean): Seen & { readonly fault: string } {
   const [seen, setSeen] = useState<Seen>({ picture: undefined, happenings: [] });
   const [fault, setFault] = useState('');
   useEffect(() => {
     if (!isWatched) return undefined;
-    const onPicture = (picture: ClusterPicture): void => {
+    const onPicture = (picture: ClusterOverview): void => {
       setFault('');
       setSeen((before) => ({ picture, happenings: grown(before, picture) }));
     };
@@ -28,7 +28,7 @@ export function usePictures(server: Server, isWatched: boolean): Seen & { readon
   return { ...seen, fault };
 }
 
-function grown({ picture: before, happenings }: Seen, after: ClusterPicture): readonly Happening[] {
+function grown({ picture: before, happenings }: Seen, after: ClusterOverview): readonly Happening[] {
   const news = before === undefined ? [] : happeningsBetween(before, after);
   return [...news.toReversed(), ...happenings].slice(0, MAX_HAPPENINGS);
 }
@@ -36,7 +36,7 @@ function grown({ picture: before, happenings }: Seen, after: ClusterPicture): re
 class Watch {
   readonly #ending = new AbortController();
 
-  constructor(server: Server, onPicture: (picture: ClusterPicture) => void, onFault: (fault: string) => void) {
+  constructor(server: Server, onPicture: (picture: ClusterOverview) => void, onFault: (fault: string) => void) {
     void this.#run(server, onPicture, onFault);
   }
 
@@ -44,7 +44,7 @@ class Watch {
     this.#ending.abort();
   }
 
-  async #run(server: Server, onPicture: (picture: ClusterPicture) => void, onFault: (fault: string) => void) {
+  async #run(server: Server, onPicture: (picture: ClusterOverview) => void, onFault: (fault: string) => void) {
     const { signal } = this.#ending;
     while (!signal.aborted) {
       try {

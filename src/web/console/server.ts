@@ -1,7 +1,7 @@
 /** What the page asks of the host that it came from, always with the token or the session that it has. */
-import type { TakeOverStory } from '../../admin/cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../../admin/cluster/past-takeovers.ts';
 import type { Permission, Row } from '../../admin/command.ts';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
 import { ask, Refusal, type Request } from '../parts/request.ts';
 import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
@@ -82,8 +82,8 @@ export class Server {
     return (await (await this.#ask(`/api/v1/history/${period}`)).json()) as HistoryPoint[];
   }
 
-  async takeOvers(): Promise<readonly TakeOverStory[]> {
-    return (await (await this.#ask('/api/v1/takeovers')).json()) as TakeOverStory[];
+  async takeOvers(): Promise<readonly FailoverSummary[]> {
+    return (await (await this.#ask('/api/v1/takeovers')).json()) as FailoverSummary[];
   }
 
   /** `onProgress`: hears how far it is, in words. */
@@ -136,12 +136,12 @@ export class Server {
   }
 
   /** Calls `onPicture` again and again until the connection ends or `signal` says so; then it resolves or rejects. */
-  async watch(onPicture: (picture: ClusterPicture) => void, signal: AbortSignal): Promise<void> {
+  async watch(onPicture: (picture: ClusterOverview) => void, signal: AbortSignal): Promise<void> {
     const patience = new Patience(SILENCE_MS.watching);
     const { body } = await this.#ask('/api/v1/events', { signal: AbortSignal.any([signal, patience.signal]) });
     for await (const { kind, data } of eventsIn(body, patience)) {
-      const said = JSON.parse(data) as ClusterPicture | { message: string };
-      if (kind === 'picture') onPicture(said as ClusterPicture);
+      const said = JSON.parse(data) as ClusterOverview | { message: string };
+      if (kind === 'picture') onPicture(said as ClusterOverview);
       else if ('message' in said) throw new Refusal(503, said.message);
     }
   }

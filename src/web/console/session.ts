@@ -49,7 +49,7 @@ export function allowedTask(session: Session, task: Task): Task {
 
 /** Asks until there is an answer, and again when `inputs` change. A host that stays away is reported elsewhere. */
 export function useRetried<T>(ask: (() => Promise<T>) | undefined, inputs: readonly unknown[]): T | undefined {
-  const [answer, setAnswer] = useState<T>();
+  const [response, setAnswer] = useState<T>();
   useEffect(() => {
     let isWanted = true;
     const attempt = (): void => {
@@ -64,5 +64,5 @@ export function useRetried<T>(ask: (() => Promise<T>) | undefined, inputs: reado
       isWanted = false;
     };
   }, [ask === undefined, ...inputs]);
-  return answer;
+  return response;
 }

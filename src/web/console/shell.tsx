@@ -4,7 +4,7 @@ import { useLostFocus } from '../parts/focus.tsx';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
 import { useAddress } from '../parts/menu.tsx';
-import { usePictures } from './live.ts';
+import { useOverviews } from './live.ts';
 import { Navigation, pageAt } from './navigation.tsx';
 import { marks } from './parts/status.tsx';
 import { TaskHost } from './parts/task-host.tsx';
@@ -36,7 +36,7 @@ export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
   const domains = account?.domains;
   const isBound = domains !== undefined;
   const commands = useRetried(isLoggedIn ? () => server.commands() : undefined, [server, isBound]);
-  const watched = usePictures(server, isLoggedIn && isSeen && role !== undefined && !isBound);
+  const watched = useOverviews(server, isLoggedIn && isSeen && role !== undefined && !isBound);
   const { picture, happenings, fault } = isBound ? { picture: undefined, happenings: [], fault: '' } : watched;
   const refresh = (): void => setRevision((now) => now + 1);
   const session: Session | undefined = commands && role && { server, commands, role, revision, refresh, start };

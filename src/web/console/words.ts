@@ -1,5 +1,5 @@
 /** Numbers and times as people read them. */
-import type { CopyPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { CopyOverview } from '../../admin/monitoring/cluster-picture.ts';
 
 const MINUTE_SECONDS = 60;
 const HOUR_SECONDS = 3_600;
@@ -23,7 +23,7 @@ export function timeSpan(text: string): string | undefined {
 const MOST_NAMED = 3;
 
 /** `a, b, c and 9 more` */
-export function someOf(names: readonly string[]): string {
+export function abbreviatedList(names: readonly string[]): string {
   const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
   return `${names.slice(0, MOST_NAMED).join(', ')}${more}`;
 }
@@ -33,7 +33,7 @@ export function time(ms: number): string {
 }
 
 /** What a copy does, and how far it is. */
-export function copyStory(copy: CopyPicture): string {
+export function copyStory(copy: CopyOverview): string {
   const { status, copyQueueLength, replayQueueLength, seedPercent, seedSecondsLeft } = copy;
   if (status === 'Active') return 'Active';
   if (status === 'ServiceDown') return 'Not responding';
@@ -49,7 +49,7 @@ export function copyStory(copy: CopyPicture): string {
 }
 
 /** What a copy works off beside that, each with its bar; `share` is undefined where nobody knows how far it is. */
-export function workOf({ backlogs, defragmentation }: CopyPicture): { text: string; share: number | undefined }[] {
+export function workOf({ backlogs, defragmentation }: CopyOverview): { text: string; share: number | undefined }[] {
   const work = backlogs.map(({ kind, left, percent, secondsLeft }) => {
     const what = kind === 'log' ? `${left} log files to replay` : `${left} messages to index`;
     return { text: secondsLeft === null ? what : `${what}, ${duration(secondsLeft)} left`, share: percent / 100 };

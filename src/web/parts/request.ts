@@ -18,7 +18,7 @@ export interface Request {
 }
 
 export async function ask(method: string, path: string, { body, secret, accept, signal }: Request): Promise<Response> {
-  const answer = await fetch(path, {
+  const response = await fetch(path, {
     method,
     headers: {
       ...(secret !== undefined && { authorization: `Bearer ${secret}` }),
@@ -28,14 +28,14 @@ export async function ask(method: string, path: string, { body, secret, accept, 
     ...(body !== undefined && { body: JSON.stringify(body) }),
     ...(signal && { signal }),
   });
-  if (answer.ok) return answer;
-  throw new Refusal(answer.status, await messageIn(answer));
+  if (response.ok) return response;
+  throw new Refusal(response.status, await messageIn(response));
 }
 
-async function messageIn(answer: Response): Promise<string> {
+async function messageIn(response: Response): Promise<string> {
   try {
-    return ((await answer.json()) as { error: { message: string } }).error.message;
+    return ((await response.json()) as { error: { message: string } }).error.message;
   } catch {
-    return `The host returned HTTP status ${answer.status}.`;
+    return `The host returned HTTP status ${response.status}.`;
   }
 }

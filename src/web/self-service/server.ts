@@ -29,12 +29,12 @@ export function keepSession(session: string): void {
 export async function ask<N extends ActionName>(name: N, input: InputOf<N>): Promise<OutputOf<N>> {
   const secret = keptSession();
   try {
-    const answer = await request('POST', `/my/${name}`, {
+    const response = await request('POST', `/my/${name}`, {
       body: input,
       secret,
       signal: AbortSignal.timeout(PATIENCE_MS),
     });
-    return (await answer.json()) as OutputOf<N>;
+    return (await response.json()) as OutputOf<N>;
   } catch (error) {
     if (error instanceof Refusal && error.status === 401 && secret === keptSession()) keepSession('');
     throw error;

@@ -70,7 +70,7 @@ test('HTTP interface: as a new cluster has it: plain and by TLS, with the certif
         agent: false,
         headers: { host: `${name}:${port}` },
       };
-      ask(options, (answer) => resolve(answer.resume().statusCode))
+      ask(options, (response) => resolve(response.resume().statusCode))
         .once('error', reject)
         .end();
     });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { noHistory } from '../../admin/monitoring/history.ts';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { pictureOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/picture-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -61,9 +61,9 @@ test('administrator logins: with a key: the password alone opens nothing, and ea
   const asked = await logins.logIn({ name: 'anna', password: PASSWORD }, place);
   assert('ticket' in asked);
   assert.equal((asked.options as { rpId?: string }).rpId, 'example.org', 'for every host in the domain');
-  const answer = { ticket: asked.ticket, response: { id: 'other' } };
-  const first = logins.answerKey(answer, place);
-  const refusedAgain = assert.rejects(logins.answerKey(answer, place), /asked for too long ago/);
+  const response = { ticket: asked.ticket, response: { id: 'other' } };
+  const first = logins.answerKey(response, place);
+  const refusedAgain = assert.rejects(logins.answerKey(response, place), /asked for too long ago/);
   void first.catch(() => undefined);
   await refusedAgain;
   assert.equal((await refusal('anna', 'wrong'))[0], 'Cannot log in: wrong name or password.');
@@ -93,7 +93,7 @@ test('administrator logins: over HTTP: a session is shown like the token, and ge
   const app = createAdminApi({
     execute: (command, parameters, caller) => execute(cluster, { command, parameters }, caller.permission),
     administrators: logins,
-    picture: () => pictureOf(cluster),
+    picture: () => overviewOf(cluster),
     live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => noHistory,
     tokenSha256: createHash('sha256').update('a-token').digest('hex'),

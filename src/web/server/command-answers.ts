@@ -5,7 +5,7 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
-import type { AdminAnswer } from '../../admin/registry.ts';
+import type { AdminResponse } from '../../admin/registry.ts';
 
 export interface RefusedAnswer {
   readonly status: number;
@@ -19,7 +19,7 @@ export function wantsProgress({ headers }: FastifyRequest): boolean {
 /** Whoever leaves ends nothing: the command goes on. `refused` makes of an error what the caller hears. */
 export async function sendWithProgress(
   reply: FastifyReply,
-  run: (onProgress: (line: string) => void) => Promise<AdminAnswer>,
+  run: (onProgress: (line: string) => void) => Promise<AdminResponse>,
   refused: (error: unknown) => RefusedAnswer,
 ): Promise<void> {
   reply.hijack();

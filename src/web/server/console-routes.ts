@@ -6,9 +6,9 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import { type History, joinedTakeOvers, type Period, periods } from '../../admin/monitoring/history.ts';
-import type { LivePictures } from '../../admin/monitoring/live-pictures.ts';
+import type { LiveOverviews } from '../../admin/monitoring/live-pictures.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { addPageFiles, type Page, type PageFiles } from './pages.ts';
 
@@ -26,11 +26,11 @@ export function wantsPage(accept: string | undefined): boolean {
   return /\btext\/html\b/i.test(accept ?? '');
 }
 
-export type LiveSource = Pick<LivePictures, 'latest' | 'rest' | 'noticed'>;
+export type LiveSource = Pick<LiveOverviews, 'latest' | 'rest' | 'noticed'>;
 
 export interface ConsoleRoutes {
   readonly files: PageFiles | undefined;
-  readonly picture: () => Promise<ClusterPicture>;
+  readonly picture: () => Promise<ClusterOverview>;
   readonly live: LiveSource;
   readonly history: () => History;
   /** Whether whoever asked may still ask: he was removed, or his session has ended. */
@@ -82,7 +82,7 @@ async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => 
   });
   // Whoever opens a page has a reason, and is not shown the last look of a quiet one.
   live.noticed();
-  let last: PictureEvent | undefined;
+  let last: OverviewEvent | undefined;
   while (!raw.destroyed && isStill()) {
     const event = await nextEvent(live, last);
     // One who does not read is not written to: what waits in memory is one event at most.
@@ -96,16 +96,16 @@ async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => 
   raw.end();
 }
 
-interface PictureEvent {
+interface OverviewEvent {
   readonly kind: 'picture' | 'fault';
-  readonly seen?: ClusterPicture;
+  readonly seen?: ClusterOverview;
   readonly data: string;
   /** Without the time, which is always another one. */
   readonly text: string;
 }
 
 /** `last`: while nobody has looked again, it is not rewritten to be compared. */
-async function nextEvent(live: LiveSource, last: PictureEvent | undefined): Promise<PictureEvent> {
+async function nextEvent(live: LiveSource, last: OverviewEvent | undefined): Promise<OverviewEvent> {
   try {
     const seen = await live.latest();
     if (last !== undefined && last.seen === seen) return last;

@@ -46,7 +46,7 @@ function statusOf(request: typeof plainRequest, port: number): Promise<number | 
     ca: authority.certificate,
   };
   return new Promise((resolve, reject) => {
-    request(options, (answer) => resolve(answer.resume().statusCode))
+    request(options, (response) => resolve(response.resume().statusCode))
       .once('error', reject)
       .end();
   });

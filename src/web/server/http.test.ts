@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
-import { LivePictures } from '../../admin/monitoring/live-pictures.ts';
+import { LiveOverviews } from '../../admin/monitoring/live-pictures.ts';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster, IDENTITY } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
@@ -21,7 +21,7 @@ function open(execution?: AdminApiOptions['execute']) {
   const app = createAdminApi({
     execute: execution ?? ((command, parameters) => execute(cluster, { command, parameters }, 'Server Administrator')),
     picture,
-    live: new LivePictures({ picture, clock }),
+    live: new LiveOverviews({ picture, clock }),
     history: () => assert.fail(),
     tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
     port: 2080,
@@ -41,9 +41,9 @@ function open(execution?: AdminApiOptions['execute']) {
 
 test('HTTP: a command: run with its parameters, its objects come back', async () => {
   const { post } = open();
-  const answer = await post('get-storagegroupcopystatus', { Identity: IDENTITY });
-  assert.equal(answer.statusCode, 200);
-  assert.equal(answer.json().rows[0].SummaryCopyStatus, 'Healthy');
+  const response = await post('get-storagegroupcopystatus', { Identity: IDENTITY });
+  assert.equal(response.statusCode, 200);
+  assert.equal(response.json().rows[0].SummaryCopyStatus, 'Healthy');
   assert.equal((await post('Get-StorageGroup')).json().rows.length, 1);
 });
 
@@ -86,9 +86,9 @@ test('HTTP: metrics: with the token, as text for Prometheus', async () => {
 test('HTTP: no token, a wrong one, another scheme: 401, nothing runs', async () => {
   const { post, cluster } = open();
   for (const authorization of ['', 'Bearer wrong', `Basic ${TOKEN}`, `Bearer ${TOKEN} `.repeat(200)]) {
-    const answer = await post('New-Mailbox', { Identity: 'a@example.test' }, { authorization });
-    assert.equal(answer.statusCode, 401, authorization.slice(0, 20));
-    assert.equal(answer.headers['www-authenticate'], 'Bearer');
+    const response = await post('New-Mailbox', { Identity: 'a@example.test' }, { authorization });
+    assert.equal(response.statusCode, 401, authorization.slice(0, 20));
+    assert.equal(response.headers['www-authenticate'], 'Bearer');
   }
   assert.equal(cluster.asked.length, 0);
 });
@@ -149,7 +149,7 @@ test('HTTP: the cluster is away, or we are wrong: 503 and 500, details stay in t
   const away = open(() => Promise.reject(new Problem('NoQuorum', 'Cannot read the register', { temporary: true })));
   assert.equal((await away.post('Get-Mailbox')).statusCode, 503);
   const wrong = open(() => Promise.reject(new TypeError('secret detail')));
-  const answer = await wrong.post('Get-Mailbox');
-  assert.equal(answer.statusCode, 500);
-  assert.doesNotMatch(answer.body, /secret/);
+  const response = await wrong.post('Get-Mailbox');
+  assert.equal(response.statusCode, 500);
+  assert.doesNotMatch(response.body, /secret/);
 });

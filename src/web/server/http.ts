@@ -22,11 +22,11 @@ import type { Command } from '../../admin/command.ts';
 import { notForDomains } from '../../admin/hosting/domain-view.ts';
 import { publicPorts } from '../../admin/internet/public-services.ts';
 import { adminLimits } from '../../admin/limits.ts';
-import type { ClusterPicture } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
 import type { History } from '../../admin/monitoring/history.ts';
 import { METRICS_TYPE, metricsPage } from '../../admin/monitoring/metrics.ts';
 import { parametersSchema } from '../../admin/parameters.ts';
-import { type AdminAnswer, catalogFor, registry } from '../../admin/registry.ts';
+import { type AdminResponse, catalogFor, registry } from '../../admin/registry.ts';
 import { isApiToken } from '../../admin/security/api-token.ts';
 import { AssertionError, present } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -48,10 +48,10 @@ export interface AdminApiOptions {
     parameters: Readonly<Record<string, unknown>>,
     caller: ApiCaller,
     onProgress?: (line: string) => void,
-  ) => Promise<AdminAnswer>;
+  ) => Promise<AdminResponse>;
   /** Of those who come by name. Without it the token is the only way. */
   readonly administrators?: LoginService;
-  readonly picture: () => Promise<ClusterPicture>;
+  readonly picture: () => Promise<ClusterOverview>;
   /** The same for pages that stay open. */
   readonly live: LiveSource;
   /** What the host remembers of the pictures. */
@@ -153,7 +153,7 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
     logger: false,
     // With its own, Fastify loads two compilers of JSON schemas.
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
-    serverFactory: (answer) => openServer(answer, options, bounds),
+    serverFactory: (response) => openServer(response, options, bounds),
   });
   app.removeContentTypeParser('text/plain');
   app.addHook('onSend', async (_request, reply) => {
@@ -170,7 +170,7 @@ function noSchemas(): never {
 
 /** Not by Fastify's options: its own server would wait a minute for somebody who says nothing. */
 function openServer(
-  answer: RequestListener,
+  response: RequestListener,
   { certificate, certificateFor }: ServerOptions,
   bounds: ConnectionBounds,
 ): Server {
@@ -183,7 +183,7 @@ function openServer(
   };
   const server: Server =
     certificate === undefined
-      ? createServer(patience, answer)
+      ? createServer(patience, response)
       : createTlsServer(
           {
             ...patience,
@@ -191,7 +191,7 @@ function openServer(
             ...secureOptions(certificate),
             ...(certificateFor && { SNICallback: callbackify(certificateFor) }),
           },
-          answer,
+          response,
         );
   server.maxConnections = httpConnections;
   // Before a handshake as well: the connection below it.
@@ -238,11 +238,11 @@ function addRoutes(
     const { name, change } = registry.find((request.params as { name: string }).name);
     const parameters = bodyOf(request.body);
     const caller = { ...callerOf(request), address: request.ip, isBrowser: request.headers.origin !== undefined };
-    const run = async (onProgress?: (line: string) => void): Promise<AdminAnswer> => {
-      const answer = await options.execute(name, parameters, caller, onProgress);
+    const run = async (onProgress?: (line: string) => void): Promise<AdminResponse> => {
+      const response = await options.execute(name, parameters, caller, onProgress);
       // Not every change is news of the register: a backup is not.
       if (change !== undefined) options.live.noticed();
-      return answer;
+      return response;
     };
     if (!wantsProgress(request)) return await run();
     return await sendWithProgress(reply, run, (error) => {

@@ -116,9 +116,9 @@ export class SecurityKeys {
 
   /** The question that is answered; each once. Problem('KeyRefused') */
   take(ticket: string, kind: Question['kind']): Question {
-    const question = this.#questions.get(ticket);
+    const request = this.#questions.get(ticket);
     this.#questions.delete(ticket);
-    if (question?.kind === kind && this.#options.clock.monotonicMs() < question.untilMs) return question;
+    if (request?.kind === kind && this.#options.clock.monotonicMs() < request.untilMs) return request;
     throw refused('use the key', 'it was asked for too long ago. Begin again');
   }
 
@@ -178,7 +178,7 @@ export class SecurityKeys {
     const ticket = random.bytes(16).toString('base64url');
     const untilMs = clock.monotonicMs() + limits.answerMs;
     this.#questions.set(ticket, { kind, name, credential, site, challenge: options.challenge, standsAlone, untilMs });
-    const own = [...this.#questions].filter(([, question]) => question.name === name);
+    const own = [...this.#questions].filter(([, request]) => request.name === name);
     for (const [oldest] of own.slice(0, -limits.questionsOfName)) this.#questions.delete(oldest);
     for (const oldest of this.#questions.keys()) {
       if (this.#questions.size <= limits.questions) break;

@@ -1,6 +1,6 @@
 /** Move-Mailbox changes nothing but the storage group. It needs -Force to separate users who share folders. */
 import { neededLevel } from '../../../src/base/format-levels.ts';
-import { movingMethods } from '../../../src/copy-api/moving-methods.ts';
+import { moveMethods } from '../../../src/copy-api/moving-methods.ts';
 import { sendToAll } from '../checks.ts';
 import type { Dice, Operation } from '../dice.ts';
 import type { Model, Recipient } from '../model.ts';
@@ -38,7 +38,7 @@ export const interruptedMove: Operation = {
   draw: (dice, model) => {
     const parameters = drawMove(dice, model);
     if (parameters === undefined) return undefined;
-    const { leaveMailbox, arriveMailbox } = movingMethods;
+    const { leaveMailbox, arriveMailbox } = moveMethods;
     const crashAt = dice.oneOf([leaveMailbox, arriveMailbox, arriveMailbox]).name;
     const [StorageGroup, failing] = [dice.oneOf(STORAGE_GROUPS), dice.chance(60) && dice.oneOf(STORAGE_GROUPS)];
     return async (scene) => {

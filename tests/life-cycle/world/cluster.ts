@@ -8,7 +8,7 @@ import { FakeCluster, passiveView } from '../../../src/admin/testing/fake-cluste
 import { present } from '../../../src/base/assert.ts';
 import { type Clock, sleep } from '../../../src/base/clock.ts';
 import { Problem, temporaryProblem } from '../../../src/base/problem.ts';
-import { call, type Method, type Peer, type QuestionOf } from '../../../src/base/wire/method.ts';
+import { call, type Method, type Peer, type RequestOf } from '../../../src/base/wire/method.ts';
 import { formatRange } from '../../../src/cluster/register/format-level.ts';
 import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
@@ -17,7 +17,7 @@ import { restoreMailbox } from '../../../src/transfer/restore/restore-mailbox.ts
 import { type HostedGroup, replayed } from './hosted-group.ts';
 import { CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
 
-type RestoreOrder = QuestionOf<typeof transferMethods.restoreMailbox>;
+type RestoreOrder = RequestOf<typeof transferMethods.restoreMailbox>;
 
 const WAIT_FOR_ACTIVE_MS = 5_000;
 

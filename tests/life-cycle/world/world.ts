@@ -6,7 +6,7 @@ import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
 import { settingsMethods } from '../../../src/copy-api/settings-methods.ts';
 import type { LoginResult } from '../../../src/directory/login/authentication.ts';
 import { Account } from '../../../src/mailbox/account/account.ts';
-import { SessionTurns } from '../../../src/mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../src/mailbox/account/session-turns.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
 import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';
@@ -38,7 +38,7 @@ export class World {
   readonly groups: readonly HostedGroup[];
   readonly cluster: Cluster;
   readonly frontEnd: FrontEnd;
-  readonly #turns = new SessionTurns({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
+  readonly #turns = new SessionScheduler({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
   #outboxIds = '';
 
   constructor(formatLevel: number) {

@@ -60,10 +60,10 @@ test('fetch: raw 8-bit bytes in a header: leave as they came, in the envelope an
   const [subject, name] = ['\xf0\xd2\xc9\xd7\xc5\xd4', '\xf3\xde\xc5\xd4'];
   const header = `From: ${name} <i@example.org>\r\nSubject: ${subject}\r\nContent-Type: image/png; name=${name}.png\r\n\r\n`;
   const client = await open(await makeWorld(), `${header}x`);
-  const answer = await client.say('a FETCH 1 (ENVELOPE BODY BODY.PEEK[HEADER.FIELDS (SUBJECT)])');
-  assert.ok(answer.includes(`ENVELOPE (NIL {6}\n${subject} (({4}\n${name} NIL "i" "example.org"))`), answer);
-  assert.ok(answer.includes(`("NAME" {8}\n${name}.png)`), answer);
-  assert.ok(answer.includes(`Subject: ${subject}\n`), answer);
+  const response = await client.say('a FETCH 1 (ENVELOPE BODY BODY.PEEK[HEADER.FIELDS (SUBJECT)])');
+  assert.ok(response.includes(`ENVELOPE (NIL {6}\n${subject} (({4}\n${name} NIL "i" "example.org"))`), response);
+  assert.ok(response.includes(`("NAME" {8}\n${name}.png)`), response);
+  assert.ok(response.includes(`Subject: ${subject}\n`), response);
 });
 
 test('fetch: an envelope of any length: nobody and nothing is left out', async () => {
@@ -73,10 +73,10 @@ test('fetch: an envelope of any length: nobody and nothing is left out', async (
   const forwarded = `Content-Type: message/rfc822\r\n\r\n${invitation}`;
   const client = await open(await makeWorld(), invitation, forwarded);
   for (const item of ['1 ENVELOPE', '2 BODYSTRUCTURE', '2 BODY']) {
-    const answer = await client.say(`a FETCH ${item}`);
-    assert.equal(answer.match(/"guest\d+" "party.test"/g)?.length, 2 * people.length, item);
-    assert.ok(answer.includes(subject), item);
-    assert.match(answer, /\(NIL NIL "all" NIL\)[\s\S]*"guest1499" "party.test"\)\(NIL NIL NIL NIL\)\)/, item);
+    const response = await client.say(`a FETCH ${item}`);
+    assert.equal(response.match(/"guest\d+" "party.test"/g)?.length, 2 * people.length, item);
+    assert.ok(response.includes(subject), item);
+    assert.match(response, /\(NIL NIL "all" NIL\)[\s\S]*"guest1499" "party.test"\)\(NIL NIL NIL NIL\)\)/, item);
   }
 });
 
@@ -87,8 +87,8 @@ test('fetch: the headers of hundreds of parts in one command: all of them, and t
   const client = await open(world, `Content-Type: multipart/mixed; boundary=b\r\n\r\n${parts}--b--\r\n`);
   const structure = mock.method(world.store, 'structure');
   const items = Array.from({ length: 1_000 }, (_, index) => `BODY.PEEK[${index + 1}.MIME]`);
-  const answer = await client.say(`a UID FETCH 1 (${items.join(' ')})`);
-  assert.equal(answer.match(/Content-ID: <part\d+>/g)?.length, 1_000);
+  const response = await client.say(`a UID FETCH 1 (${items.join(' ')})`);
+  assert.equal(response.match(/Content-ID: <part\d+>/g)?.length, 1_000);
   assert.equal(structure.mock.callCount(), 1);
 });
 
@@ -170,10 +170,10 @@ test('fetch: a delivered message: any range of any section is cut from what the 
   await client.say('a SELECT INBOX');
   const fetch = async (section: string): Promise<{ readonly size: number; readonly text: string }> => {
     await client.session.feed(Buffer.from(`a FETCH 1 (RFC822.SIZE BODY.PEEK${section})\r\n`));
-    const answer = client.heardBytes().toString('latin1');
-    const [begin = '', size, length] = /RFC822\.SIZE (\d+) BODY[^{]*\{(\d+)\}\r\n/.exec(answer) ?? [];
-    const start = answer.indexOf(begin) + begin.length;
-    return { size: Number(size), text: answer.slice(start, start + Number(length)) };
+    const response = client.heardBytes().toString('latin1');
+    const [begin = '', size, length] = /RFC822\.SIZE (\d+) BODY[^{]*\{(\d+)\}\r\n/.exec(response) ?? [];
+    const start = response.indexOf(begin) + begin.length;
+    return { size: Number(size), text: response.slice(start, start + Number(length)) };
   };
   const { size, text: whole } = await fetch('[]');
   assert.equal(size, whole.length);
@@ -237,9 +237,9 @@ test('fetch: a damaged message: the others come, the answer says NO', async () =
   );
   const [{ pack, length }] = world.packs.list() as [{ pack: number; length: number }];
   world.packs.damage(pack, length - 8_990_000);
-  const answer = await client.say('a FETCH 1:3 BODY.PEEK[TEXT]<0.1>');
-  assert.match(answer, /\* 1 FETCH[\s\S]*\* 3 FETCH/);
-  assert.match(answer, /\na NO \[CORRUPTION\] A message is damaged on this copy\n$/);
+  const response = await client.say('a FETCH 1:3 BODY.PEEK[TEXT]<0.1>');
+  assert.match(response, /\* 1 FETCH[\s\S]*\* 3 FETCH/);
+  assert.match(response, /\na NO \[CORRUPTION\] A message is damaged on this copy\n$/);
 });
 
 test('fetch: wrong items: BAD', async () => {

@@ -22,7 +22,7 @@ import { tellVanished } from '../resync.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
 import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
 import { printFlags } from '../syntax/print-flags.ts';
-import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -143,10 +143,10 @@ function printBrief(
   }
 }
 
-function beginMessage(answer: AnswerBytes, selected: SelectedFolder, { uid }: MessageRow): void {
-  answer.text('* ');
-  answer.number(selected.sequenceOf(uid) ?? 0);
-  answer.text(' FETCH (');
+function beginMessage(response: ResponseBuffer, selected: SelectedFolder, { uid }: MessageRow): void {
+  response.text('* ');
+  response.number(selected.sequenceOf(uid) ?? 0);
+  response.text(' FETCH (');
 }
 
 type PlainKind = Exclude<FetchItem['kind'], 'section' | 'preview'>;
@@ -225,37 +225,37 @@ async function printMessage(
   session.out.text(')\r\n');
 }
 
-function printItem(answer: AnswerBytes, selected: SelectedFolder, message: FetchedMessage, kind: PlainKind): void {
+function printItem(response: ResponseBuffer, selected: SelectedFolder, message: FetchedMessage, kind: PlainKind): void {
   const { row } = message;
   switch (kind) {
     case 'uid':
-      answer.text('UID ');
-      return answer.number(row.uid);
+      response.text('UID ');
+      return response.number(row.uid);
     case 'flags':
       selected.flagsKnown(row);
-      answer.text('FLAGS ');
-      return answer.text(printFlags(row, selected.isRecent(row.uid)));
+      response.text('FLAGS ');
+      return response.text(printFlags(row, selected.isRecent(row.uid)));
     case 'modseq':
-      return answer.text(printModseq(row));
+      return response.text(printModseq(row));
     case 'emailId':
     case 'threadId':
-      return answer.text(`${kind.toUpperCase()} (${message.objectId(kind)})`);
+      return response.text(`${kind.toUpperCase()} (${message.objectId(kind)})`);
     case 'internalDate':
-      return answer.text(`INTERNALDATE "${formatInternalDate(row.internalDateMs)}"`);
+      return response.text(`INTERNALDATE "${formatInternalDate(row.internalDateMs)}"`);
     case 'saveDate':
-      return answer.text(`SAVEDATE "${formatInternalDate(message.savedMs(selected.folder))}"`);
+      return response.text(`SAVEDATE "${formatInternalDate(message.savedMs(selected.folder))}"`);
     case 'size':
-      answer.text('RFC822.SIZE ');
-      return answer.number(row.sizeBytes);
+      response.text('RFC822.SIZE ');
+      return response.number(row.sizeBytes);
     case 'envelope':
-      answer.text('ENVELOPE ');
-      return printEnvelope(answer, message.keptStructure(), message.readHeader);
+      response.text('ENVELOPE ');
+      return printEnvelope(response, message.keptStructure(), message.readHeader);
     case 'body':
-      answer.text('BODY ');
-      return printBody(answer, message.keptStructure(), false, message.readHeader);
+      response.text('BODY ');
+      return printBody(response, message.keptStructure(), false, message.readHeader);
     case 'bodyStructure':
-      answer.text('BODYSTRUCTURE ');
-      return message.printBodyStructure(answer);
+      response.text('BODYSTRUCTURE ');
+      return message.printBodyStructure(response);
   }
 }
 

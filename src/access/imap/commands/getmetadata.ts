@@ -9,7 +9,7 @@ import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring, string } from '../wire/print.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
-interface MetadataQuestion {
+interface MetadataQuery {
   readonly name: string;
   readonly entries: readonly string[];
   readonly maxSizeBytes: number;
@@ -27,7 +27,7 @@ const depths = new Map([
 const PRINTABLE = /^[\x20-\x7e]*$/;
 
 /** RFC 5464 has the options before the name, its own examples and webmail behind it: both are understood. */
-function parse(args: ArgumentReader, limits: SessionLimits): MetadataQuestion {
+function parse(args: ArgumentReader, limits: SessionLimits): MetadataQuery {
   const before = args.peekKind() === 'open' ? readOptions(args) : {};
   const name = readFolderName(args);
   const behind = optionNames.has(args.peekInList() ?? '') ? readOptions(args) : {};
@@ -37,8 +37,8 @@ function parse(args: ArgumentReader, limits: SessionLimits): MetadataQuestion {
   return { name, entries, maxSizeBytes: Number.POSITIVE_INFINITY, depth: 0, ...before, ...behind };
 }
 
-function readOptions(args: ArgumentReader): Partial<MetadataQuestion> {
-  let options: Partial<MetadataQuestion> = {};
+function readOptions(args: ArgumentReader): Partial<MetadataQuery> {
+  let options: Partial<MetadataQuery> = {};
   args.list(() => {
     const option = args.keyword();
     if (option === 'MAXSIZE') options = { ...options, maxSizeBytes: args.number() };
@@ -54,9 +54,9 @@ function readDepth(args: ArgumentReader): number {
   return depth;
 }
 
-function run(session: SessionContext, question: MetadataQuestion): Completion {
-  const { name, entries, maxSizeBytes } = question;
-  const asked = annotationsAt(session, name, entries).filter((annotation) => isAsked(annotation.name, question));
+function run(session: SessionContext, request: MetadataQuery): Completion {
+  const { name, entries, maxSizeBytes } = request;
+  const asked = annotationsAt(session, name, entries).filter((annotation) => isAsked(annotation.name, request));
   const told = asked.filter(({ value }) => value.length <= maxSizeBytes);
   if (told.length > 0) print(session, name, told);
   const longest = Math.max(
@@ -66,7 +66,7 @@ function run(session: SessionContext, question: MetadataQuestion): Completion {
   return longest > 0 ? { code: `METADATA LONGENTRIES ${longest}` } : {};
 }
 
-function isAsked(name: string, { entries, depth }: MetadataQuestion): boolean {
+function isAsked(name: string, { entries, depth }: MetadataQuery): boolean {
   return entries.some((entry) => {
     if (name === entry) return true;
     if (!name.startsWith(`${entry}/`)) return false;

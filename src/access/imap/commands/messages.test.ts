@@ -15,10 +15,10 @@ async function withMail(count: number): Promise<Client> {
 test('append: flags, date, several at once: APPENDUID, and the bytes as they came', async () => {
   const client = new Client(await makeWorld());
   const odd = '8-bit \xff bytes, and no line end';
-  const answer = await client.say(
+  const response = await client.say(
     `a APPEND INBOX (\\Seen kw) " 1-Feb-2020 00:00:00 +0000" ${literal(odd)} (\\Draft) ${literal('two')} ${literal('3')}`,
   );
-  assert.match(answer, /^a OK \[APPENDUID \d+ 1:3\] APPEND completed\n$/);
+  assert.match(response, /^a OK \[APPENDUID \d+ 1:3\] APPEND completed\n$/);
   await client.say('b EXAMINE INBOX');
   await client.session.feed(Buffer.from('c FETCH 1:3 (FLAGS INTERNALDATE BODY.PEEK[])\r\n'));
   const heard = client.heardBytes().toString('latin1');

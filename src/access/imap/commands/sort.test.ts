@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { SessionTurns } from '../../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-turns.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 const formatLevel = neededLevel.searchExtensions;
@@ -51,10 +51,10 @@ test('SORT and THREAD: a message is removed while they read the keys: the others
     const sorter = new Client(world, { sliceMs: 0 });
     await sorter.say('a SELECT INBOX');
     const { mock } = t.mock.method(world.store, 'keptStructure');
-    const answer = sorter.say(`a ${command} UTF-8 ALL`);
+    const response = sorter.say(`a ${command} UTF-8 ALL`);
     while (mock.callCount() === 0) await nextTurn();
     await client.say('a EXPUNGE');
-    assert.match(await answer, wanted);
+    assert.match(await response, wanted);
   }
 });
 
@@ -101,7 +101,7 @@ test('THREAD: a deep thread in two sessions of a person: is read once, and someb
   const { world } = await withMail(
     numbers.map((each) => mail(`Message-ID: <${each}@x>`, `References: <${each - 1}@x>`)),
   );
-  const turns = new SessionTurns({ clock: world.clock, sliceMs: 0, yieldTurn: nextTurn });
+  const turns = new SessionScheduler({ clock: world.clock, sliceMs: 0, yieldTurn: nextTurn });
   const { id: mailboxId } = await world.store.createMailbox({
     address: 'bo@example.org',
     displayName: '',
@@ -112,12 +112,12 @@ test('THREAD: a deep thread in two sessions of a person: is read once, and someb
   const own = [new Client(world, { turns }), new Client(world, { turns })];
   for (const client of [other, ...own]) await client.say('a SELECT INBOX');
   const { mock } = t.mock.method(world.store.stored, 'uncheckedHeader');
-  const answers = Promise.all(own.map((client) => firstLine(client, 'THREAD REFERENCES UTF-8 ALL')));
+  const responses = Promise.all(own.map((client) => firstLine(client, 'THREAD REFERENCES UTF-8 ALL')));
   while (mock.callCount() === 0) await nextTurn();
   assert.equal(await firstLine(other, 'SORT (SUBJECT) UTF-8 ALL'), '* SORT 1');
   assert.ok(mock.callCount() < 100, `behind ${mock.callCount()} headers`);
   assert.deepEqual(
-    await answers,
+    await responses,
     own.map(() => `* THREAD (${numbers.join(' ')})`),
   );
   assert.equal(mock.callCount(), numbers.length);

@@ -9,7 +9,7 @@ import type { Numbering } from '../message-set.ts';
 import { pauseInAnswer } from '../search/search-answer.ts';
 import { keyOf, numbersOf, readCriteria } from '../search/search-criteria.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
-import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -39,28 +39,28 @@ class ThreadPrinter {
   }
 
   /** Prints a piece. False: that was the last one. */
-  printOn(answer: AnswerBytes): boolean {
+  printOn(response: ResponseBuffer): boolean {
     for (let moves = 0; moves < MOVES_A_LOOK && this.#node !== NONE; moves++) {
-      if (this.#isLeaving) this.#leave(answer, this.#node);
-      else this.#enter(answer, this.#node);
+      if (this.#isLeaving) this.#leave(response, this.#node);
+      else this.#enter(response, this.#node);
     }
     return this.#node !== NONE;
   }
 
-  #enter(answer: AnswerBytes, node: number): void {
+  #enter(response: ResponseBuffer, node: number): void {
     const child = this.#threads.firstChildren[node] ?? NONE;
-    if (this.#isBranch(node)) answer.text('(');
+    if (this.#isBranch(node)) response.text('(');
     if (node < this.#threads.messages) {
-      answer.number(this.#numbers[node] ?? 0);
-      if (child !== NONE) answer.text(' ');
+      response.number(this.#numbers[node] ?? 0);
+      if (child !== NONE) response.text(' ');
     }
     if (child === NONE) this.#isLeaving = true;
     else this.#node = child;
   }
 
-  #leave(answer: AnswerBytes, node: number): void {
+  #leave(response: ResponseBuffer, node: number): void {
     const sibling = this.#threads.nextSiblings[node] ?? NONE;
-    if (this.#isBranch(node)) answer.text(')');
+    if (this.#isBranch(node)) response.text(')');
     this.#isLeaving = sibling === NONE;
     this.#node = sibling === NONE ? (this.#threads.parents[node] ?? NONE) : sibling;
   }

@@ -3,13 +3,13 @@
  * client has taken the one before, so a big message never lies in memory whole for a slow client.
  */
 import { type Pieces, partOf, piecesOf, wholeOf } from '../../../base/pieces.ts';
-import { atOnce } from '../../../base/turns.ts';
+import { runToEnd } from '../../../base/turns.ts';
 import { MAX_HEADER_BYTES } from '../../../mail/limits.ts';
 import { canDecode, decodedPart } from '../../../mail/message/decoded-part.ts';
 import { chooseFields } from '../../../mail/message/header.ts';
 import { type ByteRange, findSection, sectionRange } from '../../../mail/message/section.ts';
 import type { SessionContext } from '../command.ts';
-import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 import type { SectionItem } from './fetch-items.ts';
 import type { FetchedMessage } from './fetched-message.ts';
 
@@ -61,13 +61,13 @@ function encodingOf(message: FetchedMessage, { path }: SectionItem): string {
 }
 
 /** As `printSection` at once, of a section that is short enough for it and is not to be decoded. */
-export function printShortSection(answer: AnswerBytes, message: FetchedMessage, item: SectionItem): void {
+export function printShortSection(response: ResponseBuffer, message: FetchedMessage, item: SectionItem): void {
   const range = rangeOf(message, item);
-  if (range === undefined) return answer.text(`${item.label} NIL`);
-  if (item.fields !== undefined) return printHeaderFields(answer, message.readHeader(range.start, range.end), item);
+  if (range === undefined) return response.text(`${item.label} NIL`);
+  if (item.fields !== undefined) return printHeaderFields(response, message.readHeader(range.start, range.end), item);
   const part = cut(range, item);
-  answer.text(`${item.label} {${part.end - part.start}}\r\n`);
-  if (part.end > part.start) message.copy(part, answer);
+  response.text(`${item.label} {${part.end - part.start}}\r\n`);
+  if (part.end > part.start) message.copy(part, response);
 }
 
 function rangeOf(message: FetchedMessage, item: SectionItem): ByteRange | undefined {
@@ -95,9 +95,10 @@ async function printPieces({ out, limits, slice }: SessionContext, before: strin
   }
 }
 
-function printHeaderFields(answer: AnswerBytes, header: Buffer, item: SectionItem): void {
-  const chosen = item.fields === undefined ? header : atOnce(chooseFields(header, item.fields.names, item.fields.not));
+function printHeaderFields(response: ResponseBuffer, header: Buffer, item: SectionItem): void {
+  const chosen =
+    item.fields === undefined ? header : runToEnd(chooseFields(header, item.fields.names, item.fields.not));
   const { start, end } = cut({ start: 0, end: chosen.length }, item);
-  answer.text(`${item.label} {${end - start}}\r\n`);
-  answer.bytes(chosen.subarray(start, end));
+  response.text(`${item.label} {${end - start}}\r\n`);
+  response.bytes(chosen.subarray(start, end));
 }

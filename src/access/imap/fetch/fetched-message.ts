@@ -5,10 +5,10 @@ import type { ByteRange } from '../../../mail/message/section.ts';
 import { encodeStructure } from '../../../mail/message/structure-codec.ts';
 import type { MailQueries } from '../../../mailbox/account/account.ts';
 import { type ObjectKey, objectIdOf } from '../../../mailbox/account/object-ids.ts';
-import type { Slice } from '../../../mailbox/account/slice.ts';
+import type { TimeSlice } from '../../../mailbox/account/slice.ts';
 import type { Folder, KeptStructure, MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../command.ts';
-import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 import type { KnownStructures } from './known-structures.ts';
 import { printBody } from './print-structure.ts';
 
@@ -50,7 +50,7 @@ export class FetchedMessage {
   }
 
   /** From now on its structure is that of IMAP4rev2. Problem('BodyDamaged') */
-  async openGlobalMessages(slice: Slice): Promise<void> {
+  async openGlobalMessages(slice: TimeSlice): Promise<void> {
     const { stored } = this.#store;
     await slice.through(stored.checkBody(this.row.bodyId));
     this.#structure = await parseMessageInTurns(stored.pieces(this.row.bodyId), slice.step, undefined, {
@@ -68,18 +68,18 @@ export class FetchedMessage {
     return objectIdOf(this.#store, this.row.bodyId, key);
   }
 
-  printBodyStructure(answer: AnswerBytes): void {
+  printBodyStructure(response: ResponseBuffer): void {
     const { bodyId } = this.row;
-    if (this.#structures.print(answer, bodyId)) return;
-    const start = answer.length;
-    printBody(answer, this.keptStructure(), true, this.readHeader);
+    if (this.#structures.print(response, bodyId)) return;
+    const start = response.length;
+    printBody(response, this.keptStructure(), true, this.readHeader);
     // What is kept is right for both versions of IMAP.
-    if (!namesGlobal(this.keptStructure())) this.#structures.keep(bodyId, answer, start);
+    if (!namesGlobal(this.keptStructure())) this.#structures.keep(bodyId, response, start);
   }
 
   /** Problem('BodyDamaged') */
-  copy(range: ByteRange, answer: AnswerBytes): void {
-    this.#store.stored.copyBody(this.row.bodyId, range, (bytes) => answer.bytes(bytes));
+  copy(range: ByteRange, response: ResponseBuffer): void {
+    this.#store.stored.copyBody(this.row.bodyId, range, (bytes) => response.bytes(bytes));
   }
 
   /** Problem('BodyDamaged') */

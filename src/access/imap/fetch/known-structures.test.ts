@@ -2,30 +2,30 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../base/random.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
-import { AnswerBytes } from '../wire/answer-bytes.ts';
+import { ResponseBuffer } from '../wire/answer-bytes.ts';
 import { KnownStructures } from './known-structures.ts';
 
 test('known structures: any bodies in any order, more than there is room for: each is told as it was, or not at all', () => {
   const random = new SeededRandom(3);
   const structures = new KnownStructures();
-  const answer = new AnswerBytes();
+  const response = new ResponseBuffer();
   const textOf = (bodyId: number): string => `(${bodyId} ${'x'.repeat((bodyId * 7_919) % 900)})`;
   let known = 0;
   for (let step = 0; step < 60_000; step++) {
     const bodyId = 1 + random.below(100_000);
-    answer.text('before ');
-    const start = answer.length;
-    if (structures.print(answer, bodyId)) known += 1;
+    response.text('before ');
+    const start = response.length;
+    if (structures.print(response, bodyId)) known += 1;
     else {
-      answer.text(textOf(bodyId));
-      structures.keep(bodyId, answer, start);
+      response.text(textOf(bodyId));
+      structures.keep(bodyId, response, start);
     }
-    assert.equal(answer.take().toString(), `before ${textOf(bodyId)}`);
+    assert.equal(response.take().toString(), `before ${textOf(bodyId)}`);
   }
   assert.ok(known > 1_000);
   // The first ones have given way long ago, and nobody counts what is long.
   const memory = Array.from({ length: 100_000 }, (_, id) =>
-    structures.print(answer, id + 1) ? textOf(id + 1).length : 0,
+    structures.print(response, id + 1) ? textOf(id + 1).length : 0,
   );
   assert.ok(memory.reduce((sum, bytes) => sum + bytes) < 17_000_000);
 });

@@ -3,7 +3,7 @@
  * out of the database, which costs several times as much as the rest of the answer. It never changes, so what was
  * printed stays here, the texts of neighbouring messages behind each other.
  */
-import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 
 const IDS_A_BLOCK = 1_024;
 /** Those of 150,000 plain messages, or of 40,000 with attachments. */
@@ -29,23 +29,23 @@ export class KnownStructures {
   }
 
   /** False, and nothing printed, when it is not known. */
-  print(answer: AnswerBytes, bodyId: number): boolean {
+  print(response: ResponseBuffer, bodyId: number): boolean {
     const block = this.#blocks.get(Math.floor(bodyId / IDS_A_BLOCK));
     if (block === undefined) return false;
     const at = 2 * (bodyId % IDS_A_BLOCK);
     const end = block.places[at + 1] ?? 0;
     if (end === 0) return false;
-    answer.part(block.texts, block.places[at] ?? 0, end);
+    response.part(block.texts, block.places[at] ?? 0, end);
     return true;
   }
 
-  /** Of the body: what stands in `answer` from `start` on. */
-  keep(bodyId: number, answer: AnswerBytes, start: number): void {
-    const length = answer.length - start;
+  /** Of the body: what stands in `response` from `start` on. */
+  keep(bodyId: number, response: ResponseBuffer, start: number): void {
+    const length = response.length - start;
     if (length > LONGEST_BYTES) return;
     const block = this.#blockOf(Math.floor(bodyId / IDS_A_BLOCK));
     if (block.usedBytes + length > block.texts.length) this.#grow(block);
-    answer.copy(start, block.texts, block.usedBytes);
+    response.copy(start, block.texts, block.usedBytes);
     block.places.set([block.usedBytes, block.usedBytes + length], 2 * (bodyId % IDS_A_BLOCK));
     block.usedBytes += length;
   }

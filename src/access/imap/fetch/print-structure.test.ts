@@ -12,7 +12,7 @@ import type { Parameter } from '../../../mail/message/parameters.ts';
 import { rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { encodeStructure } from '../../../mail/message/structure-codec.ts';
 import { corpusMails } from '../../../mail/testing/corpus.ts';
-import { AnswerBytes } from '../wire/answer-bytes.ts';
+import { ResponseBuffer } from '../wire/answer-bytes.ts';
 import { list, nstring, string } from '../wire/print.ts';
 import { printBody, printEnvelope } from './print-structure.ts';
 
@@ -56,13 +56,13 @@ function bodyOf(part: Part, isExtended: boolean): string {
 function assertPrinted({ envelope, root }: MessageStructure, bytes: Uint8Array, about: string): void {
   const kept = { bytes, addedBytes: 0 };
   const read = (): Buffer => assert.fail('Nothing is missing in it');
-  const answer = new AnswerBytes();
+  const response = new ResponseBuffer();
   const wanted = [envelopeOf(envelope), bodyOf(root, false), bodyOf(root, true)].map((text) => rawTextBytes(text));
-  printEnvelope(answer, kept, read);
-  assert.equal(answer.take().toString('latin1'), wanted[0]?.toString('latin1'), about);
+  printEnvelope(response, kept, read);
+  assert.equal(response.take().toString('latin1'), wanted[0]?.toString('latin1'), about);
   for (const isExtended of [false, true]) {
-    printBody(answer, kept, isExtended, read);
-    assert.equal(answer.take().toString('latin1'), wanted[isExtended ? 2 : 1]?.toString('latin1'), about);
+    printBody(response, kept, isExtended, read);
+    assert.equal(response.take().toString('latin1'), wanted[isExtended ? 2 : 1]?.toString('latin1'), about);
   }
 }
 
@@ -113,13 +113,13 @@ test('print structure: a damaged one: a problem, and it ends', () => {
     fc.property(fc.nat(whole.length - 1), fc.nat(255), fc.boolean(), (place, byte, isCut) => {
       const damaged = Buffer.from(isCut ? whole.subarray(0, place) : whole);
       if (!isCut) damaged[place] = byte;
-      const answer = new AnswerBytes();
+      const response = new ResponseBuffer();
       try {
-        printBody(answer, { bytes: damaged, addedBytes: 0 }, true, () => Buffer.alloc(0));
+        printBody(response, { bytes: damaged, addedBytes: 0 }, true, () => Buffer.alloc(0));
       } catch (error) {
         assert.ok(error instanceof Error);
       }
-      assert.ok(answer.length < 100 * whole.length);
+      assert.ok(response.length < 100 * whole.length);
     }),
   );
 });

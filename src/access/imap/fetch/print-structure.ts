@@ -13,18 +13,18 @@ import { encodeEnvelope } from '../../../mail/message/structure-codec.ts';
 import { type PartPlaces, StructureCursor } from '../../../mail/message/structure-cursor.ts';
 import { EMPTY_LIST, LIST, SAME_AS_FROM } from '../../../mail/message/structure-words.ts';
 import type { KeptStructure } from '../../../store/mail-store.ts';
-import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 
 /** The message's bytes from `start` to `end`. Problem('BodyDamaged') */
 export type ReadHeader = (start: number, end: number) => Buffer;
 
-export function printEnvelope(out: AnswerBytes, kept: KeptStructure, readHeader: ReadHeader): void {
+export function printEnvelope(out: ResponseBuffer, kept: KeptStructure, readHeader: ReadHeader): void {
   new StructurePrinter(out, new StructureCursor(kept.bytes), readHeader).envelope(0, kept.addedBytes);
   out.cut(out.length - 1);
 }
 
 /** `isExtended` = BODYSTRUCTURE, otherwise BODY. */
-export function printBody(out: AnswerBytes, kept: KeptStructure, isExtended: boolean, readHeader: ReadHeader): void {
+export function printBody(out: ResponseBuffer, kept: KeptStructure, isExtended: boolean, readHeader: ReadHeader): void {
   const cursor = new StructureCursor(kept.bytes);
   cursor.skipEnvelope();
   new StructurePrinter(out, cursor, readHeader, isExtended).part(0, kept.addedBytes);
@@ -32,7 +32,7 @@ export function printBody(out: AnswerBytes, kept: KeptStructure, isExtended: boo
 
 /** A blank follows every value, and a list's last one gives way to its end. */
 class StructurePrinter {
-  readonly #out: AnswerBytes;
+  readonly #out: ResponseBuffer;
   readonly #cursor: StructureCursor;
   readonly #readHeader: ReadHeader | undefined;
   readonly #isExtended: boolean;
@@ -41,7 +41,7 @@ class StructurePrinter {
   #depth = 0;
 
   /** Without `readHeader` every envelope is whole. */
-  constructor(out: AnswerBytes, cursor: StructureCursor, readHeader?: ReadHeader, isExtended = false) {
+  constructor(out: ResponseBuffer, cursor: StructureCursor, readHeader?: ReadHeader, isExtended = false) {
     this.#out = out;
     this.#cursor = cursor;
     this.#readHeader = readHeader;

@@ -10,12 +10,12 @@ const key: SearchKey = { key: 'body', text: 'x' };
 /** Half of an index is made: it finds UID 1, and of the others the old one knows only UID 3. */
 async function halfMade(count: number): Promise<{ search: IndexedSearch; uids: Uint32Array }> {
   const uids = Uint32Array.from({ length: count }, (_, index) => index + 1);
-  const answer = {
+  const response = {
     found: Uint32Array.of(1),
     open: uids.slice(2),
     unlikely: uids.slice(3),
   };
-  const folder = { uidNext: count + 1, indexedLsn: 1, answers: [answer] };
+  const folder = { uidNext: count + 1, indexedLsn: 1, answers: [response] };
   const store = { searchTexts: () => Promise.resolve(folder) } as unknown as MailStore;
   const search = await IndexedSearch.ask(store, 1, key);
   assert.ok(search);

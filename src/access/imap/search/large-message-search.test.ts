@@ -13,9 +13,9 @@ const MANY_TEXTS = Array.from({ length: 75 }, (_, index) => `NOT TEXT word${inde
 
 async function folderWith(messages: readonly string[], reader: SearchReader = searchHere) {
   const asked: number[] = [];
-  const searchReader: SearchReader = (question) => {
-    asked.push(question.keys.length);
-    return reader(question);
+  const searchReader: SearchReader = (request) => {
+    asked.push(request.keys.length);
+    return reader(request);
   };
   const client = new Client({ ...(await makeWorld()), searchReader });
   await client.say(`a APPEND INBOX ${messages.map(literal).join(' ')}`, 'b SELECT INBOX');

@@ -45,8 +45,8 @@ test('SEARCHRES: with other options: MIN and MAX alone save only their messages'
   const { client } = await withMessages(6);
   const wanted = { MIN: '2', MAX: '6', 'MAX MIN': '2 6', 'MIN COUNT': '2 4 6', 'ALL MAX': '2 4 6' };
   for (const [options, uids] of Object.entries(wanted)) {
-    const answer = await client.say(`c SEARCH RETURN (SAVE ${options}) FLAGGED`);
-    assert.equal(answer, await client.say(`c SEARCH RETURN (${options}) FLAGGED`));
+    const response = await client.say(`c SEARCH RETURN (SAVE ${options}) FLAGGED`);
+    assert.equal(response, await client.say(`c SEARCH RETURN (${options}) FLAGGED`));
     assert.equal(await savedIn(client), uids, options);
   }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
-const highestIn = (answer: string) => /^\* OK \[HIGHESTMODSEQ (\d+)\]/m.exec(answer)?.[1];
+const highestIn = (response: string) => /^\* OK \[HIGHESTMODSEQ (\d+)\]/m.exec(response)?.[1];
 
 test('condstore: first used in an open folder: that command brings HIGHESTMODSEQ, and no later one', async () => {
   const world = await makeWorld();

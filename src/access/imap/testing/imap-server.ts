@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLogger } from '../../../base/logger.ts';
 import { Account } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
-import { SessionTurns } from '../../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-turns.ts';
 import type { GreetingEffect } from '../../front/protocol.ts';
 import { GreetingSession } from '../greeting-session.ts';
 import { ImapSession } from '../session.ts';
@@ -53,7 +53,11 @@ class Connection {
 
   #join(): void {
     const { tag, rest } = this.#greeting.handOver();
-    const turns = new SessionTurns({ clock: this.#world.clock, sliceMs: accountLimits.sliceMs, yieldTurn: nextTurn });
+    const turns = new SessionScheduler({
+      clock: this.#world.clock,
+      sliceMs: accountLimits.sliceMs,
+      yieldTurn: nextTurn,
+    });
     const session = new ImapSession({
       ...this.#world,
       account: new Account({ ...this.#world, turns }),

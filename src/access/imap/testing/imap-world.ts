@@ -6,12 +6,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Logger } from '../../../base/logger.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
-import { ReusedBlocks } from '../../../base/reused-blocks.ts';
+import { BufferPool } from '../../../base/reused-blocks.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
 import { Account, type FilingListener } from '../../../mailbox/account/account.ts';
 import type { SearchReader } from '../../../mailbox/account/large-message-search.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
-import { SessionTurns } from '../../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-turns.ts';
 import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
@@ -87,7 +87,7 @@ export interface ClientOptions {
   readonly teacher?: FilingListener;
   readonly sliceMs?: number;
   /** Absent: it shares the thread with nobody. */
-  readonly turns?: SessionTurns;
+  readonly turns?: SessionScheduler;
   /** In place of taking everything at once. */
   readonly send?: (bytes: Buffer) => Promise<void>;
 }
@@ -104,7 +104,7 @@ export class Client {
       this.turnsYielded++;
       await nextTurn();
     };
-    const turns = options.turns ?? new SessionTurns({ clock: world.clock, sliceMs, yieldTurn });
+    const turns = options.turns ?? new SessionScheduler({ clock: world.clock, sliceMs, yieldTurn });
     this.session = new ImapSession({
       account: new Account({ ...world, store, mailboxId, turns, teacher }),
       recent: world.recent,
@@ -115,7 +115,7 @@ export class Client {
       ...(options.onRest === undefined ? {} : { onRest: options.onRest }),
       ...(options.connectionId === undefined ? {} : { connectionId: options.connectionId }),
       uploads: options.uploads ?? world.uploads,
-      answerMemory: new ReusedBlocks(2 * sessionLimits.outputBytes, 1),
+      answerMemory: new BufferPool(2 * sessionLimits.outputBytes, 1),
       send: async (parts, taken, rest) => {
         const bytes = Buffer.concat(parts);
         taken();

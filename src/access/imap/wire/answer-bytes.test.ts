@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { AnswerBytes } from './answer-bytes.ts';
+import { ResponseBuffer } from './answer-bytes.ts';
 
 test('answer bytes: numbers of 32 bits, one by one and many at once: as JavaScript prints them', () => {
   const powers = Array.from({ length: 10 }, (_, exponent) => 10 ** exponent);
@@ -14,15 +14,15 @@ test('answer bytes: numbers of 32 bits, one by one and many at once: as JavaScri
     2 ** 32 - 1,
     ...powers.flatMap((power) => [power - 1, power]),
   ];
-  const answer = new AnswerBytes();
+  const response = new ResponseBuffer();
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 2 ** 32 - 1 })), (some) => {
       const numbers = [...edges, ...some];
-      answer.text('* SEARCH');
-      answer.numbers(Uint32Array.from(numbers));
-      assert.equal(answer.take().toString(), ['* SEARCH', ...numbers].join(' '));
-      for (const number of numbers) answer.number(number);
-      assert.equal(answer.take().toString(), numbers.join(''));
+      response.text('* SEARCH');
+      response.numbers(Uint32Array.from(numbers));
+      assert.equal(response.take().toString(), ['* SEARCH', ...numbers].join(' '));
+      for (const number of numbers) response.number(number);
+      assert.equal(response.take().toString(), numbers.join(''));
     }),
   );
 });

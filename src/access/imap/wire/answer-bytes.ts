@@ -3,7 +3,7 @@
  * cost more than everything that is looked up for it.
  */
 import { asBuffer } from '../../../base/bytes.ts';
-import type { ReusedBlocks } from '../../../base/reused-blocks.ts';
+import type { BufferPool } from '../../../base/reused-blocks.ts';
 import { rawText, rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { MAX_QUOTED_BYTES, string } from './print.ts';
 
@@ -22,8 +22,8 @@ const CASE = 0x20;
 /** Up to here V8 divides whole numbers as such. */
 const MAX_SMALL = 0x3fff_ffff;
 
-export class AnswerBytes {
-  readonly #blocks: ReusedBlocks | undefined;
+export class ResponseBuffer {
+  readonly #blocks: BufferPool | undefined;
   #bytes: Buffer = NOTHING;
   /** They are one of `#blocks`, which whoever takes what was written gives back. */
   #isBlock = false;
@@ -33,7 +33,7 @@ export class AnswerBytes {
   /** A little more than was written before it was taken: the next time it is probably as much. */
   #usualBytes = LEAST_BYTES;
 
-  constructor(blocks?: ReusedBlocks) {
+  constructor(blocks?: BufferPool) {
     this.#blocks = blocks;
   }
 

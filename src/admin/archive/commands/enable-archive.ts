@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
-import type { AnswerOf } from '../../../base/wire/method.ts';
+import type { ResponseOf } from '../../../base/wire/method.ts';
 import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
 import { withArchive } from '../../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
@@ -47,8 +47,8 @@ export const enableArchive = declareCommand({
     const document = await context.register();
     mustWriteLevel(document, neededLevel.archive, CANNOT);
     const { archive } = document;
-    const question = { fileText, sealedKey: archive?.sealedKey ?? null };
-    const { sealedKey, isSame } = await context.askHost(context.hostName, archiveMethods.sealKey, question);
+    const request = { fileText, sealedKey: archive?.sealedKey ?? null };
+    const { sealedKey, isSame } = await context.askHost(context.hostName, archiveMethods.sealKey, request);
     const settings = await givenSettings(context, parameters);
     if (archive === undefined)
       return begin(context, { to, sealedKey, keepMs: adminLimits.archiveKeep.usualMs, ...settings });
@@ -99,7 +99,7 @@ async function abandon(context: AdminContext, node: string, archive: ArchiveReco
   }
 }
 
-function neighbours(begun: AnswerOf<typeof archiveMethods.begin>): readonly string[] {
+function neighbours(begun: ResponseOf<typeof archiveMethods.begin>): readonly string[] {
   const { otherClusters, unreadableHistories, ownHistories } = begun;
   return [
     otherClusters.length > 0 &&

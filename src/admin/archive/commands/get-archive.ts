@@ -9,7 +9,7 @@ import { formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
 import { printDuration } from '../../quantities.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
 import { archiveFactsOf } from '../archive-standing.ts';
-import { type DescriptionReport, descriptionStanding, successorWarning } from '../description-standing.ts';
+import { type DescriptionReport, descriptionStatus, successorWarning } from '../description-standing.ts';
 
 export const getArchive = declareCommand({
   name: 'Get-Archive',
@@ -64,7 +64,7 @@ export const getArchive = declareCommand({
   handler: async (context, { Identity: identity }) => {
     const [facts, conditions] = await Promise.all([gatherFacts(context), context.hostConditions()]);
     const { archive } = facts.document;
-    const described = descriptionStanding(archive, conditions);
+    const described = descriptionStatus(archive, conditions);
     if (described?.successor) context.reportProgress(`Warning: ${successorWarning(described.successor)}`);
     const common = { ...descriptionOf(described), ...settingsOf(archive) };
     return selectStorageGroups(facts.document, { identity, server: undefined }).map((group) => {

@@ -6,7 +6,7 @@ import { isServingMail } from '../../monitoring/host-checks.ts';
 import { troublesOf } from '../../monitoring/troubles.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
-import { pictureOf } from '../../testing/picture-of.ts';
+import { overviewOf } from '../../testing/picture-of.ts';
 import { moveMailboxes } from '../mailbox-moves.ts';
 
 const [FIRST, SECOND] = ['mbx01-node1', 'mbx01-node2'] as const;
@@ -101,12 +101,12 @@ test('Stop-NodeMaintenance: the node is down: refused; its copy has failed: noth
 test('a node in maintenance: running or switched off, it is one trouble; a failure beside it is another', async () => {
   const cluster = pair();
   await start(cluster);
-  const titles = async () => (await pictureOf(cluster)).troubles.map(({ title }) => title);
+  const titles = async () => (await overviewOf(cluster)).troubles.map(({ title }) => title);
   assert.deepEqual(await titles(), [`${FIRST} is in maintenance`]);
   cluster.silentHosts.add(FIRST);
   cluster.group = { ...cluster.group, inSync: [SECOND] };
   assert.deepEqual(await titles(), [`${FIRST} is in maintenance`]);
-  assert.equal((await pictureOf(cluster)).headline.text, `Mail is served. In maintenance: ${FIRST}.`);
+  assert.equal((await overviewOf(cluster)).headline.text, `Mail is served. In maintenance: ${FIRST}.`);
   cluster.changeView(SECOND, { state: 'failed' });
   assert.ok((await titles()).includes('Mailboxes are unavailable'));
 });
@@ -133,10 +133,10 @@ test('a node in maintenance: a new storage group is active on another one', asyn
 test('a node in maintenance: a load balancer hears no; a mailbox that is stuck fails a check', async () => {
   const cluster = pair();
   cluster.conditions = { hub1: { isInMaintenance: true, stuckMoves: ['anna has left'] } };
-  const answers = (await cluster.hostConditions()).map((condition) => isServingMail(condition, [GROUP]));
-  assert.deepEqual(answers, [true, true, false]);
+  const responses = (await cluster.hostConditions()).map((condition) => isServingMail(condition, [GROUP]));
+  assert.deepEqual(responses, [true, true, false]);
   assert.deepEqual(
-    (await pictureOf(cluster)).troubles.map(({ details }) => details),
+    (await overviewOf(cluster)).troubles.map(({ details }) => details),
     [['MailboxMoves, hub1: anna has left']],
   );
 });

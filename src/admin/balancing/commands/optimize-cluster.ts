@@ -17,7 +17,7 @@ import {
 import { assignStorageGroup, preferCopy } from '../../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { adminLimits } from '../../limits.ts';
@@ -99,11 +99,11 @@ function tellLeftOut(context: AdminContext, { leftOut }: Surveyed): void {
 async function makeGroups(context: AdminContext, planned: readonly PlannedGroup[]): Promise<readonly Row[]> {
   for (const { name, server, copies, like } of planned) {
     const { mode } = findStorageGroup(await context.register(), like).record;
-    const limits = await context.askActiveCopy(like, peopleMethods.limits, { address: null });
+    const limits = await context.askActiveCopy(like, recipientMethods.limits, { address: null });
     await makeStorageGroup(context, { name, copies, mode, shared: undefined }, [
       (each) => assignStorageGroup(each, server, name),
     ]);
-    await context.askActiveCopy(name, peopleMethods.setLimits, { address: null, limits });
+    await context.askActiveCopy(name, recipientMethods.setLimits, { address: null, limits });
   }
   if (planned.length > 0) await untilFailedOver(context);
   return planned.map(({ name, copies }) => ({

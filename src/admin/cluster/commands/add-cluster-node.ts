@@ -6,10 +6,10 @@
  */
 import { z } from 'zod';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
-import type { QuestionOf } from '../../../base/wire/method.ts';
+import type { RequestOf } from '../../../base/wire/method.ts';
 import { addMachine, placeNode, readmitNode } from '../../../cluster/register/configuration-changes.ts';
 import type { AcceptorPlace } from '../../../cluster/votes/acceptor-places.ts';
-import { changeAll, changeVotes, nextPlaces, nextWitness, tellThoseThatAnswer } from '../../cluster-nodes.ts';
+import { changeAll, changeVotes, nextPlaces, nextWitness, notifyReachableHosts } from '../../cluster-nodes.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext, ConfiguredHost } from '../../context.ts';
 import { descriptionMethods } from '../../host-methods.ts';
@@ -82,10 +82,10 @@ export const addClusterNode = declareCommand({
 async function tellOthers(
   context: AdminContext,
   others: readonly string[],
-  order: QuestionOf<typeof descriptionMethods.addHost>,
+  order: RequestOf<typeof descriptionMethods.addHost>,
 ): Promise<readonly string[]> {
   try {
-    return await tellThoseThatAnswer(context, others, descriptionMethods.addHost, order);
+    return await notifyReachableHosts(context, others, descriptionMethods.addHost, order);
   } catch (error) {
     if (!isProblem(error) || error.code !== 'NetworksUnfit') throw error;
     const wanted = context.networks.networks.map((network) => `'${network.name}=ADDRESS'`).join(',');

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { networkStatus } from '../../../cluster/networks/network-status.ts';
 import { declareCommand } from '../../command.ts';
-import { heardBy } from '../../network-facts.ts';
+import { heartbeatReports } from '../../network-facts.ts';
 
 export const getClusterNetwork = declareCommand({
   name: 'Get-ClusterNetwork',
@@ -23,7 +23,7 @@ export const getClusterNetwork = declareCommand({
   table: ['Name', 'Role', 'Priority', 'State', 'Faults'],
   examples: [{ line: 'Get-ClusterNetwork', what: 'Shows whether every network between the hosts works.' }],
   handler: async (context) => {
-    const heard = heardBy(await context.hostReports());
+    const heard = heartbeatReports(await context.hostReports());
     return [...context.networks.networks]
       .sort((one, other) => one.priority - other.priority)
       .map((network) => {

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { isoTime, selectStorageGroups } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
-import { takeOverStories } from '../past-takeovers.ts';
+import { failoverSummaries } from '../past-takeovers.ts';
 
 export const getFailoverHistory = declareCommand({
   name: 'Get-FailoverHistory',
@@ -33,7 +33,7 @@ export const getFailoverHistory = declareCommand({
     const identities = new Map(
       selectStorageGroups(document, { identity, server: undefined }).map((group) => [group.name, group.identity]),
     );
-    return takeOverStories(document).flatMap((story) => {
+    return failoverSummaries(document).flatMap((story) => {
       const wanted = identities.get(story.storageGroup) ?? (identity === undefined ? story.storageGroup : undefined);
       if (wanted === undefined) return [];
       return [

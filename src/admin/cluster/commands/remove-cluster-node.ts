@@ -20,7 +20,7 @@ import {
   type NextWitness,
   nextPlaces,
   nextWitness,
-  tellThoseThatAnswer,
+  notifyReachableHosts,
 } from '../../cluster-nodes.ts';
 import { declareCommand } from '../../command.ts';
 import type { AcceptorReport, AdminContext } from '../../context.ts';
@@ -180,6 +180,6 @@ async function forget(context: AdminContext, host: string, witness: Witness | un
   const isThere = reports.some((report) => report.host === host && report.reachable);
   if (isThere && !isAsked) await context.askHost(host, descriptionMethods.removeHost, { host });
   const others = reports.map((report) => report.host).filter((name) => name !== host);
-  await tellThoseThatAnswer(context, others, descriptionMethods.removeHost, { host, witness });
+  await notifyReachableHosts(context, others, descriptionMethods.removeHost, { host, witness });
   if (isAsked) await context.askHost(host, descriptionMethods.removeHost, { host });
 }

@@ -13,7 +13,7 @@ import {
   keepFailoverTest,
 } from '../../../cluster/register/failover-tests.ts';
 import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -92,7 +92,7 @@ export const testFailover = declareCommand({
       await keep(context, { ...report, failure: messageOf(error) });
       throw error;
     } finally {
-      await context.askActiveCopy(group.name, peopleMethods.removeMailbox, { address: drill.address });
+      await context.askActiveCopy(group.name, recipientMethods.removeMailbox, { address: drill.address });
     }
   },
 });

@@ -1,7 +1,7 @@
 /** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
 
 import { z } from 'zod';
-import { someOf } from '../../../base/problem.ts';
+import { abbreviatedList } from '../../../base/problem.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -70,5 +70,5 @@ async function mustBeUnused(context: AdminContext, domain: string): Promise<void
   const used = people.flatMap(({ mailbox }) => addressesOf(mailbox)).filter((address) => isIn(domain, address));
   if (used.length === 0) return;
   const next = 'Set-Mailbox -PrimarySmtpAddress and -RemoveEmailAddress change that';
-  throw domainRefused(domain, 'remove', `${someOf(used, NAMED_ADDRESSES)} would get no more mail. ${next}`);
+  throw domainRefused(domain, 'remove', `${abbreviatedList(used, NAMED_ADDRESSES)} would get no more mail. ${next}`);
 }

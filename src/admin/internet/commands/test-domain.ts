@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { acceptedDomain } from '../../domains/accepted-domains.ts';
-import { unlessSilent } from '../../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../../each-storage-group.ts';
 import { flag } from '../../schemas.ts';
 import { recordColumns, recordRow } from '../dns-records.ts';
 import { domainFaults, testDomains } from '../domain-test.ts';
@@ -39,7 +39,7 @@ export const testDomain = declareCommand({
     const host = internetHost(await context.register());
     // If it does not hear of them, its own next test finds the same.
     if (host !== undefined)
-      await unlessSilent(context.askHost(host, internetMethods.noteDomains, domainFaults(results)));
+      await orUndefinedOnProblem(context.askHost(host, internetMethods.noteDomains, domainFaults(results)));
     return results
       .filter(({ result }) => !quiet || result !== 'Passed')
       .map((each) => ({ ...recordRow(each.domain, each), Result: each.result, Error: each.error ?? null }));

@@ -102,12 +102,12 @@ function searchedAddress(given: string): string {
 
 /** Newest first. `asked` in the result: the hosts that have answered. */
 async function search(context: AdminContext, asked: Awaited<ReturnType<typeof reachableWith>>, query: TrackingQuery) {
-  const answers = await askEachHost(context, asked, trackingMethods.search, query);
-  const events = [...answers]
-    .flatMap(([host, answer]) => answer.events.map((event): HostEvent => ({ ...event, host })))
+  const responses = await askEachHost(context, asked, trackingMethods.search, query);
+  const events = [...responses]
+    .flatMap(([host, response]) => response.events.map((event): HostEvent => ({ ...event, host })))
     .sort((one, other) => other.atMs - one.atMs);
-  const isCut = events.length > query.limit || answers.values().some((answer) => answer.isCut);
-  return { events: events.slice(0, query.limit), isCut, asked: { ...asked, hosts: [...answers.keys()] } };
+  const isCut = events.length > query.limit || responses.values().some((response) => response.isCut);
+  return { events: events.slice(0, query.limit), isCut, asked: { ...asked, hosts: [...responses.keys()] } };
 }
 
 /** A hub replies when the message is delivered, so its event is younger than the copy's. People expect it first. */

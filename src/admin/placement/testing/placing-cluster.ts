@@ -99,8 +99,8 @@ export class PlacingCluster extends FakeCluster {
   }
 
   override async answerHost(host: string, method: string, body: object): Promise<unknown> {
-    const answer = await super.answerHost(host, method, body);
-    if (method !== 'update-copy') return answer;
+    const response = await super.answerHost(host, method, body);
+    if (method !== 'update-copy') return response;
     await this.seed(host);
     const { storageGroup } = body as { storageGroup: string };
     await this.changeRegister((document) => {
@@ -110,7 +110,7 @@ export class PlacingCluster extends FakeCluster {
       const storageGroups = { ...resumed.storageGroups, [storageGroup]: { ...group, inSync: [...group.inSync, host] } };
       return { ...resumed, storageGroups };
     });
-    return answer;
+    return response;
   }
 
   count(method: string): number {

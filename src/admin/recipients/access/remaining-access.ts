@@ -6,7 +6,7 @@
 import { isProblem } from '../../../base/problem.ts';
 import type { AccessEntry, AccessType } from '../../../copy-api/review-methods.ts';
 import type { AdminContext } from '../../context.ts';
-import { unlessSilent } from '../../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { appPasswordsOf } from '../app-passwords.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
@@ -113,7 +113,7 @@ async function remaining(context: AdminContext, found: FoundMailbox): Promise<re
   } catch (error) {
     if (!isProblem(error)) throw error;
     context.reportProgress(`Warning: forwardings and rights of ${mailbox} may stay in effect. ${error.message}`);
-    return (await unlessSilent(credentialsOnOlderHost(context, found))) ?? [];
+    return (await orUndefinedOnProblem(credentialsOnOlderHost(context, found))) ?? [];
   }
 }
 

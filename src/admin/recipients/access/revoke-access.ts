@@ -6,7 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';
 import type { AdminContext } from '../../context.ts';
-import { unlessSilent } from '../../each-storage-group.ts';
+import { orUndefinedOnProblem } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
 import { openSessions, scopeOf, sessionEntry } from './find-access.ts';
@@ -30,7 +30,7 @@ async function untilClosed(context: AdminContext, host: string, guid: string, op
   const starts = new Set(open.map(({ sinceMs }) => sinceMs));
   for (let check = 0; check < adminLimits.sessionEnd.checks; check++) {
     await pause(adminLimits.sessionEnd.pauseMs);
-    const now = (await unlessSilent(context.askHost(host, openSessionsMethod, { guid }))) ?? [];
+    const now = (await orUndefinedOnProblem(context.askHost(host, openSessionsMethod, { guid }))) ?? [];
     if (!now.some(({ userGuid, sinceMs }) => userGuid === guid && starts.has(sinceMs))) return;
   }
 }

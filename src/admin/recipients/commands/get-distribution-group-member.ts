@@ -1,8 +1,8 @@
 /** Get-DistributionGroupMember: who is in a group. */
 
 import { z } from 'zod';
-import type { AnswerOf } from '../../../base/wire/method.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import type { ResponseOf } from '../../../base/wire/method.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { isInDomains } from '../../../mail/domains.ts';
 import { UNRESOLVED_GUID } from '../../../mail/transit/recipient-reference.ts';
 import { declareCommand, type Row } from '../../command.ts';
@@ -13,7 +13,7 @@ import type { FoundMailbox } from '../mailboxes.ts';
 import { unresolvedWarning } from '../reference-migration.ts';
 import { currentRecipients } from '../references.ts';
 
-type MemberHere = Extract<AnswerOf<typeof peopleMethods.groupMembers>[number], { isGroup: boolean }>;
+type MemberHere = Extract<ResponseOf<typeof recipientMethods.groupMembers>[number], { isGroup: boolean }>;
 
 export const getDistributionGroupMember = declareCommand({
   name: 'Get-DistributionGroupMember',
@@ -37,7 +37,9 @@ export const getDistributionGroupMember = declareCommand({
   examples: [{ line: 'Get-DistributionGroupMember sales@example.test', what: 'Shows who gets the mail to the group.' }],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
-    const members = await context.askActiveCopy(group.name, peopleMethods.groupMembers, { address: mailbox.address });
+    const members = await context.askActiveCopy(group.name, recipientMethods.groupMembers, {
+      address: mailbox.address,
+    });
     const away = members.filter((member) => 'isElsewhere' in member);
     const currentOf = await currentRecipients(context, away);
     const unbound = away.flatMap(({ address, guid }) => (guid === undefined ? address : []));

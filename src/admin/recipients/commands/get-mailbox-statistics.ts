@@ -114,8 +114,8 @@ async function lastLogins(context: AdminContext, page: readonly FoundMailbox[]):
   const namesOf = ({ mailbox }: FoundMailbox) => [mailbox.guid, ...addressesOf(mailbox)];
   const names = page.flatMap(namesOf);
   const asked = await reachableWith(context, ['hub', 'access'], 'the logins');
-  const answers = [...(await askEachHost(context, asked, lastLoginsMethod, names)).values()];
-  const byName = new Map(names.map((name, index) => [name, answers.flatMap((all) => all[index] ?? [])]));
+  const responses = [...(await askEachHost(context, asked, lastLoginsMethod, names)).values()];
+  const byName = new Map(names.map((name, index) => [name, responses.flatMap((all) => all[index] ?? [])]));
   return page.map((found) => {
     const { guid, createdMs } = found.mailbox;
     const logins = namesOf(found).flatMap((name) => byName.get(name) ?? []);

@@ -88,12 +88,12 @@ test('recoverable items: shown, and brought back by identity or all of them', as
   cluster.copyAnswers['restore-items'] = { restored: 1 };
   const [row] = await run(cluster, 'Get-RecoverableItems', { Identity: 'anna' });
   assert.deepEqual([row?.['Identity'], row?.['Folder'], row?.['Subject']], ['12:7', 'work', 'Hi']);
-  const [answer] = await run(cluster, 'Restore-RecoverableItems', {
+  const [response] = await run(cluster, 'Restore-RecoverableItems', {
     Identity: 'anna',
     Item: ['12:7'],
     TargetFolder: 'x',
   });
-  assert.equal(answer?.['Restored'], 1);
+  assert.equal(response?.['Restored'], 1);
   assert.deepEqual(cluster.asked.at(-1)?.body, {
     address: 'anna@example.test',
     items: [{ folderId: 12, uid: 7 }],

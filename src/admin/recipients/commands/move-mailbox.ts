@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { formatLevelOf } from '../../../cluster/register/format-level.ts';
-import { movingMethods } from '../../../copy-api/moving-methods.ts';
+import { moveMethods } from '../../../copy-api/moving-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { transferMethods } from '../../host-methods.ts';
@@ -118,7 +118,7 @@ async function movingTogether(context: AdminContext, moving: readonly FoundMailb
   if (formatLevelOf(await context.register()) < neededLevel.grantedRights) return together;
   const guids = new Set(moving.map(({ mailbox }) => mailbox.guid));
   for (const source of new Set(moving.map(({ group }) => group.name)))
-    for (const { owner, user } of await context.askActiveCopy(source, movingMethods.ties, undefined))
+    for (const { owner, user } of await context.askActiveCopy(source, moveMethods.ties, undefined))
       for (const guid of [owner, user])
         together.set(guid, together.get(guid) !== false && guids.has(owner) && guids.has(user));
   return together;

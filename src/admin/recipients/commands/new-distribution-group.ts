@@ -1,6 +1,6 @@
 /** New-DistributionGroup: one address for several people. */
 import { z } from 'zod';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';
@@ -40,7 +40,12 @@ export const newDistributionGroup = declareCommand({
     const group = await placeRecipient(context, { address, staysWithDomain: true }, given.StorageGroup);
     await withAddresses(context, { group, needed: [address] }, async () => {
       const { addresses: members, ...places } = await recipientsNamed(context, { group, address }, given.Members);
-      await context.askActiveCopy(group.name, peopleMethods.createGroup, { address, displayName, members, ...places });
+      await context.askActiveCopy(group.name, recipientMethods.createGroup, {
+        address,
+        displayName,
+        members,
+        ...places,
+      });
     });
     return [groupRow(await findGroup(context, address))];
   },

@@ -13,7 +13,7 @@ import { createMailbox, createSharedMailbox, mailboxColumns, mailboxRow } from '
 import { makeMailboxes } from '../many-mailboxes.ts';
 import { refuseHash } from '../passwords/listed-password.ts';
 import { readPasswdFile } from '../passwords/passwd-file.ts';
-import { type PeopleList, readPeopleList } from '../people-list.ts';
+import { readUserList, type UserList } from '../people-list.ts';
 
 export const newMailbox = declareCommand({
   name: 'New-Mailbox',
@@ -106,11 +106,11 @@ type ListParameters = {
 };
 
 /** Undefined if no file is given. Problem('ListInvalid' | 'ParameterInvalid') */
-function listOf(parameters: ListParameters, acceptedDomains: readonly string[]): PeopleList | undefined {
+function listOf(parameters: ListParameters, acceptedDomains: readonly string[]): UserList | undefined {
   const { FromCsv: csv, FromPasswdFile: passwd, Domain: domain, DefaultScheme: defaultScheme } = parameters;
   if (passwd === undefined && domain !== undefined)
     throw new Problem('ParameterInvalid', 'Cannot run New-Mailbox: -Domain applies only to -FromPasswdFile. Omit it.');
-  if (passwd === undefined) return csv === undefined ? undefined : readPeopleList(csv, acceptedDomains, defaultScheme);
+  if (passwd === undefined) return csv === undefined ? undefined : readUserList(csv, acceptedDomains, defaultScheme);
   if (csv !== undefined) throw oneOrMany();
   return readPasswdFile(passwd, { domain: domain ?? acceptedDomains[0] ?? '', defaultScheme });
 }

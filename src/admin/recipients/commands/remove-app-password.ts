@@ -35,8 +35,8 @@ export const removeAppPassword = declareCommand({
     if (isAll === (device !== null))
       throw new Problem('ParameterInvalid', 'Cannot tell which app password to remove: give either -Name or -All.');
     const { group, mailbox } = await findMailbox(context, identity);
-    const question = { address: mailbox.address, name: device };
-    await context.askActiveCopy(group.name, accessMethods.removeAppPassword, question);
+    const request = { address: mailbox.address, name: device };
+    await context.askActiveCopy(group.name, accessMethods.removeAppPassword, request);
     if (isAll) await warnOfRemainingAccess(context, { group, mailbox }, accessAfter.credentialRemoval);
   },
 });

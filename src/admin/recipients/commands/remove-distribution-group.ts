@@ -1,6 +1,6 @@
 /** Remove-DistributionGroup: takes a group away; its members keep their mail. */
 import { z } from 'zod';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
 import { findGroup } from '../groups.ts';
@@ -17,6 +17,6 @@ export const removeDistributionGroup = declareCommand({
   examples: [{ line: 'Remove-DistributionGroup sales@example.test', what: 'Removes the group after confirmation.' }],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
-    await context.askActiveCopy(group.name, peopleMethods.removeGroup, { address: mailbox.address });
+    await context.askActiveCopy(group.name, recipientMethods.removeGroup, { address: mailbox.address });
   },
 });

@@ -1,6 +1,6 @@
 /** Remove-Mailbox: takes a mailbox out of use, so that it can be brought back for a time. */
 import { z } from 'zod';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { currentDomainIds } from '../../hosting/domain-owners.ts';
 import { name } from '../../schemas.ts';
@@ -26,7 +26,7 @@ export const removeMailbox = declareCommand({
   ],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findMailbox(context, identity);
-    await context.askActiveCopy(group.name, peopleMethods.removeMailbox, {
+    await context.askActiveCopy(group.name, recipientMethods.removeMailbox, {
       address: mailbox.address,
       ...(await currentDomainIds(context)),
     });

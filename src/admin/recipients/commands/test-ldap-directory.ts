@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { isFrontEnd } from '../../../cluster/addresses/front-end-state.ts';
-import type { PeopleSettings } from '../../../copy-api/settings-methods.ts';
+import type { DirectorySettings } from '../../../copy-api/settings-methods.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { mailAddress } from '../../schemas.ts';
@@ -52,7 +52,7 @@ export const testLdapDirectory = declareCommand({
 async function rowOf(
   context: AdminContext,
   host: string,
-  settings: PeopleSettings,
+  settings: DirectorySettings,
   address: string | null,
 ): Promise<Row> {
   const nobody = { Type: null, Name: null, Entry: null, EmailAddresses: [], LeftOut: [] };

@@ -1,29 +1,28 @@
 /** What New-Mailbox does about the passwords of a list, other than storing those of new mailboxes. */
 import { neededLevel } from '../../../base/format-levels.ts';
-import { someOf } from '../../../base/problem.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { abbreviatedList } from '../../../base/problem.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { AdminContext } from '../../context.ts';
 import type { StorageGroup } from '../../objects.ts';
 import type { ListedMailbox } from '../mailboxes.ts';
-import type { ListedPerson, PeopleList } from '../people-list.ts';
+import type { ListedUser, UserList } from '../people-list.ts';
 
 interface Listed {
-  readonly person: ListedPerson;
+  readonly person: ListedUser;
   readonly group: StorageGroup;
   readonly known: ListedMailbox | undefined;
 }
 
 /** Front ends of an earlier version cannot check hashes, so such users are created without a password. */
-export function withoutHashes(list: PeopleList): PeopleList {
-  const isDropped = ({ password, isLocked }: ListedPerson): boolean =>
-    typeof password === 'object' || isLocked === true;
+export function withoutHashes(list: UserList): UserList {
+  const isDropped = ({ password, isLocked }: ListedUser): boolean => typeof password === 'object' || isLocked === true;
   const dropped = list.people.filter(isDropped).map(({ address }) => address);
   if (dropped.length === 0) return list;
   const people = list.people.map((each) =>
     isDropped(each) ? { ...each, password: undefined, isLocked: false } : each,
   );
-  const note = `no password is set for ${someOf(dropped, 3)}: hashes need format level ${neededLevel.importedHashes}. Run Set-ClusterVersion, then this command with -UpdatePasswords`;
+  const note = `no password is set for ${abbreviatedList(dropped, 3)}: hashes need format level ${neededLevel.importedHashes}. Run Set-ClusterVersion, then this command with -UpdatePasswords`;
   return { ...list, people, notes: [...list.notes, note] };
 }
 
@@ -45,7 +44,7 @@ export async function updatePasswords(context: AdminContext, listed: readonly Li
     if (canonicalAddress(known.address) !== canonicalAddress(person.address)) continue;
     const credential = await context.loginCredential(person.password);
     const request = { guid: known.guid, address: known.address, credential };
-    if ((await context.askActiveCopy(group.name, peopleMethods.importCredential, request)).isSet) updated += 1;
+    if ((await context.askActiveCopy(group.name, recipientMethods.importCredential, request)).isSet) updated += 1;
   }
   context.reportProgress(`Passwords of existing mailboxes that were updated: ${updated}`);
 }

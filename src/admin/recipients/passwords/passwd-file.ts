@@ -9,7 +9,7 @@ import { UNLIMITED } from '../../../settings/setting.ts';
 import { parseSize } from '../../quantities.ts';
 import { together } from '../csv-table.ts';
 import type { ListedLimits } from '../listed-quota.ts';
-import { addressFault, faultOf, type ListedPerson, type PeopleList, refusePeople } from '../people-list.ts';
+import { addressFault, faultOf, type ListedUser, refusePeople, type UserList } from '../people-list.ts';
 import { listedPassword } from './listed-password.ts';
 
 export interface PasswdFileOptions {
@@ -49,10 +49,10 @@ export function passwdEntries(text: string): readonly PasswdEntry[] {
 }
 
 /** Problem('ListInvalid') */
-export function readPasswdFile(text: string, options: PasswdFileOptions): PeopleList {
+export function readPasswdFile(text: string, options: PasswdFileOptions): UserList {
   const faults: string[] = [];
   const notes: string[] = [];
-  const people = new Map<string, ListedPerson>();
+  const people = new Map<string, ListedUser>();
   for (const entry of passwdEntries(text)) {
     const { line } = entry;
     const note: Note = (what) => void notes.push(`line ${line}: ${what}`);
@@ -73,7 +73,7 @@ function readEntry(
   { user, secret, gecos, isShadow, ...entry }: PasswdEntry,
   { domain, defaultScheme }: PasswdFileOptions,
   note: Note,
-): Omit<ListedPerson, 'line'> | string | undefined {
+): Omit<ListedUser, 'line'> | string | undefined {
   const address = user?.includes('@') ? user : `${user}@${domain}`;
   if (user === undefined || addressFault(address) !== undefined)
     return 'it does not begin with a user name and a colon. For a CSV file, use -FromCsv';

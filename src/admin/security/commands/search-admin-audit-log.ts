@@ -63,8 +63,8 @@ export const searchAdminAuditLog = declareCommand({
       limit: limit + 1,
     };
     const asked = await reachableWith(context, commandHosts, "the audit log's copy");
-    const answers = await askEachHost(context, asked, auditMethods.search, query);
-    const found = [...answers].flatMap(([keptBy, records]) => records.map((record) => ({ ...record, keptBy })));
+    const responses = await askEachHost(context, asked, auditMethods.search, query);
+    const found = [...responses].flatMap(([keptBy, records]) => records.map((record) => ({ ...record, keptBy })));
     const rows = [...Map.groupBy(found, ({ id }) => id).values()]
       .flatMap((copies) => {
         const last = copies.find(({ result }) => result !== undefined) ?? copies[0];

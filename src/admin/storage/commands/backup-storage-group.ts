@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { isProblem, Problem } from '../../../base/problem.ts';
-import type { AnswerOf } from '../../../base/wire/method.ts';
+import type { ResponseOf } from '../../../base/wire/method.ts';
 import { declareCommand } from '../../command.ts';
 import { storageMethods } from '../../host-methods.ts';
 import { findStorageGroup, formatPosition, isoTime, type StorageGroup, sameName } from '../../objects.ts';
@@ -13,7 +13,7 @@ import { lineOfText, name, storageGroupIdentity } from '../../schemas.ts';
 
 const PATH_CHARACTERS = 1_000;
 
-type Summary = AnswerOf<typeof storageMethods.backUp>;
+type Summary = ResponseOf<typeof storageMethods.backUp>;
 
 export const backupStorageGroup = declareCommand({
   name: 'Backup-StorageGroup',

@@ -20,9 +20,9 @@ const NO_DEFRAGMENTATION = { progress: null, lastMs: null };
 /** Hosts that answer about their files, and a copy whose scrub found something. */
 class MaintainedCluster extends FakeCluster {
   override async answerHost(host: string, method: string, body: object): Promise<unknown> {
-    const answer = await super.answerHost(host, method, body);
+    const response = await super.answerHost(host, method, body);
     if (method === 'compare-copy') return [comparison];
-    if (method !== 'log-files') return answer;
+    if (method !== 'log-files') return response;
     const need = { name: 'E0000000001.log', generation: 1, lastLsn: LSN, sizeBytes: 1_048_576, createdMs: 0 };
     return [{ ...need, reasons: ['not backed up, and circular logging is off'] }];
   }

@@ -8,7 +8,7 @@ import type { Method } from '../../../base/wire/method.ts';
 import { compose } from '../../../cluster/register/changes.ts';
 import { removeStorageGroup as removeFrom, setMounted } from '../../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
-import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
@@ -70,8 +70,8 @@ async function mustBeEmpty(context: AdminContext, group: StorageGroup): Promise<
   const countOf = async (method: Method<void, readonly unknown[]>): Promise<number> =>
     (await context.askActiveCopy(group.name, method, undefined)).length;
   const { total: mailboxes } = await firstMailboxes(context, group, { limit: 1 });
-  const groups = await countOf(peopleMethods.groups);
-  const removed = await countOf(peopleMethods.removedMailboxes);
+  const groups = await countOf(recipientMethods.groups);
+  const removed = await countOf(recipientMethods.removedMailboxes);
   const what = `${mailboxes} mailboxes and ${groups} distribution groups`;
   if (mailboxes + groups > 0) throw refused(group.identity, 'remove', `it has ${what}. Remove them first`);
   await refuseUnfinishedMoves(context, group);

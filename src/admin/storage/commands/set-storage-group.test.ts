@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
-import { pictureOf } from '../../testing/picture-of.ts';
+import { overviewOf } from '../../testing/picture-of.ts';
 
 async function renamed() {
   const cluster = new FakeCluster();
@@ -20,7 +20,7 @@ test('a storage group is renamed: people see the new name and may use both, and 
     for (const Identity of ['büro', 'mbx01\\Büro', GROUP, `mbx01\\${GROUP}`])
       assert.equal((await run(command, { Identity }))[0]?.['Name'], 'Büro', `${command} ${Identity}`);
   assert.deepEqual((await run('Get-MailboxServer', {}))[0]?.['StorageGroups'], ['Büro', 'Second']);
-  assert.equal((await pictureOf(cluster)).groups.find(({ name }) => name === GROUP)?.shownName, 'Büro');
+  assert.equal((await overviewOf(cluster)).groups.find(({ name }) => name === GROUP)?.shownName, 'Büro');
   await run('Update-ContentIndex', { Identity: 'Büro' });
   assert.deepEqual(cluster.asked.at(-1)?.body, { storageGroup: GROUP });
   await run('Set-StorageGroup', { Identity: 'Büro', Name: GROUP });

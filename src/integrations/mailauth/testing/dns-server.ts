@@ -27,9 +27,9 @@ export class DnsServer {
 
   /** As `Resolver.setServers` wants it. */
   async start(): Promise<string> {
-    this.#socket.on('message', (question, { port, address }) => {
-      const answer = this.#answer(question);
-      if (!this.isSilent) this.#socket.send(answer, port, address);
+    this.#socket.on('message', (request, { port, address }) => {
+      const response = this.#answer(request);
+      if (!this.isSilent) this.#socket.send(response, port, address);
     });
     await new Promise<void>((resolve) => this.#socket.bind(0, '127.0.0.1', resolve));
     return `127.0.0.1:${this.#socket.address().port}`;
@@ -39,26 +39,26 @@ export class DnsServer {
     this.#socket.close();
   }
 
-  #answer(question: Buffer): Buffer {
+  #answer(request: Buffer): Buffer {
     const labels: string[] = [];
     let end = HEADER_BYTES;
-    for (let length = question[end] ?? 0; length > 0; length = question[end] ?? 0) {
-      labels.push(question.toString('latin1', end + 1, end + 1 + length));
+    for (let length = request[end] ?? 0; length > 0; length = request[end] ?? 0) {
+      labels.push(request.toString('latin1', end + 1, end + 1 + length));
       end += 1 + length;
     }
     const name = labels.join('.').toLowerCase();
-    const type = question.readUInt16BE(end + 1);
+    const type = request.readUInt16BE(end + 1);
     this.asked.push(name);
     const data = this.#dataOf(name, type);
     const isKnown = [this.texts, this.addresses, this.ipv6Addresses, this.exchangers, this.pointers].some((all) =>
       all.has(name),
     );
     const header = Buffer.alloc(HEADER_BYTES);
-    question.copy(header, 0, 0, 2);
+    request.copy(header, 0, 0, 2);
     header.writeUInt16BE(0x8580 + (isKnown ? 0 : NO_SUCH_NAME), 2);
     header.writeUInt16BE(1, 4);
     header.writeUInt16BE(data.length, 6);
-    return Buffer.concat([header, question.subarray(HEADER_BYTES, end + 5), ...data.map((each) => record(type, each))]);
+    return Buffer.concat([header, request.subarray(HEADER_BYTES, end + 5), ...data.map((each) => record(type, each))]);
   }
 
   #dataOf(name: string, type: number): readonly Buffer[] {

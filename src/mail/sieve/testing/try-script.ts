@@ -4,7 +4,7 @@ import type { Actions } from '../actions.ts';
 import { Budget } from '../budget.ts';
 import { parseScript } from '../parse.ts';
 import { runScript } from '../run.ts';
-import type { Circumstances } from '../script-run.ts';
+import type { DeliveryContext } from '../script-run.ts';
 import { TestedMessage } from '../tested-message.ts';
 
 export const SENDER = 'carl@elsewhere.test';
@@ -14,7 +14,7 @@ export const RECIPIENT = 'anna+shop@example.test';
 export function tryScript(
   text: string,
   bytes: Buffer,
-  given: Partial<Circumstances> = {},
+  given: Partial<DeliveryContext> = {},
 ): Actions & { turns: number } {
   const run = runScript(parseScript(text), {
     message: new TestedMessage({ bytes, sizeBytes: bytes.length, root: () => parseMessage(bytes).root }),

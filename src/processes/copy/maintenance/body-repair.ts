@@ -144,8 +144,8 @@ export class RepairClient {
   }
 
   async digest(host: string): Promise<CopyDigest> {
-    const answer = await this.#ask(host, DIGEST, Buffer.alloc(0), maintenanceLimits.digestTimeoutMs);
-    return JSON.parse(answer.toString('utf8')) as CopyDigest;
+    const response = await this.#ask(host, DIGEST, Buffer.alloc(0), maintenanceLimits.digestTimeoutMs);
+    return JSON.parse(response.toString('utf8')) as CopyDigest;
   }
 
   async #ask(host: string, method: string, body: Buffer, timeoutMs: number): Promise<Buffer> {

@@ -5,7 +5,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { crc32 } from '../../../base/checksum.ts';
 import { silentLogger } from '../../../base/logger.ts';
-import { lookUntil } from '../../../base/look-until.ts';
+import { pollUntil } from '../../../base/look-until.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { MemoryNetwork } from '../../../base/testing/memory-network.ts';
 import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';
@@ -107,7 +107,7 @@ function damage(root: string, position: number): void {
 }
 
 async function until(isSo: () => boolean): Promise<void> {
-  assert.ok(await lookUntil(stallProofClock, { limitMs: HANG_LIMIT_MS, pauseMs: 10 }, isSo));
+  assert.ok(await pollUntil(stallProofClock, { limitMs: HANG_LIMIT_MS, pauseMs: 10 }, isSo));
 }
 
 const packOf = (root: string): Buffer => readFileSync(join(root, 'packs', '00000001.pack'));

@@ -4,7 +4,7 @@
  * mailbox's present state, so it continues correctly after a failover or an interruption.
  */
 import { present } from '../../../base/assert.ts';
-import { type AnswerOf, call } from '../../../base/wire/method.ts';
+import { call, type ResponseOf } from '../../../base/wire/method.ts';
 import { importMethods } from '../../../copy-api/import-methods.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
@@ -34,7 +34,7 @@ interface NumberedSource<M> {
   readonly unread: string | undefined;
 }
 
-type FolderIds = AnswerOf<typeof importMethods.folderIds>[number];
+type FolderIds = ResponseOf<typeof importMethods.folderIds>[number];
 
 type Reason = IdRefusal | 'Clash' | 'Unconfirmed';
 

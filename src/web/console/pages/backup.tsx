@@ -1,6 +1,6 @@
 /** What would be left if the site were lost: the archive, its drills, and backups taken by hand. */
 import type { Row } from '../../../admin/command.ts';
-import type { GroupPicture } from '../../../admin/monitoring/cluster-picture.ts';
+import type { GroupOverview } from '../../../admin/monitoring/cluster-picture.ts';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { shownValue, textOf } from '../labels.ts';
 import { Loaded } from '../parts/notices.tsx';
@@ -75,7 +75,7 @@ function Settings({ archive }: { archive: Row }) {
 
 interface GroupProps {
   readonly row: Row;
-  readonly group: GroupPicture | undefined;
+  readonly group: GroupOverview | undefined;
   /** The check Backup fails for it. */
   readonly isUnprotected: boolean;
 }
@@ -118,7 +118,7 @@ function archiveFacts(row: Row) {
   };
 }
 
-function lastBackup(group: GroupPicture | undefined): string {
+function lastBackup(group: GroupOverview | undefined): string {
   if (group === undefined) return 'Unknown';
   return group.lastBackupMs === null ? 'Never' : shownValue(new Date(group.lastBackupMs).toISOString(), 'time');
 }

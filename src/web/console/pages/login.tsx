@@ -62,12 +62,12 @@ function ByName({ name, onLogin }: { name: string; onLogin: (login: Login) => vo
     setState('busy');
     setFault('');
     try {
-      let answer = await logIn(typed);
-      if ('ticket' in answer) {
+      let response = await logIn(typed);
+      if ('ticket' in response) {
         setState('key');
-        answer = await answerKey(answer.ticket, await askKey(answer.options));
+        response = await answerKey(response.ticket, await askKey(response.options));
       }
-      onLogin({ name: answer.name, secret: answer.session });
+      onLogin({ name: response.name, secret: response.session });
     } catch (error) {
       setFault(sentenceOf(error));
     }

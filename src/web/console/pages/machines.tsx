@@ -3,7 +3,7 @@
  * large cluster a card counts what is well and names what is not, so that the eye finds the one machine that needs it.
  */
 import type { FrontEndReport } from '../../../admin/context.ts';
-import type { ClusterPicture, CopyPicture, HostPicture } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview, CopyOverview, HostOverview } from '../../../admin/monitoring/cluster-picture.ts';
 import { size } from '../../parts/sizes.ts';
 import { type HeldCopy, isWell, unwellCopies, wellCopies } from '../copy-summary.ts';
 import { FormLink } from '../parts/advice.tsx';
@@ -18,20 +18,20 @@ const MOST_MACHINES_BESIDE = 6;
 
 const otherVotes: Readonly<Record<string, string>> = { share: 'File share', disk: 'Quorum disk', etcd: 'Register' };
 
-export function isLarge(picture: ClusterPicture): boolean {
+export function isLarge(picture: ClusterOverview): boolean {
   const { hosts } = picture;
   return (
     hosts.length > MOST_MACHINES_BESIDE || hosts.some((host) => copiesOn(host, picture).length > MOST_COPIES_SHOWN)
   );
 }
 
-function copiesOn(host: HostPicture, { groups }: ClusterPicture): readonly HeldCopy[] {
+function copiesOn(host: HostOverview, { groups }: ClusterOverview): readonly HeldCopy[] {
   return groups.flatMap(({ shownName: group, copies }) =>
     copies.filter((copy) => copy.host === host.name).map((copy) => ({ group, copy })),
   );
 }
 
-export function Machines({ picture }: { picture: ClusterPicture }) {
+export function Machines({ picture }: { picture: ClusterOverview }) {
   const isBrief = isLarge(picture);
   return (
     <ul class="machines">
@@ -71,7 +71,7 @@ function Vote({ failure }: { failure: string | null }) {
   return failure === null ? <Fact level="good" text="Voting" /> : <Fact level="bad" text="Not voting" />;
 }
 
-function Machine({ host, picture, isBrief }: { host: HostPicture; picture: ClusterPicture; isBrief: boolean }) {
+function Machine({ host, picture, isBrief }: { host: HostOverview; picture: ClusterOverview; isBrief: boolean }) {
   const { name, isReachable, maintenance, roles } = host;
   const vote = picture.votes.find((each) => each.name === name && (each.kind === 'host' || each.kind === 'process'));
   const held = copiesOn(host, picture);
@@ -109,7 +109,7 @@ function Machine({ host, picture, isBrief }: { host: HostPicture; picture: Clust
   );
 }
 
-function MachineState({ host: { isReachable, maintenance } }: { host: HostPicture }) {
+function MachineState({ host: { isReachable, maintenance } }: { host: HostOverview }) {
   if (isReachable) return <Badge level="good" text="Up" />;
   return <Badge level={maintenance === undefined ? 'bad' : 'weak'} text="Down" />;
 }
@@ -137,7 +137,7 @@ function CopySummary({ held }: { held: readonly HeldCopy[] }) {
 }
 
 /** A machine that has just joined. */
-function NoCopy({ host, picture: { groups } }: { host: HostPicture; picture: ClusterPicture }) {
+function NoCopy({ host, picture: { groups } }: { host: HostOverview; picture: ClusterOverview }) {
   const [group, ...others] = groups;
   const isOnly = group !== undefined && others.length === 0;
   const typed = { ...(isOnly && { Identity: group.identity }), StandbyMachine: host.name };
@@ -165,7 +165,7 @@ function FrontEnd({ report: { role, faults, lost, traffic } }: { report: FrontEn
   return <Fact level="good" text={`${protocol}${sessions > 0 ? `, ${sessions} connected` : ''}`} />;
 }
 
-function Copy({ group, copy }: { group: string; copy: CopyPicture }) {
+function Copy({ group, copy }: { group: string; copy: CopyOverview }) {
   const { name, host, status, seedPercent, reason } = copy;
   return (
     <div class={status === 'Active' ? 'copy serves' : 'copy'}>

@@ -1,5 +1,5 @@
 /** The first page: whether mail is being served, what needs attention, the daily tasks, and the machines. */
-import type { ClusterPicture, Place, Trouble } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview, HealthIssue, Place } from '../../../admin/monitoring/cluster-picture.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { Loading, PageHead, Panel } from '../../parts/layout.tsx';
 import type { Happening } from '../happenings.ts';
@@ -45,7 +45,7 @@ export function OverviewPage({ picture, happenings }: PageProps) {
   );
 }
 
-function MachinesPanel({ picture }: { picture: ClusterPicture }) {
+function MachinesPanel({ picture }: { picture: ClusterOverview }) {
   return (
     <Panel title="Machines">
       <Machines picture={picture} />
@@ -57,7 +57,7 @@ function MachinesPanel({ picture }: { picture: ClusterPicture }) {
 /** Storage groups that need help. The page Storage has all. */
 const MOST_BLOCKED_SHOWN = 3;
 
-function Headline({ picture: { headline, registerFault, groups } }: { picture: ClusterPicture }) {
+function Headline({ picture: { headline, registerFault, groups } }: { picture: ClusterOverview }) {
   const failed = groups.filter(({ blocked }) => blocked !== null);
   return (
     <div class={`headline ${headline.level}`}>
@@ -78,7 +78,7 @@ function Headline({ picture: { headline, registerFault, groups } }: { picture: C
   );
 }
 
-function CommonTasks({ picture }: { picture: ClusterPicture }) {
+function CommonTasks({ picture }: { picture: ClusterOverview }) {
   const session = useSession();
   return (
     <section class="tiles" aria-label="Common tasks">
@@ -99,7 +99,7 @@ function CommonTasks({ picture }: { picture: ClusterPicture }) {
   );
 }
 
-function Troubles({ troubles }: { troubles: readonly Trouble[] }) {
+function Troubles({ troubles }: { troubles: readonly HealthIssue[] }) {
   return (
     <Panel title="Needs attention">
       <ul class="troubles">
@@ -128,7 +128,7 @@ function typedFor({ server, storageGroup }: Place): Typed {
   return { ...(storageGroup !== null && { Identity: storageGroup }), StandbyMachine: server, Server: server };
 }
 
-function Networks({ picture }: { picture: ClusterPicture }) {
+function Networks({ picture }: { picture: ClusterOverview }) {
   return (
     <Panel title="Networks">
       <ul class="items">

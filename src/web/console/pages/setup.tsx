@@ -5,7 +5,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
-import type { ClusterPicture } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../../admin/monitoring/cluster-picture.ts';
 import { Loading, Panel } from '../../parts/layout.tsx';
 import type { Given } from '../command-line.ts';
 import { textOf } from '../labels.ts';
@@ -27,7 +27,7 @@ type UseRows = (command: string, parameters?: Given) => readonly Row[] | undefin
 type Step = readonly [title: string, isDone: boolean | undefined, action: ComponentChildren];
 
 /** Once hidden or complete it stays folded in this browser, and then runs no commands. */
-export function Setup({ picture }: { picture: ClusterPicture }) {
+export function Setup({ picture }: { picture: ClusterOverview }) {
   const [isHidden, setIsHidden] = useState(localStorage.getItem(HIDDEN) === 'true');
   const toggle = (): void => {
     localStorage.setItem(HIDDEN, String(!isHidden));
@@ -45,7 +45,7 @@ export function Setup({ picture }: { picture: ClusterPicture }) {
   );
 }
 
-function Steps({ picture }: { picture: ClusterPicture }) {
+function Steps({ picture }: { picture: ClusterOverview }) {
   const queries: Query[] = [];
   const useRows: UseRows = (command, parameters) => {
     const query = useQuery(command, parameters);
@@ -88,7 +88,7 @@ function start(task: Task) {
   return <TaskButton task={{ ...task, title: task.title ?? task.label, label: 'Start' }} kind="small" />;
 }
 
-function useMailSteps(picture: ClusterPicture, useRows: UseRows): readonly Step[] {
+function useMailSteps(picture: ClusterOverview, useRows: UseRows): readonly Step[] {
   const internet = useRows('Get-InternetConfig')?.[0];
   const hostName = internet && textOf(internet['Fqdn']);
   const domain = useRows('Get-AcceptedDomain')?.find((row) => row['Default'] === true);
@@ -127,7 +127,7 @@ function covers(certificate: Row, hostName: string): boolean {
   return names.includes(hostName) || names.includes(hostName.replace(/^[^.]+/, '*'));
 }
 
-function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: UseRows): readonly Step[] {
+function useSafetySteps({ groups, servers, hosts }: ClusterOverview, useRows: UseRows): readonly Step[] {
   const copies = useRows('Get-StorageGroupCopyStatus');
   const unsaved = groups.find(({ identity }) =>
     copies?.every((copy) => copy['Identity'] !== identity || copy['LatestFullBackupTime'] === null),

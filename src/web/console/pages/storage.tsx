@@ -1,6 +1,6 @@
 /** Storage groups and their copies. */
 import type { Row } from '../../../admin/command.ts';
-import type { ClusterPicture } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../../admin/monitoring/cluster-picture.ts';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { size } from '../../parts/sizes.ts';
 import { shownValue, textOf } from '../labels.ts';
@@ -16,7 +16,7 @@ import * as tasks from '../tasks/cluster.ts';
 
 const COPIES_MS = 10_000;
 
-const states: Readonly<Record<ClusterPicture['groups'][number]['state'], readonly [Level, string]>> = {
+const states: Readonly<Record<ClusterOverview['groups'][number]['state'], readonly [Level, string]>> = {
   served: ['good', 'Online'],
   waiting: ['weak', 'Failing over'],
   blocked: ['bad', 'Failed'],

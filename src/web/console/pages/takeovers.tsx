@@ -1,19 +1,19 @@
 /** The last failovers: what was detected, what was decided, what was lost, and the downtime. */
 import { useEffect, useState } from 'preact/hooks';
-import type { TakeOverStory } from '../../../admin/cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../../../admin/cluster/past-takeovers.ts';
 import { Facts, Fault, Panel } from '../../parts/layout.tsx';
 import { shownValue } from '../labels.ts';
 import { sentenceOf } from '../server.ts';
 import { useSession } from '../session.ts';
 
 /** `latest`: as the live picture has it. When it changes, there is news. */
-export function TakeOvers({ latest }: { latest: TakeOverStory | undefined }) {
+export function TakeOvers({ latest }: { latest: FailoverSummary | undefined }) {
   const { server } = useSession();
-  const [stories, setStories] = useState<readonly TakeOverStory[]>();
+  const [stories, setStories] = useState<readonly FailoverSummary[]>();
   const [fault, setFault] = useState('');
   const news = latest === undefined ? '' : `${latest.storageGroup} ${latest.epoch} ${latest.unservedMs}`;
   useEffect(() => {
-    const show = (told: readonly TakeOverStory[]): void => {
+    const show = (told: readonly FailoverSummary[]): void => {
       setStories(told);
       setFault('');
     };
@@ -32,7 +32,7 @@ export function TakeOvers({ latest }: { latest: TakeOverStory | undefined }) {
   );
 }
 
-function TakeOver({ story }: { story: TakeOverStory }) {
+function TakeOver({ story }: { story: FailoverSummary }) {
   const { storageGroup, atMs, to, noticed, decided, lost, unservedMs } = story;
   const waited = unservedMs === null ? `Unknown: ${to} has not reported that it is active` : seconds(unservedMs);
   const when = new Date(atMs).toISOString();

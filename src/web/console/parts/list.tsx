@@ -181,10 +181,10 @@ export function ExportButton({ command, read }: { command: string; read: () => P
   const save = async (): Promise<void> => {
     setIsBusy(true);
     try {
-      const answer = await read();
+      const response = await read();
       const name = `${command.split('-')[1]}.csv`;
-      download(new File([BYTE_ORDER_MARK, csvOf(columns, answer.rows)], name, { type: 'text/csv' }));
-      setWarnings(answer.warnings);
+      download(new File([BYTE_ORDER_MARK, csvOf(columns, response.rows)], name, { type: 'text/csv' }));
+      setWarnings(response.warnings);
     } catch (error) {
       setWarnings([sentenceOf(error)]);
     }

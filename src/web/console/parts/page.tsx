@@ -2,7 +2,7 @@
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
-import type { ClusterPicture } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../../admin/monitoring/cluster-picture.ts';
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { Facts, Panel } from '../../parts/layout.tsx';
 import type { Happening } from '../happenings.ts';
@@ -13,7 +13,7 @@ import type { ShownRecipient, Task } from '../task.ts';
 import { timeSpan } from '../words.ts';
 
 export interface PageProps extends Place {
-  readonly picture: ClusterPicture | undefined;
+  readonly picture: ClusterOverview | undefined;
   readonly happenings: readonly Happening[];
 }
 

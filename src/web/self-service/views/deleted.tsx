@@ -24,7 +24,7 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
         about={`Mail that you deleted permanently${kept} can be restored to the folder that it was in.`}
       />
       <Outcome change={change} />
-      <Answered asked={asked}>{(answer) => <DeletedList {...answer} change={change} />}</Answered>
+      <Answered asked={asked}>{(response) => <DeletedList {...response} change={change} />}</Answered>
     </>
   );
 }

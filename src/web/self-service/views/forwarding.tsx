@@ -14,7 +14,7 @@ export function ForwardingView({ mailbox }: { mailbox: Mailbox }) {
       {forwardedTo !== null && (
         <p class="notice weak">Your administrator forwards your mail to {forwardedTo}. You cannot change that here.</p>
       )}
-      <Answered asked={asked}>{(answer) => <ForwardingForm mailbox={mailbox} answer={answer} />}</Answered>
+      <Answered asked={asked}>{(response) => <ForwardingForm mailbox={mailbox} answer={response} />}</Answered>
     </>
   );
 }

@@ -13,7 +13,7 @@ export function LoginsView() {
         title="Recent logins"
         about="The last login from each place. If one was not you, change your password and tell your administrator."
       />
-      <Answered asked={asked}>{(answer) => <LoginTable {...answer} />}</Answered>
+      <Answered asked={asked}>{(response) => <LoginTable {...response} />}</Answered>
     </>
   );
 }

@@ -17,7 +17,9 @@ export function OverviewView({ mailbox: first }: { mailbox: Mailbox }) {
     <>
       <PageHead title={displayName || address} about={[address, ...otherAddresses].join(', ')} />
       <Panel title="New mail">
-        <Answered asked={rules}>{(answer) => <NewMail answer={answer} forwardedTo={mailbox.forwardedTo} />}</Answered>
+        <Answered asked={rules}>
+          {(response) => <NewMail answer={response} forwardedTo={mailbox.forwardedTo} />}
+        </Answered>
       </Panel>
       <Panel title="Space">
         <Space mailbox={mailbox} />

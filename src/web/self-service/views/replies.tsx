@@ -21,7 +21,7 @@ export function RepliesView() {
         title="Automatic replies"
         about="Tell people that you are away. Each sender gets one reply a week; mailing lists and spam get none."
       />
-      <Answered asked={asked}>{(answer) => <RepliesForm answer={answer} />}</Answered>
+      <Answered asked={asked}>{(response) => <RepliesForm answer={response} />}</Answered>
     </>
   );
 }

@@ -16,11 +16,11 @@ import type { PublicSite } from '../public/public-routes.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import type { Entered, PersonLogins } from './person-logins.ts';
+import type { Entered, UserLogins } from './person-logins.ts';
 import type { Person } from './person-sessions.ts';
 
 export interface ActionParts {
-  readonly logins: PersonLogins;
+  readonly logins: UserLogins;
   readonly keys: SecurityKeys;
   readonly site: PublicSite;
   readonly settings: () => SelfServiceSettings;
@@ -187,8 +187,8 @@ const accountActions = {
 
   logins: action({}, async (visit) => {
     const { guid, address, otherAddresses = [] } = await visit.mailbox.read(methods.mailbox, {});
-    const answers = await visit.recentLogins({ guid, addresses: [address, ...otherAddresses] });
-    return { logins: recentLogins(answers.flatMap((each) => each ?? [])), isWhole: !answers.includes(undefined) };
+    const responses = await visit.recentLogins({ guid, addresses: [address, ...otherAddresses] });
+    return { logins: recentLogins(responses.flatMap((each) => each ?? [])), isWhole: !responses.includes(undefined) };
   }),
 };
 

@@ -10,16 +10,16 @@ import type { CopyFinder } from '../../../copy-api/copy-finder.ts';
 import { type Owner, ownerMethods } from '../../../copy-api/owner-methods.ts';
 import type { Authenticator, LoginResult } from '../../../directory/login/authentication.ts';
 import { networkOf } from '../../../directory/login/failure-delays.ts';
-import { HashTurns } from '../../../directory/login/hash-turns.ts';
+import { HashScheduler } from '../../../directory/login/hash-turns.ts';
 import { findPasskeyOwner } from '../../../directory/login/passkey-owner.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { OwnMailbox } from '../../../directory/own-mailbox.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace, KeyQuestion } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import type { Person, PersonSessions } from './person-sessions.ts';
+import type { Person, UserSessions } from './person-sessions.ts';
 
-export interface PersonLoginsOptions {
+export interface UserLoginsOptions {
   readonly authenticator: Authenticator;
   readonly finders: readonly CopyFinder[];
   readonly keys: SecurityKeys;
@@ -36,12 +36,12 @@ export interface Entered {
 }
 
 /** All throw Problems: 'LoginRefused', 'KeyRefused', and temporary ones. */
-export class PersonLogins {
-  readonly #options: PersonLoginsOptions;
-  readonly #sessions: PersonSessions;
-  readonly #hashes = new HashTurns(limits.hashes);
+export class UserLogins {
+  readonly #options: UserLoginsOptions;
+  readonly #sessions: UserSessions;
+  readonly #hashes = new HashScheduler(limits.hashes);
 
-  constructor(options: PersonLoginsOptions, sessions: PersonSessions) {
+  constructor(options: UserLoginsOptions, sessions: UserSessions) {
     this.#options = options;
     this.#sessions = sessions;
   }
@@ -149,8 +149,8 @@ export class PersonLogins {
 }
 
 /** The user handle of WebAuthn, as the passkey was given it. */
-function guidIn(answer: object): string | undefined {
-  const handle: unknown = Reflect.get(Object(Reflect.get(answer, 'response')), 'userHandle');
+function guidIn(response: object): string | undefined {
+  const handle: unknown = Reflect.get(Object(Reflect.get(response, 'response')), 'userHandle');
   const guid = typeof handle === 'string' ? Buffer.from(handle, 'base64url').toString('hex') : '';
   return guid.length === 32 ? guid : undefined;
 }

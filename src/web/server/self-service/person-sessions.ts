@@ -24,7 +24,7 @@ interface Session {
   cancelIdle: Cancel;
 }
 
-export class PersonSessions {
+export class UserSessions {
   readonly #clock: Clock;
   readonly #random: Random;
   /** Oldest first. */

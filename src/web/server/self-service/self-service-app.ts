@@ -19,8 +19,8 @@ import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
 import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import { PersonLogins, type PersonLoginsOptions } from './person-logins.ts';
-import { type Person, PersonSessions } from './person-sessions.ts';
+import { UserLogins, type UserLoginsOptions } from './person-logins.ts';
+import { type Person, UserSessions } from './person-sessions.ts';
 
 export const selfServicePage: Page = {
   name: 'self-service',
@@ -28,7 +28,7 @@ export const selfServicePage: Page = {
   withoutScript: 'This page needs JavaScript.',
 };
 
-export interface SelfServiceOptions extends PersonLoginsOptions, Omit<ActionParts, 'logins'> {
+export interface SelfServiceOptions extends UserLoginsOptions, Omit<ActionParts, 'logins'> {
   readonly files: PageFiles | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -42,8 +42,8 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   const { site, files, logger } = options;
   const { app, bounds } = openApp({ ...place, site, logger });
   const own = { ...place, scheme: 'https', publicName: () => site.settings().fqdn } as const;
-  const sessions = new PersonSessions(options);
-  const logins = new PersonLogins(options, sessions);
+  const sessions = new UserSessions(options);
+  const logins = new UserLogins(options, sessions);
   app.addHook('onRequest', (request, _reply, done) =>
     done(isPublic(request) ? undefined : foreignRequest(request.headers, own)),
   );
@@ -63,7 +63,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
 function addActions(
   app: FastifyInstance,
   { logins, keys, site, settings, recentLogins, logger }: ActionParts & { readonly logger: Logger },
-  sessions: PersonSessions,
+  sessions: UserSessions,
   onKnown: (request: FastifyRequest) => void,
 ): void {
   const people = new WeakMap<FastifyRequest, Person>();

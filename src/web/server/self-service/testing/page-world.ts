@@ -50,9 +50,9 @@ export async function pageWorld() {
   };
   /** Rejects with the status and the words of a refusal. */
   const ask = async <N extends ActionName>(session: string, name: N, input = {} as InputOf<N>) => {
-    const answer = await post(session, name, input);
-    if (answer.statusCode !== 200) assert.fail(`${answer.statusCode} ${answer.body}`);
-    return answer.json<OutputOf<N>>();
+    const response = await post(session, name, input);
+    if (response.statusCode !== 200) assert.fail(`${response.statusCode} ${response.body}`);
+    return response.json<OutputOf<N>>();
   };
   const enter = async (name: string, password = PASSWORD) => (await ask('', 'log-in', { name, password })).session;
   const isOpen = async (session: string) => (await post(session, 'mailbox')).statusCode === 200;
