@@ -15,7 +15,7 @@ import { openMemoryFile } from '../src/base/testing/memory-file.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { Account } from '../src/mailbox/account/account.ts';
 import { accountLimits } from '../src/mailbox/account/limits.ts';
-import { SessionScheduler } from '../src/mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../src/mailbox/account/session-scheduler.ts';
 import { machineClock, yieldTurn } from '../src/platform/process/machine.ts';
 import { ThreadContentIndex } from '../src/processes/copy/content-index.ts';
 import { ThreadSearchReader } from '../src/processes/copy/search-reader.ts';

@@ -3,8 +3,8 @@
  * come in, requests go out; what the facts mean is computed by the pure functions of cluster/ and by the commands.
  */
 
-import type { TrainingCounts } from '../access/spam-teacher.ts';
-import type { TurnTimes } from '../base/turns.ts';
+import type { TrainingCounts } from '../access/spam-trainer.ts';
+import type { TurnTimes } from '../base/async/turns.ts';
 import type { Method } from '../base/wire/method.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { EtcdSettings } from '../cluster/etcd/etcd.ts';
@@ -23,7 +23,7 @@ import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { FileAlertSettings } from '../settings/alert-settings.ts';
 import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
-import type { DescriptionReport } from './archive/description-standing.ts';
+import type { DescriptionReport } from './archive/description-status.ts';
 import type { InternetProbes } from './internet/internet-probes.ts';
 
 /** What a copy's own maintenance knows: damage that is not mended yet, and how it compares with the other copies. */

@@ -3,8 +3,8 @@
  * the others, nor from changing what they have.
  */
 
+import { Semaphore } from '../base/async/semaphore.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
-import { Semaphore } from '../base/turnstile.ts';
 import type { AdminContext } from './context.ts';
 import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';

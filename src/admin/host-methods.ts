@@ -14,7 +14,7 @@ import { isEtcdSettings } from '../cluster/register/etcd-settings.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleSettingsSchema } from '../copy-api/settings-methods.ts';
 import type { CopyComparison, CopyReport, HostCondition, HostProbe } from './context.ts';
-import type { ClusterOverview } from './monitoring/cluster-picture.ts';
+import type { ClusterOverview } from './monitoring/cluster-overview.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { BYTES_PER_TURN } from './async/turns.ts';
 import { crc32 } from './checksum.ts';
 import { crc32OfPieces, partOf, piecesInOrder, piecesOf, streamOfPieces, wholeOf } from './pieces.ts';
 import { SeededRandom } from './random.ts';
 import { openMemoryFile } from './testing/memory-file.ts';
-import { BYTES_PER_TURN } from './turns.ts';
 
 async function inFile(bytes: Buffer) {
   const file = await openMemoryFile();

@@ -3,8 +3,8 @@
  * message takes it this way, so his memory is bounded by a piece and not by the message.
  */
 import { assert } from './assert.ts';
+import { BYTES_PER_TURN, type YieldTurn } from './async/turns.ts';
 import { crc32 } from './checksum.ts';
-import { BYTES_PER_TURN, type YieldTurn } from './turns.ts';
 
 const NOTHING: Buffer = Buffer.alloc(0);
 

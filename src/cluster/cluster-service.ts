@@ -11,6 +11,8 @@
  * The order that must not be broken: fence, change, lease, activate (C4); and for the way back: step down, then give
  * up. An outcome that is unknown leaves the copy fenced until a later change ends as 'changed' or 'unchanged'.
  */
+
+import { type PeriodicTask, runPeriodically } from '../base/async/periodic-task.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
@@ -29,7 +31,7 @@ import { ObeyedTiming } from './ownership/obeyed-timing.ts';
 import { OverloadWatch } from './ownership/overload-watch.ts';
 import { type MoveResponse, PlannedMove } from './ownership/planned-move.ts';
 import { reportFindings } from './ownership/report-findings.ts';
-import { answerOf } from './ownership/request-answer.ts';
+import { answerOf } from './ownership/request-result.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
 import { type Taken, TakeOverDriver } from './ownership/take-over-driver.ts';
 import { closeFiles, shrinkInSync } from './register/changes.ts';
@@ -45,7 +47,6 @@ import {
   serverOf,
 } from './register/register-document.ts';
 import { growCompared } from './register/rollback-findings.ts';
-import { type PeriodicTask, runPeriodically } from './run-periodically.ts';
 import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
 

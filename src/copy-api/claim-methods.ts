@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { list, mailAddress, text } from '../base/wire/schemas.ts';
 import { directoryLimits as limits } from './limits.ts';
-import { since8 } from './people-methods.ts';
+import { since8 } from './recipient-methods.ts';
 
 const claim = v.strictObject({
   addresses: list(mailAddress, limits.claimsAtOnce * limits.maxAddressesOfMailbox),

@@ -10,8 +10,8 @@ import type { Network } from '../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import { type CopyState, copyNotices, copyStateSchema, encodeHello, MAIL_SERVICE } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
-import { transferTimeMs } from './line-time.ts';
 import { mailMethods } from './mail-methods.ts';
+import { transferTimeMs } from './transfer-time.ts';
 
 export interface CopyPeerOptions {
   readonly network: Network;

@@ -10,7 +10,7 @@ import { BYTES, defineMethod, encodeBody, type Method, type RequestOf } from '..
 import { mailAddress, text } from '../base/wire/schemas.ts';
 import { accessMethods } from './access-methods.ts';
 import { messageMethods } from './message-methods.ts';
-import { recipientMethods, since8 } from './people-methods.ts';
+import { recipientMethods, since8 } from './recipient-methods.ts';
 import { ruleMethods } from './rule-methods.ts';
 
 /**

@@ -10,7 +10,7 @@ import { accessMethods } from './access-methods.ts';
 import { byCommands, mailboxGuid } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
 import { messageMethods } from './message-methods.ts';
-import { recipientMethods } from './people-methods.ts';
+import { recipientMethods } from './recipient-methods.ts';
 import { ruleMethods } from './rule-methods.ts';
 
 /** What a login has rested on. */

@@ -4,7 +4,7 @@ import { defineMethod } from '../base/wire/method.ts';
 import { count, list, mailAddress as reference } from '../base/wire/schemas.ts';
 import { mailboxGuid } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
-import { since8 } from './people-methods.ts';
+import { since8 } from './recipient-methods.ts';
 
 export const referenceMethods = {
   /** In the order of the request; null for a GUID that this storage group does not know. */

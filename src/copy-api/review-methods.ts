@@ -7,7 +7,7 @@ import { type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, text } from '../base/wire/schemas.ts';
 import { domainList } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
-import { since8 } from './people-methods.ts';
+import { since8 } from './recipient-methods.ts';
 
 export const accessTypes = [
   'Password',

@@ -6,9 +6,9 @@
 import { isProblem } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import type { UnboundMailbox } from '../store/recipients/identities.ts';
-import { askForUnbound, changeIdentity } from './identity-questions.ts';
-import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-person.ts';
-import type { UserDirectory } from './people-directory.ts';
+import { askForUnbound, changeIdentity } from './identity-requests.ts';
+import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-user.ts';
+import type { UserDirectory } from './user-directory.ts';
 
 interface BindingParts extends Pick<MailboxOfUserParts, 'finders' | 'acceptedDomains'> {
   readonly people: UserDirectory & Required<Pick<UserDirectory, 'ownerOf'>>;

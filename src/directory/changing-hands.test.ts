@@ -4,8 +4,8 @@ import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
 import { digestApplied } from '../store/digest.ts';
 import { rebuild, type World } from '../store/testing/store-world.ts';
-import type { DirectoryUser } from './people-directory.ts';
 import { peopleWorld } from './testing/people-world.ts';
+import type { DirectoryUser } from './user-directory.ts';
 
 const at = (name: string): string => `${name}@example.test`;
 

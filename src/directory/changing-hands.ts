@@ -5,9 +5,9 @@
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { askForHolders, changeIdentity, type FoundHolder } from './identity-questions.ts';
+import { askForHolders, changeIdentity, type FoundHolder } from './identity-requests.ts';
 import type { FoundMailbox } from './locator.ts';
-import type { UserDirectory } from './people-directory.ts';
+import type { UserDirectory } from './user-directory.ts';
 
 /** Is it the mailbox of another person of the directory? */
 export function isAnothers({ identity, isLocal }: FoundHolder, own: string | undefined): boolean {

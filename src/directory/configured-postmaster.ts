@@ -5,7 +5,7 @@
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { recipientMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 
 /** Without `guid`, below format level 8 or before the mailbox exists, the address counts. */

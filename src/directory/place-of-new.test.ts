@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryProblem } from '../base/problem.ts';
 import type { KnownGroups } from './known-groups.ts';
-import { mailboxOfUser } from './mailbox-of-person.ts';
+import { mailboxOfUser } from './mailbox-of-user.ts';
 import { peopleWorld } from './testing/people-world.ts';
 
 const people = { resolve: async () => undefined, verify: async () => undefined };

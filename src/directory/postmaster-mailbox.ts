@@ -6,7 +6,7 @@ import { isProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { totalUse } from '../copy-api/domain-methods.ts';
-import { recipientMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { type LimitsByDomain, limitsOfDomain } from '../settings/domain-limits.ts';
 

@@ -14,9 +14,9 @@ import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
-import type { DirectoryMatch, DirectoryUser } from './people-directory.ts';
+import { QuotaCheck } from './quota-check.ts';
 import { type DirectoryCache, RecipientDirectory, type RecipientDirectoryOptions } from './recipients.ts';
-import { QuotaCheck } from './room-question.ts';
+import type { DirectoryMatch, DirectoryUser } from './user-directory.ts';
 
 class MemoryCache implements DirectoryCache {
   bytes: Buffer | undefined;

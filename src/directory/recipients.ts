@@ -34,11 +34,11 @@ import { ConfiguredPostmaster, type PostmasterSetting } from './configured-postm
 import { locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
-import { placesOfPeople } from './mail-of-people.ts';
-import type { DirectoryUser, UserDirectory } from './people-directory.ts';
+import { placesOfPeople } from './mail-to-directory-users.ts';
 import { makePostmaster } from './postmaster-mailbox.ts';
+import { QuotaCheck } from './quota-check.ts';
 import type { LimitedDomains } from './room-in-domain.ts';
-import { QuotaCheck } from './room-question.ts';
+import type { DirectoryUser, UserDirectory } from './user-directory.ts';
 
 /** Where the list outlives a restart. `save` replaces the whole atomically; what it is, is no business of the port. */
 export interface DirectoryCache {

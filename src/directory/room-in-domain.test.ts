@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
-import type { DirectoryUser } from './people-directory.ts';
 import { peopleWorld } from './testing/people-world.ts';
+import type { DirectoryUser } from './user-directory.ts';
 
 async function story() {
   const entries = new Map<string, DirectoryUser>();

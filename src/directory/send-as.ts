@@ -4,7 +4,7 @@
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { recipientMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { askWhereItMayBe } from './locator.ts';
 

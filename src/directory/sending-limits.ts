@@ -15,7 +15,7 @@ import { listedMailbox } from './locator.ts';
 
 /**
  * A message that no copy can count is allowed: it goes into the hub's queue as ever. That is one for each connection,
- * because the next recipient needs a copy again (way-out-question.ts).
+ * because the next recipient needs a copy again (outbound-route.ts).
  */
 export async function askToCountSent(
   finder: CopyFinder | undefined,

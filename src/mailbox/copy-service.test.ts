@@ -5,7 +5,7 @@ import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { decodeHello } from '../copy-api/copy-protocol.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
-import { recipientMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { decodeDeliveryResults, encodeDelivery } from '../mail/transit/delivery.ts';
 import { Copies } from './testing/copies.ts';
 import { MemoryStore } from './testing/memory-store.ts';

@@ -11,9 +11,9 @@ import type { Network } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../copy-api/copy-protocol.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { transferTimeMs } from '../copy-api/line-time.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
+import { transferTimeMs } from '../copy-api/transfer-time.ts';
 import { parseMessage } from '../mail/message/mime.ts';
 import {
   type Delivery,

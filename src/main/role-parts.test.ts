@@ -9,7 +9,7 @@ import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { Authenticator } from '../directory/login/authentication.ts';
 import { loginCredential } from '../directory/login/login-credential.ts';
-import { OrganisationDirectory } from '../integrations/ldap/organisation-people.ts';
+import { OrganisationDirectory } from '../integrations/ldap/organisation-directory.ts';
 import { Copies } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { wantsScram } from './role-parts.ts';

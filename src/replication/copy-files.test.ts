@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { present } from '../base/assert.ts';
-import { encodeCheckedJson } from '../base/checked-note.ts';
+import { encodeCheckedJson } from '../base/checked-json.ts';
 import { silentLogger } from '../base/logger.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';

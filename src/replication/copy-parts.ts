@@ -4,7 +4,7 @@
  * here is what the copy knows about it, and the turn in which a file may be replaced. An administrator may also set
  * back the end of its log.
  */
-import { encodeCheckedJson } from '../base/checked-note.ts';
+import { encodeCheckedJson } from '../base/checked-json.ts';
 import { Problem } from '../base/problem.ts';
 import type { ClosedFileState } from '../log/closed-file.ts';
 import type { Disk } from '../log/disk.ts';

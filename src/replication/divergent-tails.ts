@@ -4,7 +4,7 @@
  * history too. The note is written before the first file is moved or cut, so a folder without one holds something else:
  * a database, or a log of which nobody can say what it shares with today's.
  */
-import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-json.ts';
 import type { ForkFinding } from '../cluster/register/rollback-findings.ts';
 import { type Disk, joinName, readFile } from '../log/disk.ts';
 import { type CutReport, truncateAfter } from '../log/divergence.ts';

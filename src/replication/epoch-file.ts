@@ -3,7 +3,7 @@
  * highest one that it has promised to a takeover. A promise is taken back when the takeover is known to have failed;
  * an epoch in use never is.
  */
-import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-json.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import type { Disk } from '../log/disk.ts';
 

@@ -1,6 +1,6 @@
 /** What is set for all hubs (Set-TransportConfig), with Exchange's names and defaults. It stands in the register. */
 import { neededLevel } from '../base/format-levels.ts';
-import type { ConnectionLimits } from '../base/wire/connection-room.ts';
+import type { ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 

@@ -12,7 +12,7 @@ import type { Network } from '../base/wire/network.ts';
 import { CopyFinder } from '../copy-api/copy-finder.ts';
 import type { ChannelPace } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
-import { recipientMethods } from '../copy-api/people-methods.ts';
+import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { ruleMethods } from '../copy-api/rule-methods.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { parseMessage } from '../mail/message/mime.ts';

@@ -8,7 +8,7 @@
  */
 import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
-import { IncomingMessages } from './bodies/coming-messages.ts';
+import { IncomingMessages } from './bodies/incoming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
@@ -27,9 +27,9 @@ import { OutgoingWriter } from './outbox/apply-outgoing.ts';
 import type { OutgoingFact } from './outbox/outgoing-facts.ts';
 import type { Queries } from './queries.ts';
 import type { AccessFact } from './recipients/access-facts.ts';
-import { RecipientWriter } from './recipients/apply-people.ts';
-import type { RecipientFact } from './recipients/people-facts.ts';
-import { isRecipientAnnotation } from './recipients/people-notes.ts';
+import { RecipientWriter } from './recipients/apply-recipients.ts';
+import { isRecipientAnnotation } from './recipients/recipient-annotations.ts';
+import type { RecipientFact } from './recipients/recipient-facts.ts';
 import { RetainedWriter } from './retention/apply-retained.ts';
 import { TimeWriter } from './retention/apply-time.ts';
 import { migrateRights } from './sharing/granted-rights.ts';

@@ -23,7 +23,7 @@ import { movingKinds } from './moves/moving-facts.ts';
 import { outgoingKinds } from './outbox/outgoing-facts.ts';
 import { accessKinds } from './recipients/access-facts.ts';
 import { accountKinds } from './recipients/account-facts.ts';
-import { peopleKinds } from './recipients/people-facts.ts';
+import { peopleKinds } from './recipients/recipient-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
 
 const kinds = {

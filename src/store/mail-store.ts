@@ -23,13 +23,13 @@ import type { CommandResponse } from './messages/command-facts.ts';
 import type { IdempotencyKey } from './messages/command-memory.ts';
 import type { FolderChanges } from './messages/folder-changes.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
+import type { RecentMarks } from './messages/recent-marks.ts';
 import type { StoredMessages } from './messages/stored-messages.ts';
-import type { RecentMarks } from './messages/told-messages.ts';
 import type { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
 import type { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
 import type { Outbox } from './outbox/outbox.ts';
-import type { Recipients } from './recipients/people.ts';
+import type { Recipients } from './recipients/recipients.ts';
 import type { Scripts } from './rules/scripts.ts';
 
 export interface Mailbox {

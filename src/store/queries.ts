@@ -26,7 +26,7 @@ import { AccountRows } from './recipients/account-rows.ts';
 import { AddressChanges } from './recipients/address-changes.ts';
 import { IdentityRows } from './recipients/identity-rows.ts';
 import { inUse, isRemoved, MailboxRows, mailboxOf } from './recipients/mailbox-rows.ts';
-import type { RemovedMailbox } from './recipients/people.ts';
+import type { RemovedMailbox } from './recipients/recipients.ts';
 import { SentCounts } from './recipients/sent-counts.ts';
 import { RuleRows } from './rules/rule-rows.ts';
 

@@ -56,8 +56,8 @@ import type {
   SpecialUse,
 } from './mail-store.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
-import { MailboxStateQueries } from './mailbox-settings/keeping-queries.ts';
 import { StoredSettings } from './mailbox-settings/mailbox-settings.ts';
+import { MailboxStateQueries } from './mailbox-settings/mailbox-state-queries.ts';
 import { appendMessages } from './messages/appended-messages.ts';
 import { changeFlags } from './messages/changed-flags.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
@@ -77,8 +77,8 @@ import {
   planRenewal,
   planSubscription,
 } from './messages/plan-folders.ts';
+import { RecentMarks } from './messages/recent-marks.ts';
 import { StoredMessages } from './messages/stored-messages.ts';
-import { RecentMarks } from './messages/told-messages.ts';
 import { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
 import { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
@@ -86,7 +86,7 @@ import { withNotice } from './notices/plan-notice.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
 import { Queries } from './queries.ts';
 import { refuseExpected } from './recipients/address-claims.ts';
-import { type Recipients, StoredRecipients } from './recipients/people.ts';
+import { type Recipients, StoredRecipients } from './recipients/recipients.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { decodeCheckedJson } from '../base/checked-note.ts';
+import { decodeCheckedJson } from '../base/checked-json.ts';
 import { sleep } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';

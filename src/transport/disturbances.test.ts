@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
-import { READ_BYTES_A_TURN } from '../base/wire/shared-reading.ts';
+import { READ_BYTES_A_TURN } from '../base/wire/read-scheduler.ts';
 import { ContentScanner } from '../mail/message/content.ts';
 import type { RawSmtpClient } from './testing/raw-smtp-client.ts';
 import { ReceptionStory } from './testing/reception-story.ts';

@@ -6,10 +6,11 @@
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
-import type { OpenTempFile } from '../base/nameless-file.ts';
 import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
+import type { OpenTempFile } from '../base/temp-file.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { checkOutboundRoute } from '../directory/outbound-route.ts';
 import {
   type DirectoryCache,
   RecipientDirectory,
@@ -17,7 +18,6 @@ import {
   type RecipientLookup,
 } from '../directory/recipients.ts';
 import { askForSendAs, type SendAsResponse } from '../directory/send-as.ts';
-import { checkOutboundRoute } from '../directory/way-out-question.ts';
 import type { TransactionLog } from '../log/transaction-log.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import { decodeTrace, encodeTrace } from '../mail/transit/delivery-trace.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { BYTES_PER_TURN } from '../base/async/turns.ts';
 import { silentLogger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { stallProofClock } from '../base/testing/stall-proof-clock.ts';
-import { BYTES_PER_TURN } from '../base/turns.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { decodeStructure } from '../mail/message/structure-codec.ts';

@@ -1,6 +1,6 @@
 /** The hub put together: its inner parts, and the ports that mail comes in by. */
 import type { Server } from 'node:net';
-import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-room.ts';
+import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';

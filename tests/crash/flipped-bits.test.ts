@@ -11,7 +11,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { encodeCheckedJson } from '../../src/base/checked-note.ts';
+import { encodeCheckedJson } from '../../src/base/checked-json.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../src/cluster/votes/acceptor-codec.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { peopleWorld } from '../../src/directory/testing/people-world.ts';
-import { LdapDirectory } from '../../src/integrations/ldap/ldap-people.ts';
+import { LdapDirectory } from '../../src/integrations/ldap/ldap-directory.ts';
 import { ldapLimits } from '../../src/integrations/ldap/limits.ts';
 import { machineClock } from '../../src/platform/process/machine.ts';
 import {

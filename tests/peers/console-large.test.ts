@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import type { CheckOverview, ClusterOverview, CopyOverview } from '../../src/admin/monitoring/cluster-picture.ts';
+import type { CheckOverview, ClusterOverview, CopyOverview } from '../../src/admin/monitoring/cluster-overview.ts';
 import { headlineOf } from '../../src/admin/monitoring/headline.ts';
-import { troublesOf } from '../../src/admin/monitoring/troubles.ts';
+import { troublesOf } from '../../src/admin/monitoring/health-issues.ts';
 import { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { barriers, openBrowser, serveConsole, TOKEN } from '../support/console-page.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { DirectorySettings } from '../../src/copy-api/settings-methods.ts';
-import { LdapDirectory } from '../../src/integrations/ldap/ldap-people.ts';
+import { LdapDirectory } from '../../src/integrations/ldap/ldap-directory.ts';
 import { machineClock } from '../../src/platform/process/machine.ts';
 import { BASE_DN, baseEntries, DirectoryServer, personEntry, READER } from '../support/directory-server.ts';
 import { skipWithout } from '../support/skip-without.ts';

@@ -12,7 +12,7 @@ import { openMemoryFile } from '../../src/base/testing/memory-file.ts';
 import { sampled } from '../../src/base/testing/sample.ts';
 import { call, encodeBody } from '../../src/base/wire/method.ts';
 import { CopyFinder } from '../../src/copy-api/copy-finder.ts';
-import { recipientMethods } from '../../src/copy-api/people-methods.ts';
+import { recipientMethods } from '../../src/copy-api/recipient-methods.ts';
 import { ruleMethods } from '../../src/copy-api/rule-methods.ts';
 import { settingsMethods } from '../../src/copy-api/settings-methods.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { noHistory, periods, type Reading, withReading } from '../../src/admin/monitoring/history.ts';
 import type { AuditRecord } from '../../src/admin/security/audit-methods.ts';
-import { AgeLedger } from '../../src/base/age/age-ledger.ts';
+import { AgeLedger } from '../../src/base/age-ledger.ts';
 import { silentLogger as logger } from '../../src/base/logger.ts';
 import { ManualClock } from '../../src/base/testing/manual-clock.ts';
 import { addJoinRecord, forgetOldRecords } from '../../src/cluster/join/join-records.ts';

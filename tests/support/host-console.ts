@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterOverview } from '../../src/admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../src/admin/monitoring/cluster-overview.ts';
 import { demoNodeCalled } from '../../src/tools/demo/specification.ts';
 import { type Demo, HUB, NODES } from './demo.ts';
 import { waitFor } from './wait.ts';

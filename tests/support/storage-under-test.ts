@@ -11,7 +11,7 @@ import { openBackupFolder } from '../../src/platform/disk/backup-folder.ts';
 import { CopyFolder } from '../../src/platform/disk/copy-folder.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../src/platform/process/machine.ts';
 import { CopyFiles } from '../../src/replication/copy-files.ts';
-import { CopyHousekeeping } from '../../src/replication/maintenance/copy-upkeep.ts';
+import { CopyHousekeeping } from '../../src/replication/maintenance/copy-housekeeping.ts';
 import { sumsOf } from '../../src/replication/seeding/seed-manifest.ts';
 import { SeedPlace } from '../../src/replication/seeding/seed-place.ts';
 import { WAL_RESTART } from '../../src/store/commit.ts';

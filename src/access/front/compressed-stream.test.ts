@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { constants, createInflateRaw, deflateRawSync } from 'node:zlib';
 import { SeededRandom } from '../../base/random.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import { ReadScheduler } from '../../base/wire/shared-reading.ts';
+import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import { compressionLimits } from '../limits.ts';
 import { CompressedStream } from './compressed-stream.ts';
 

@@ -10,7 +10,7 @@
 import type net from 'node:net';
 import { Duplex } from 'node:stream';
 import { constants, createInflateRaw, deflateRawSync } from 'node:zlib';
-import type { ReadScheduler } from '../../base/wire/shared-reading.ts';
+import type { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import { compressionLimits } from '../limits.ts';
 
 type Done = (error?: Error | null) => void;

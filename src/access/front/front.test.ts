@@ -5,7 +5,7 @@ import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
-import type { ConnectionLimits } from '../../base/wire/connection-room.ts';
+import type { ConnectionLimits } from '../../base/wire/connection-limiter.ts';
 import { type Channel, networkLimits } from '../../base/wire/network.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { CopyHello } from '../../copy-api/copy-protocol.ts';

@@ -12,7 +12,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
-import type { ReadScheduler } from '../../base/wire/shared-reading.ts';
+import type { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import { type ActiveCopy, type CopyFinder, mayLackSince } from '../../copy-api/copy-finder.ts';
 import type { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import { copyEndpoint, encodeHello } from '../../copy-api/copy-protocol.ts';

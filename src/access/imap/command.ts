@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Account, MailQueries } from '../../mailbox/account/account.ts';
-import type { TimeSlice } from '../../mailbox/account/slice.ts';
+import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
 import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../limits.ts';
 import type { KnownStructures } from './fetch/known-structures.ts';

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { SessionScheduler } from '../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom } from './upload-room.ts';
 

@@ -1,11 +1,11 @@
 /** IMAP as a copy's process sees it (sessions/copy-sessions.ts), with what all its sessions there share. */
 import * as v from 'valibot';
 import { present } from '../../base/assert.ts';
+import { BufferPool } from '../../base/buffer-pool.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { messageOf } from '../../base/problem.ts';
-import { BufferPool } from '../../base/reused-blocks.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { BufferPool } from '../../base/buffer-pool.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { BufferPool } from '../../base/reused-blocks.ts';
 import { Output } from './output.ts';
 import { makeWorld } from './testing/imap-world.ts';
 

@@ -2,10 +2,10 @@
  * What a session is going to say. Lines gather here and leave together, and only through `flush`, which waits for the
  * account to be settled first: that is the commit rule, kept in the one place through which every byte goes.
  */
-import type { BufferPool } from '../../base/reused-blocks.ts';
+import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
-import { ResponseBuffer } from './wire/answer-bytes.ts';
+import { ResponseBuffer } from './wire/response-buffer.ts';
 
 /** The connection is to be closed without another word: this copy no longer serves, or the client is gone. */
 export class SessionEnded extends Error {

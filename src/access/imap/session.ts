@@ -8,13 +8,13 @@
  * connection without a word, since any word would be a guess.
  */
 import { assert } from '../../base/assert.ts';
+import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import type { BufferPool } from '../../base/reused-blocks.ts';
 import type { Account, MailQueries } from '../../mailbox/account/account.ts';
 import { viewAt } from '../../mailbox/account/folder-changes.ts';
-import type { TimeSlice } from '../../mailbox/account/slice.ts';
+import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
 import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import { capabilitiesAfterLogin } from './capability.ts';

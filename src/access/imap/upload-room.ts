@@ -6,9 +6,10 @@
  *
  * One person has a share of the room. What he uploads beyond it waits for his own messages, and others go by.
  */
+
+import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
-import { Semaphore } from '../../base/turnstile.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

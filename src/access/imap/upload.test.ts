@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom, uploadLimits } from './upload-room.ts';

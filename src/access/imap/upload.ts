@@ -2,8 +2,9 @@
  * The messages of the APPEND that a session is reading. Short ones stay in memory. The others come into one file, and
  * the storage group takes them from there: a client that is slow, or stops in the middle, holds no memory.
  */
-import type { TempFile } from '../../base/nameless-file.ts';
+
 import { isProblem, type Problem } from '../../base/problem.ts';
+import type { TempFile } from '../../base/temp-file.ts';
 import { SessionEnded } from './output.ts';
 import { type Uploader, type UploadRoom, uploadLimits } from './upload-room.ts';
 

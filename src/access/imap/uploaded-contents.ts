@@ -3,12 +3,12 @@
  * A large upload stays in its file. What is mended of it is written behind it there.
  */
 import { present } from '../../base/assert.ts';
+import { BYTES_PER_TURN, type YieldTurn } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { type Pieces, partOf, piecesOf } from '../../base/pieces.ts';
-import { BYTES_PER_TURN, type YieldTurn } from '../../base/turns.ts';
 import { withBinaryPartsEncoded } from '../../mail/message/binary-parts.ts';
-import { mendPieces, repairedContent } from '../../mail/message/mended-content.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { mendPieces, repairedContent } from '../../mail/message/repaired-content.ts';
 import { asRemoteBytes, FIRST_BYTES } from '../../mail/transit/large-delivery.ts';
 import type { NewMessage } from '../../store/mail-store.ts';
 import type { UploadFile } from './upload.ts';

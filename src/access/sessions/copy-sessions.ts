@@ -14,9 +14,9 @@ import type { CopyHello } from '../../copy-api/copy-protocol.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { Account, type AccountOptions } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { SessionScheduler } from '../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import { ResponseBatcher } from './gathered-answers.ts';
+import { ResponseBatcher } from './response-batcher.ts';
 import type { Session, SessionLink, SessionProtocol } from './session-protocol.ts';
 
 const helloSchema = v.looseObject({

@@ -8,7 +8,7 @@ import type { Logger } from '../../base/logger.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Account } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import { SessionScheduler } from '../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import type { GreetingEffect } from '../front/protocol.ts';
 import type { ImapWorld } from '../imap/testing/imap-world.ts';
 import type { DialogueParts } from '../sessions/dialogue.ts';

@@ -4,7 +4,7 @@
  *
  *   1. A command runs for him only if its declaration says `confinedTo`.
  *   2. It then runs in a context that has his domains and no others. Of that context only what stands here exists, and
- *      copies and hosts are asked only what confined-questions.ts lists.
+ *      copies and hosts are asked only what confined-requests.ts lists.
  *
  * A mailbox of another domain is thus not hidden by a command: the command never hears of it, and says what it says of
  * any that is not there.
@@ -14,7 +14,7 @@ import { canonicalDomain } from '../../mail/address.ts';
 import type { Command } from '../command.ts';
 import type { AdminContext, CommandCaller, CopyReport } from '../context.ts';
 import { notForDomains } from '../hosting/domain-view.ts';
-import { askCopyWithin, askHostWithin } from './confined-questions.ts';
+import { askCopyWithin, askHostWithin } from './confined-requests.ts';
 
 /** Those that the caller's binding leaves him, with the parameters that it leaves him. */
 export function commandsFor({ domains }: CommandCaller, commands: readonly Command[]): readonly Command[] {

@@ -7,7 +7,7 @@ import { Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import type { DomainView } from '../hosting/domain-view.ts';
 

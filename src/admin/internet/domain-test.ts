@@ -1,7 +1,7 @@
 /** The test of domains against DNS and the ports: what Test-Domain shows, and what the standing check goes by. */
 import { keysFor } from '../../mail/transit/dkim-key.ts';
 import type { AdminContext } from '../context.ts';
-import { firstAnswering, serversToAsk } from './dns-questions.ts';
+import { firstAnswering, serversToAsk } from './dns-queries.ts';
 import { type DnsRecord, recordsOf, zoneLine } from './dns-records.ts';
 import type { DnsView, Finding } from './finding.ts';
 import type { InternetFacts } from './internet-facts.ts';

@@ -1,5 +1,5 @@
 /** What the check of one DNS record gets and returns, and the wording that the checks share. */
-import type { Ask } from './dns-questions.ts';
+import type { Ask } from './dns-queries.ts';
 import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup } from './internet-probes.ts';
 

@@ -3,9 +3,9 @@
  * this one, and publishing what the commands propose must not harm its mail.
  */
 import { isIP } from 'node:net';
-import { Semaphore } from '../../base/turnstile.ts';
+import { Semaphore } from '../../base/async/semaphore.ts';
 import { dmarcFault, findDmarc, inheritedPolicy } from './dmarc-policy.ts';
-import { type Ask, askBy, foreignAddresses, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-questions.ts';
+import { type Ask, askBy, foreignAddresses, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-queries.ts';
 import { type DnsRecord, recordsOf } from './dns-records.ts';
 import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup } from './internet-probes.ts';

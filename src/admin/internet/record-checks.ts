@@ -5,7 +5,7 @@
 import { AddressSet } from '../../base/wire/address-set.ts';
 import { dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
 import { checkDmarc, checkSpf } from './authentication-checks.ts';
-import { addressesAt, askBy, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-questions.ts';
+import { addressesAt, askBy, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-queries.ts';
 import type { DnsRecord } from './dns-records.ts';
 import {
   type DnsView,

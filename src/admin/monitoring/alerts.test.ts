@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { overviewOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/overview-of.ts';
 import { alertLimits, alertText, decideAlerts, isSender, type KnownIssue } from './alerts.ts';
 
 /** What a host says that looks at `cluster` every ten seconds, from the change on. */

@@ -6,7 +6,7 @@
  * dies, the next goes on where it was, and nobody is told twice of what he knows. Hosts that do not see each other both
  * send: twice is better than never.
  */
-import type { ClusterOverview, HealthIssue } from './cluster-picture.ts';
+import type { ClusterOverview, HealthIssue } from './cluster-overview.ts';
 
 export const alertLimits = {
   /** What is over sooner needs nobody: a takeover, a restart. */

@@ -2,7 +2,7 @@
  * How far a copy is with what it works off by itself, as after a repair: log to fetch and replay, messages to index.
  * Where a copy knows only what is left, the pace is taken from one look to the next.
  */
-import type { BacklogOverview } from './cluster-picture.ts';
+import type { BacklogOverview } from './cluster-overview.ts';
 
 export const backlogLimits = {
   /** Less is everyday work, and is not shown: log files, and messages. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import { BackedUpCluster, DAY_MS, workingArchive } from '../testing/backed-up-cluster.ts';
 import { FakeCluster, IDENTITY, NOW_MS } from '../testing/fake-cluster.ts';
-import { overviewOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/overview-of.ts';
 import { alertLimits, alertText, decideAlerts } from './alerts.ts';
 import { metricsPage } from './metrics.ts';
 import { runChecks } from './run-checks.ts';

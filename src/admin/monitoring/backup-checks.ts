@@ -7,7 +7,7 @@
  * unused for a year makes longer.
  */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import { type DescriptionReport, descriptionStatus, successorWarning } from '../archive/description-standing.ts';
+import { type DescriptionReport, descriptionStatus, successorWarning } from '../archive/description-status.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { HostCondition } from '../context.ts';
 import { adminLimits } from '../limits.ts';

@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
-import { overviewOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/overview-of.ts';
 import { adviceFor } from './check-advice.ts';
 import { ClusterWatch, watchLimits } from './cluster-watch.ts';
 

@@ -10,8 +10,8 @@ import { gatherServiceFacts, type ServiceFacts } from '../cluster/service-state.
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { Backlogs } from './backlogs.ts';
-import type { ClusterOverview } from './cluster-picture.ts';
-import { buildOverview } from './draw-picture.ts';
+import { buildOverview } from './build-overview.ts';
+import type { ClusterOverview } from './cluster-overview.ts';
 import { OutgoingCounts } from './outgoing-counts.ts';
 import type { CheckResult } from './replication-checks.ts';
 import { type Looked, lookAround, runChecks } from './run-checks.ts';

@@ -3,7 +3,7 @@
  * wrong?
  */
 import { abbreviatedList } from '../../base/problem.ts';
-import type { ClusterOverview, Headline } from './cluster-picture.ts';
+import type { ClusterOverview, Headline } from './cluster-overview.ts';
 
 const MOST_NAMED = 3;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { overviewOf } from '../testing/picture-of.ts';
-import type { ClusterOverview } from './cluster-picture.ts';
+import { overviewOf } from '../testing/overview-of.ts';
+import type { ClusterOverview } from './cluster-overview.ts';
 import {
   historySchema,
   historyUntil,

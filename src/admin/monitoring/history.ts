@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { FailoverSummary } from '../cluster/past-takeovers.ts';
-import type { ClusterOverview } from './cluster-picture.ts';
+import type { ClusterOverview } from './cluster-overview.ts';
 
 /** What is plotted, and how the readings of one point become one number. */
 const measures = {

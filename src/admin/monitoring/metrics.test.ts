@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import type { FrontEndTraffic } from '../context.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import { overviewOf } from '../testing/picture-of.ts';
+import { overviewOf } from '../testing/overview-of.ts';
 import { metricNames, metricsPage } from './metrics.ts';
 
 const root = new URL('../../../', import.meta.url);

@@ -6,9 +6,9 @@
  * prom-client keeps values of its own, which would have to be set and cleared at every scrape. Labels are names of
  * hosts, storage groups, votes, networks and checks: as many as the cluster has, never what a client sends.
  */
-import type { TurnTimes } from '../../base/turns.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
 import type { FrontEndReport, QueueTraffic } from '../context.ts';
-import type { ClusterOverview, CopyOverview } from './cluster-picture.ts';
+import type { ClusterOverview, CopyOverview } from './cluster-overview.ts';
 
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 

@@ -3,11 +3,11 @@
  * thousands, so measures are shared for some seconds, and each choice is added to them.
  */
 
+import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import { isOpenToMailboxes } from '../../cluster/placement/choose-storage-groups.ts';
 import type { Measures } from '../../cluster/placement/measures.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';

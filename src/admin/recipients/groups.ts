@@ -2,7 +2,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';

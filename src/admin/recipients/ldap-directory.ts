@@ -6,7 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { type DirectorySettings, settingsMethods } from '../../copy-api/settings-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';

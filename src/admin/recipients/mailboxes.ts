@@ -7,7 +7,7 @@ import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { aliasOf, foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { limitSettings, mailboxSettings } from '../../settings/mailbox-settings.ts';
 import type { ChangeOf } from '../../settings/setting.ts';

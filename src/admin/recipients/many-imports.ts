@@ -10,7 +10,7 @@ import { listAll } from '../each-storage-group.ts';
 import { readTable, refuseList } from './csv-table.ts';
 import { hasUserVariables, sharedPaths } from './imports/user-variables.ts';
 import { addressesOf, mailboxNamesIn, selectNamed } from './mailboxes.ts';
-import { ADDRESS_NAMES, addressAmong, addressFault } from './people-list.ts';
+import { ADDRESS_NAMES, addressAmong, addressFault } from './user-list.ts';
 
 export interface OldAccount {
   /** Of the mailbox here. */

@@ -7,7 +7,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { abbreviatedList, isProblem, Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -30,8 +30,8 @@ import {
   setLimits,
 } from './mailboxes.ts';
 import { updatePasswords, warnOfOpenAccounts, withoutHashes } from './passwords/import-passwords.ts';
-import { type ListedUser, refusePeople, type UserList } from './people-list.ts';
 import { addressTaken, cachedIn } from './silent-addresses.ts';
+import { type ListedUser, refusePeople, type UserList } from './user-list.ts';
 
 /** Hashes of passwords take a processor each. */
 const AT_ONCE = 4;

@@ -3,7 +3,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../copy-api/mailbox-change.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { AdminContext } from '../context.ts';
 import { roomFor } from '../hosting/domain-use.ts';
 import type { StorageGroup } from '../objects.ts';

@@ -6,7 +6,7 @@
 import { isProblem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { addressFieldOf, PINNED_METHODS, pinnedRequest } from '../../copy-api/mailbox-change.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { AdminContext } from '../context.ts';
 
 type Ask = AdminContext['askActiveCopy'];

@@ -1,6 +1,6 @@
 /** Who may send as a mailbox or a group, beside its owner: Exchange's extended right Send As. */
 import { Problem } from '../../base/problem.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';

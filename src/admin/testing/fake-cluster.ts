@@ -27,8 +27,8 @@ import type {
   HostCondition,
   HostProbe,
 } from '../context.ts';
-import { emptyAnswers, filesAnswers } from './fake-answers.ts';
 import { FakeInternet } from './fake-internet.ts';
+import { emptyAnswers, filesAnswers } from './fake-responses.ts';
 
 export const GROUP = 'First Storage Group';
 export const IDENTITY = `mbx01\\${GROUP}`;

@@ -1,5 +1,5 @@
 /** A file of no name in memory. */
-import type { TempFile } from '../nameless-file.ts';
+import type { TempFile } from '../temp-file.ts';
 
 export async function openMemoryFile(): Promise<TempFile> {
   const all: Buffer[] = [];

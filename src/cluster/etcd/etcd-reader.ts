@@ -3,10 +3,11 @@
  * register passes through here. At first, after a failure and after a silence, etcd is checked before anything else is
  * asked of it (etcd-vote.ts): it may have been replaced or restored meanwhile.
  */
+
+import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { AcceptorIdentity } from '../votes/acceptor.ts';
-import { withDeadline } from '../within-time.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, Read, StoredKey, Transaction, TransactionResult } from './etcd.ts';
 import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS, scaledMs } from './limits.ts';

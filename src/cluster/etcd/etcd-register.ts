@@ -15,9 +15,10 @@
  * will.
  */
 import { assert } from '../../base/assert.ts';
+import { Mutex } from '../../base/async/mutex.ts';
+import { withDeadline } from '../../base/async/timeout.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { CONFLICT_BACKOFF_FIRST_MS, CONFLICT_BACKOFF_MAX_MS, MAX_WAITING_CHANGES } from '../limits.ts';
@@ -29,7 +30,6 @@ import type {
   PeekOptions,
   Register,
 } from '../register/register.ts';
-import { withDeadline } from '../within-time.ts';
 import { leaseWrites } from './cached-keys.ts';
 import type { KeyValue } from './etcd.ts';
 import { EtcdReader, type EtcdReaderOptions, leaseReads, valueIn } from './etcd-reader.ts';

@@ -2,13 +2,14 @@
  * Looks whether people reach the storage groups that a host serves, and hands one over when they would reach it better
  * elsewhere (reach.ts). The other hosts are asked only when something is wrong here.
  */
+
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { FrontEndState } from '../addresses/front-end-state.ts';
 import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
-import { type PeriodicTask, runPeriodically } from '../run-periodically.ts';
 import { timeoutScale } from '../timing.ts';
 import { betterReached, heirsOf, isCloseBehind, reachOf } from './reach.ts';
 

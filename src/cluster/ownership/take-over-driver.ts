@@ -3,6 +3,8 @@
  * not do: it never acts on a document that it has not changed itself, decides afresh on what the register really holds,
  * and never lifts a fence while a change that was sent may still come true.
  */
+
+import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -20,7 +22,6 @@ import { member, type RegisterDocument, type StorageGroupRecord } from '../regis
 import { withUnverifiedStart } from '../register/rollback-findings.ts';
 import { withSwitchPoint } from '../register/switch-points.ts';
 import type { ClusterTiming } from '../timing.ts';
-import { withDeadline } from '../within-time.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
 

@@ -13,6 +13,8 @@
  *
  * A set that is etcd has a register of another kind (etcd/etcd-register.ts). It comes and goes like any other.
  */
+
+import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -49,7 +51,6 @@ import {
 } from '../votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
 import type { ComparisonRules } from '../votes/vote-comparison.ts';
-import { withDeadline } from '../within-time.ts';
 import { type EtcdAccess, EtcdVotes } from './etcd-votes.ts';
 import { type ForcedDocument, forceRequest } from './forced-set.ts';
 import { moveVotes } from './move-votes.ts';

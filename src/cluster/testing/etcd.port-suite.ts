@@ -1,7 +1,7 @@
 /** What the register relies on in etcd. Run on the JSON gateway with real members, and on the simulation's etcd. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Signal } from '../../base/signal.ts';
+import { Signal } from '../../base/async/signal.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import type { Etcd, KeyValue, Read, StoredKey, Transaction, TransactionResult } from '../etcd/etcd.ts';
 

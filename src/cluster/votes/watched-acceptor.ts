@@ -6,9 +6,10 @@
  * Only confirmed replies prove that; a vote may lag as far behind the others as it likes. And a reply is held
  * against what was confirmed before its request was *sent*, because replies may overtake each other.
  */
+
+import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import { MAX_VOTE_WAIT_MS } from '../limits.ts';
-import { withDeadline } from '../within-time.ts';
 import {
   type Acceptor,
   type AcceptReply,

@@ -1,9 +1,9 @@
 /**
  * Who logs in? The active copy keeps the hash, this process does the work of checking against it. Hashing is slow on
- * purpose, and that makes it a weapon against us: so few run at a time and few wait (hash-turns.ts). A wrong one waits,
- * the longer the more wrong ones came from its address. An unknown user costs the same as a known one.
+ * purpose, and that makes it a weapon against us: so few run at a time and few wait (hash-scheduler.ts). A wrong one
+ * waits, the longer the more wrong ones came from its address. An unknown user costs the same as a known one.
  *
- * Whoever has no password here may have one in a directory of people (directory/people-directory.ts), which then checks
+ * Whoever has no password here may have one in a directory of people (directory/user-directory.ts), which then checks
  * it. A password that stands here is never tried there.
  *
  * A password that was right is recognised without hashing (known-logins.ts). An app password stands in for either kind,
@@ -22,16 +22,16 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { hashOfAppPassword } from '../../store/recipients/app-password-text.ts';
-import { askAboutAccounts } from '../account-questions.ts';
+import { askAboutAccounts } from '../account-requests.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
 import { askWhereItMayBe } from '../locator.ts';
 import { splitCredential } from '../login-keys.ts';
-import { mailboxOfUser } from '../mailbox-of-person.ts';
-import type { UserDirectory } from '../people-directory.ts';
+import { mailboxOfUser } from '../mailbox-of-user.ts';
 import type { LimitedDomains } from '../room-in-domain.ts';
+import type { UserDirectory } from '../user-directory.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
 import { FailureDelays } from './failure-delays.ts';
-import { HashScheduler } from './hash-turns.ts';
+import { HashScheduler } from './hash-scheduler.ts';
 import { splitImported } from './imported-credential.ts';
 import { ImportedLogins, type ImportedLoginsOptions } from './imported-logins.ts';
 import { KnownLogins } from './known-logins.ts';

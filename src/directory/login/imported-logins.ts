@@ -5,7 +5,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { HashScheduler, type HashTurnLimits } from './hash-turns.ts';
+import { HashScheduler, type HashTurnLimits } from './hash-scheduler.ts';
 import { splitImported } from './imported-credential.ts';
 import { hashWithSalt } from './password-hash.ts';
 

@@ -3,7 +3,7 @@
  * then a hash is checked whose password nobody knows.
  */
 import type { Random } from '../../base/random.ts';
-import { HashScheduler, type HashTurnLimits } from './hash-turns.ts';
+import { HashScheduler, type HashTurnLimits } from './hash-scheduler.ts';
 import { hashPassword, verifyPassword } from './password-hash.ts';
 
 export class PasswordCheck {

@@ -15,7 +15,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { askWhetherKeysAreComplete, type Credential } from '../login-keys.ts';
 import type { LoginResult } from './authentication.ts';
-import { HashScheduler } from './hash-turns.ts';
+import { HashScheduler } from './hash-scheduler.ts';
 import { splitNames } from './login-names.ts';
 import {
   answerClientFinal,

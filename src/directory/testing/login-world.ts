@@ -4,11 +4,11 @@ import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
+import { CachedUserDirectory } from '../cached-user-directory.ts';
 import { accountWatchLimits } from '../login/account-watch.ts';
 import { Authenticator, type AuthenticatorOptions, type LoginResult } from '../login/authentication.ts';
 import { loginCredential } from '../login/login-credential.ts';
-import type { DirectoryUser, UserDirectory } from '../people-directory.ts';
-import { CachedUserDirectory } from '../remembered-people.ts';
+import type { DirectoryUser, UserDirectory } from '../user-directory.ts';
 import { advanceLogins } from './advance-logins.ts';
 import { peopleWorld } from './people-world.ts';
 

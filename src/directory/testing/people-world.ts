@@ -10,10 +10,10 @@ import type { LimitsByDomain } from '../../settings/domain-limits.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
 import { bindMailboxes } from '../bind-mailboxes.ts';
-import { mailboxOfUser } from '../mailbox-of-person.ts';
-import type { DirectoryUser, UserDirectory } from '../people-directory.ts';
+import { CachedUserDirectory } from '../cached-user-directory.ts';
+import { mailboxOfUser } from '../mailbox-of-user.ts';
 import { RecipientDirectory } from '../recipients.ts';
-import { CachedUserDirectory } from '../remembered-people.ts';
+import type { DirectoryUser, UserDirectory } from '../user-directory.ts';
 
 export async function peopleWorld(directory: UserDirectory, formatLevel = 7, limits: LimitsByDomain = {}) {
   const clock = new ManualClock();

@@ -6,7 +6,7 @@
  */
 import { AndFilter, type Entry, EqualityFilter, type Filter, OrFilter } from 'ldapts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import type { DirectoryUser } from '../../directory/people-directory.ts';
+import type { DirectoryUser } from '../../directory/user-directory.ts';
 import { addressKeys, canonicalAddress, parseAddress } from '../../mail/address.ts';
 
 /** Addresses, the primary one in the first; of Active Directory's list each has its kind in front. */

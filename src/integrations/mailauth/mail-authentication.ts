@@ -1,8 +1,9 @@
 /** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
+
+import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import { runInTurns } from '../../base/turns.ts';
 import { printResults, withoutForgedResults } from '../../mail/transit/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/transit/dkim-key.ts';
 import { isNear } from '../../transport/reception/near-address.ts';

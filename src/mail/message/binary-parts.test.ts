@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { piecesOf } from '../../base/pieces.ts';
 import { withBinaryPartsEncoded } from './binary-parts.ts';
-import { repairedContent } from './mended-content.ts';
 import { type Part, parseMessage } from './mime.ts';
+import { repairedContent } from './repaired-content.ts';
 import { decodeTransferEncoding } from './transfer-encoding.ts';
 
 async function stored(text: string): Promise<Buffer> {

@@ -1,9 +1,10 @@
 /**
  * A message that came as binary (RFC 3516 4.4), in a form that can be stored and sent to everybody. Mending it
- * (mended-content.ts) would spoil a picture, so such parts get base64 first. No others do: that breaks signatures.
+ * (repaired-content.ts) would spoil a picture, so such parts get base64 first. No others do: that breaks signatures.
  */
+
+import { BYTES_PER_TURN, runInTurns, type YieldTurn } from '../../base/async/turns.ts';
 import { eachPiece, type Pieces, partOf, streamOfPieces, wholeOf } from '../../base/pieces.ts';
-import { BYTES_PER_TURN, runInTurns, type YieldTurn } from '../../base/turns.ts';
 import { MAX_HEADER_BYTES } from '../limits.ts';
 import { ContentScanner } from './content.ts';
 import { FieldNames } from './field-names.ts';

@@ -2,8 +2,9 @@
  * The body of a part without its transfer encoding, of any size. It is gone through once, to measure it and to note
  * where steps begin that decode by themselves. A read then decodes only the steps that it needs.
  */
+
+import type { YieldTurn } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import type { YieldTurn } from '../../base/turns.ts';
 import { decodableLength, decodeTransferEncoding } from './transfer-encoding.ts';
 
 const STEP_BYTES = 64 * 1024;

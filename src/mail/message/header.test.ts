@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { runToEnd } from '../../base/turns.ts';
+import { runToEnd } from '../../base/async/turns.ts';
 import { MAX_HEADER_FIELDS } from '../limits.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { FieldNames } from './field-names.ts';

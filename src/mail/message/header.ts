@@ -3,7 +3,7 @@
  * only few of the values are ever read as text. What is no field (a line without a colon, an mbox "From " line, a
  * continuation of nothing) is passed over: stored mail cannot be refused any more. Lines may end in a bare LF.
  */
-import { BYTES_PER_TURN, runToEnd, type Steps } from '../../base/turns.ts';
+import { BYTES_PER_TURN, runToEnd, type Steps } from '../../base/async/turns.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from '../limits.ts';
 import { ControlBytes } from './control-bytes.ts';
 import type { FieldNames } from './field-names.ts';

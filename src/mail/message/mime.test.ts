@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import { BYTES_PER_TURN } from '../../base/turns.ts';
 import { MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { type MessageStructure, type Part, parseMessage, parseMessageInTurns } from './mime.ts';

@@ -13,8 +13,8 @@
  * a person looks for is found there, too.
  */
 import { assert, present } from '../../base/assert.ts';
+import { BYTES_PER_TURN, type YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
-import { BYTES_PER_TURN, type YieldTurn } from '../../base/turns.ts';
 import { MAX_BOUNDARY_BYTES, MAX_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { OpenBoundaries } from './boundaries.ts';
 import { ControlBytes } from './control-bytes.ts';

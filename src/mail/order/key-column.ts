@@ -5,7 +5,7 @@
  *
  * A column never changes. New messages make a new one, so work that is under way in turns needs no lock.
  */
-import { type Steps, stepThrough } from '../../base/turns.ts';
+import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import type { MessageKey } from '../search/sort-keys.ts';
 import { TextList } from './text-list.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToEnd } from '../../base/async/turns.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { runToEnd } from '../../base/turns.ts';
 import type { MessageKey } from '../search/sort-keys.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { Forest, NONE } from './forest.ts';

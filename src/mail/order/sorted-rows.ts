@@ -2,7 +2,7 @@
  * The order of messages by their keys. All keys are whole numbers by now, so it is a radix sort: linear, stable as RFC
  * 5256 3 wants it, and able to pause anywhere.
  */
-import { type Steps, stepThrough } from '../../base/turns.ts';
+import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import { firstRank, type KeyColumn } from './key-column.ts';
 
 export interface ColumnOrder {

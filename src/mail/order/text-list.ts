@@ -2,7 +2,7 @@
  * Many short texts, as UTF-8 behind each other in one piece of memory: a hundred thousand strings that are kept would
  * make every collection of garbage longer, for everybody. They compare by their bytes.
  */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 
 const COMPARISONS_A_STEP = 1_024;
 /** Of one UTF-16 unit. */

@@ -4,7 +4,7 @@
  *
  * Nodes are numbers: first the rows of the messages, then the dummies, each for a common parent that is not there.
  */
-import { type Steps, stepThrough } from '../../base/turns.ts';
+import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import { Forest, NONE } from './forest.ts';
 import { firstRank, type KeyColumn } from './key-column.ts';
 

@@ -6,7 +6,7 @@
  * The match is the longest of those that begin leftmost, as POSIX has it. Groups are filled as by the first way that
  * reaches it.
  */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import type { Budget } from './budget.ts';
 import type { Assertion, CharacterSet } from './pattern.ts';
 import { GROUPS, type Instruction, type Program } from './pattern-program.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { runToEnd } from '../../base/async/turns.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { runToEnd } from '../../base/turns.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { Budget } from './budget.ts';
 import { findMatch } from './match.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToEnd } from '../../base/turns.ts';
+import { runToEnd } from '../../base/async/turns.ts';
 import { printResults, withoutForgedResults } from './authentication-results.ts';
 
 test('authentication results: forged ones of our name: left out, however they are written; those of others stay', () => {

@@ -3,7 +3,7 @@
  * filters trust the one that begins with their own server's name. So a message from outside must not bring one that
  * does: such fields are left out before it is stored.
  */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import { canonicalDomain } from '../address.ts';
 import { MAX_TRACE_WORD_BYTES } from '../limits.ts';
 import { FieldNames } from '../message/field-names.ts';

@@ -3,7 +3,7 @@
  * many show only the display name. So this is every address that any of them could show, and not only the one that
  * address-list.ts would give to IMAP.
  */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import { formatAddress } from '../address.ts';
 import { MAX_AUTHOR_FIELD_BYTES, MAX_AUTHORS } from '../limits.ts';
 import { type EnvelopeAddress, parseAddressList } from '../message/address-list.ts';

@@ -2,10 +2,11 @@
  * A large message on its way into mailboxes. What is said about it goes ahead, with its first bytes, and whoever takes
  * it asks for the rest piece by piece: so no more of it is under way than is being written.
  */
+
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { asBuffer, ByteWriter } from '../../base/bytes.ts';
 import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { YieldTurn } from '../../base/turns.ts';
 import { type Frame, frameLength, frameParts } from '../../base/wire/network.ts';
 import {
   type Delivery,

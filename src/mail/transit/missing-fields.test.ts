@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToEnd } from '../../base/turns.ts';
+import { runToEnd } from '../../base/async/turns.ts';
 import { missingFields } from './missing-fields.ts';
 
 const message = { id: 'ab01', sender: 'anna@bücher.test', acceptedMs: Date.UTC(2026, 0, 5, 10) };

@@ -4,7 +4,7 @@
  */
 
 import { domainToASCII } from 'node:url';
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import { formatMessageDate } from '../internal-date.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findField, findFieldsInSteps } from '../message/header.ts';

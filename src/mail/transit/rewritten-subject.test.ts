@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToEnd } from '../../base/turns.ts';
+import { runToEnd } from '../../base/async/turns.ts';
 import { withSubject } from './rewritten-subject.ts';
 
 const rewritten = (message: string, subject = 'new') => runToEnd(withSubject(Buffer.from(message), subject)).toString();

@@ -1,5 +1,5 @@
 /** Puts a spam filter's subject in place of a message's own. All other bytes stay. */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps } from '../message/header.ts';
 

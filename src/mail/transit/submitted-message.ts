@@ -3,7 +3,7 @@
  * scanners and scripts leave out is added in front (RFC 6409 8). A redirected message with a local author gets a Sender
  * field (RFC 6409 8.1). All other bytes stay.
  */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps, withoutFields } from '../message/header.ts';
 import { type MessageIdentity, missingFields } from './missing-fields.ts';

@@ -5,8 +5,9 @@
  *
  * It works piece by piece, and reads each byte a fixed number of times.
  */
+
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, partOf, streamOfPieces } from '../../base/pieces.ts';
-import type { YieldTurn } from '../../base/turns.ts';
 import { MAX_MENDED_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { findField, parseHeader } from '../message/header.ts';
 import { type Part, parseMessageInTurns } from '../message/mime.ts';

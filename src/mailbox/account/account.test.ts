@@ -16,7 +16,7 @@ import { searchHere } from '../testing/search-here.ts';
 import { Account } from './account.ts';
 import { searchFolder } from './folder-search.ts';
 import { FolderView } from './folder-view.ts';
-import { SessionScheduler } from './session-turns.ts';
+import { SessionScheduler } from './session-scheduler.ts';
 
 const THEIR_INBOX = 'Other Users/jo@example.org/INBOX';
 const FIRST = UidSet.of([1]);

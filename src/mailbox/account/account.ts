@@ -41,8 +41,8 @@ import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing
 import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
 import type { SearchReader } from './large-message-search.ts';
 import { AccountScripts } from './scripts.ts';
-import type { SessionScheduler } from './session-turns.ts';
-import { TimeSlice } from './slice.ts';
+import type { SessionScheduler } from './session-scheduler.ts';
+import { TimeSlice } from './time-slice.ts';
 
 /** The questions to the store that go by the ids of what an account has found. They change nothing. */
 export type MailQueries = Pick<

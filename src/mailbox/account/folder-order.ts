@@ -1,10 +1,11 @@
 /**
  * Messages of a folder in the order of their keys, or as threads. A message's key is read when it is first needed, and
- * kept for all sessions (store/messages/kept-columns.ts). Everything goes in steps, so nobody waits for another's sort.
+ * kept for all sessions (store/messages/sort-key-cache.ts). Everything goes in steps, so nobody waits for another's
+ * sort.
  *
  * `uids` ascend and are in the view; results name their places. Problem('BodyDamaged')
  */
-import type { Steps } from '../../base/turns.ts';
+import type { Steps } from '../../base/async/turns.ts';
 import { decodeEnvelope } from '../../mail/message/structure-codec.ts';
 import { joined, type KeyColumn, missingIn, newRows, rowsOf } from '../../mail/order/key-column.ts';
 import { type ColumnOrder, sortedRows } from '../../mail/order/sorted-rows.ts';

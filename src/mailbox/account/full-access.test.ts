@@ -4,7 +4,7 @@ import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { searchHere } from '../testing/search-here.ts';
 import { Account } from './account.ts';
-import { SessionScheduler } from './session-turns.ts';
+import { SessionScheduler } from './session-scheduler.ts';
 
 const INFO = 'Other Users/info@example.test';
 const NOT_PERMITTED = { code: 'NotPermitted' };

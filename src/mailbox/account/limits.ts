@@ -1,6 +1,6 @@
 /** The bounds of the work that is done for one person on the thread that serves everybody. */
 export const accountLimits = {
-  /** A synchronous stretch of work ends after this long, of all sessions together (session-turns.ts). */
+  /** A synchronous stretch of work ends after this long, of all sessions together (session-scheduler.ts). */
   sliceMs: 2,
   /** Rows read from the store at once. */
   pageRows: 256,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { makeMailbox, makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';

@@ -3,7 +3,7 @@
  * that two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its
  * own: one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
  */
-import { Mutex } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import {
   type DomainCapacity,
   type DomainUse,

@@ -1,8 +1,8 @@
-/** What the active copy answers to commands about groups (copy-api/people-methods.ts). */
+/** What the active copy answers to commands about groups (copy-api/recipient-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';

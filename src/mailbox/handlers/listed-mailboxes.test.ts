@@ -4,7 +4,7 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';

@@ -1,18 +1,18 @@
 /**
- * Mailboxes as commands list and find them (copy-api/people-methods.ts). Whatever goes over all of them does so in
+ * Mailboxes as commands list and find them (copy-api/recipient-methods.ts). Whatever goes over all of them does so in
  * turns, and an answer has a bounded number: only a host of an earlier version gets all in one.
  */
 
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { foldedName, isUniqueName, namesOf } from '../../copy-api/mailbox-names.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { importedSchemeOf } from '../../directory/login/imported-credential.ts';
 import { addressKeys } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import type { RemovedMailbox } from '../../store/recipients/people.ts';
+import type { RemovedMailbox } from '../../store/recipients/recipients.ts';
 import { type CopyResponse, type CopyStore, committed, mailboxAt } from '../committed.ts';
 import { mailboxesOfDomains } from './domain-limit-handlers.ts';
 

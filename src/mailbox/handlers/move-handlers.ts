@@ -1,10 +1,10 @@
 /**
  * What the active copies answer about a mailbox on its way from one storage group to another
- * (copy-api/moving-methods.ts), and the pages in which its messages travel.
+ * (copy-api/move-methods.ts), and the pages in which its messages travel.
  */
 import * as b from '../../base/binary.ts';
 import { type Checked, decodeBody } from '../../base/wire/method.ts';
-import { moveMethods, placeSchema } from '../../copy-api/moving-methods.ts';
+import { moveMethods, placeSchema } from '../../copy-api/move-methods.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { contentFields, date, flagFields, sourceFields, uid } from '../../store/database/fact-fields.ts';
 import { importedMessage } from '../../store/imported/imported-facts.ts';

@@ -6,7 +6,7 @@ import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { RecipientDirectory } from '../../directory/recipients.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { Copies } from '../testing/copies.ts';

@@ -1,4 +1,4 @@
-/** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
+/** What the active copy answers to commands about its mailboxes (copy-api/recipient-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
 import { encodeBody, handler } from '../../base/wire/method.ts';
@@ -9,7 +9,7 @@ import {
   PINNED_METHODS,
   pinnedRequest,
 } from '../../copy-api/mailbox-change.ts';
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { importedSchemeOf, splitImported } from '../../directory/login/imported-credential.ts';
 import { parseAddress } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';

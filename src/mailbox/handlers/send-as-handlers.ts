@@ -1,5 +1,5 @@
 /** Who may send as a mailbox or a group, beside its owner. */
-import { recipientMethods } from '../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { type CopyResponse, committed, mailboxAt } from '../committed.ts';
 
 export const sendAsHandlers: readonly CopyResponse[] = [

@@ -8,7 +8,7 @@
  * What is written down is written by somebody's wall clock, and the next copy may have another one. So nothing waits
  * for longer than the longest pause, counted by the clock that nobody sets.
  */
-import { TimerQueue } from '../../base/agenda.ts';
+import { TimerQueue } from '../../base/async/timer-queue.ts';
 import type { Clock } from '../../base/clock.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { domainOf, nextAttemptMs, nextReportMs, outgoingLimits } from '../../mail/transit/outgoing.ts';

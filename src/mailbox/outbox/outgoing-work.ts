@@ -4,12 +4,12 @@
  * is in the log before anybody hears of it.
  */
 
+import { runToEnd } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
-import { runToEnd } from '../../base/turns.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import { findHeaderEnd } from '../../mail/message/header.ts';

@@ -13,7 +13,7 @@ import { DELIVERY_MEMORY_MS, DUPLICATE_WINDOW_MS } from '../../store/limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../../store/mail-store.ts';
 import type { DeletedItems, MailboxQuota, MailboxSettings } from '../../store/mailbox-keeping.ts';
 import { deliveryProblem } from '../../store/messages/room.ts';
-import type { Recipients } from '../../store/recipients/people.ts';
+import type { Recipients } from '../../store/recipients/recipients.ts';
 import type { CopyStore } from '../committed.ts';
 import { MemoryOutbox } from './memory-outbox.ts';
 

@@ -9,7 +9,7 @@
  */
 import { createHash } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
-import { BYTES_PER_TURN, runInTurns, stepThrough } from '../../base/turns.ts';
+import { BYTES_PER_TURN, runInTurns, stepThrough } from '../../base/async/turns.ts';
 import type { ObjectStore, StoredObject } from '../../replication/archive/object-store.ts';
 import { yieldTurn } from '../process/machine.ts';
 import { FOLDER_LOOKS_AT_ONCE, KEYS_OF_A_LOOK, MAX_OBJECT_BYTES } from './limits.ts';

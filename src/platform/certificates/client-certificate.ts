@@ -4,10 +4,10 @@
  * cannot be used is said once, and clients go on being shown the one before.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type Identity, periodFault, readIdentity } from './identity.ts';
 import { keepCertificate, keptCertificate } from './kept-certificate.ts';
 

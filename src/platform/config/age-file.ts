@@ -1,6 +1,6 @@
-/** The file in a host's data folder in which an age ledger (base/age/age-ledger.ts) survives restarts. */
+/** The file in a host's data folder in which an age ledger (base/age-ledger.ts) survives restarts. */
 import { readFile } from 'node:fs/promises';
-import type { AgeFile } from '../../base/age/age-ledger.ts';
+import type { AgeFile } from '../../base/age-ledger.ts';
 import { isMissing } from '../../base/problem.ts';
 import { replaceFileOnPool } from '../disk/synced-files.ts';
 

@@ -10,8 +10,8 @@
  */
 import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { tooManyWait } from '../../base/async/mutex.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
-import { tooManyWait } from '../../base/one-at-a-time.ts';
 import { isMissing, Problem } from '../../base/problem.ts';
 import {
   type AcceptorIdentity,

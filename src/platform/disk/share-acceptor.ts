@@ -20,7 +20,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, readdir, readFile, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Mutex } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import { isMissing, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type AcceptorReply, type AcceptorRequest, AskedAcceptor, asksToWrite } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';

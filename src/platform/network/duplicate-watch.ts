@@ -2,10 +2,11 @@
  * Does another machine answer for an address that this host has: one that had it before and was cut off, or a stranger?
  * RFC 5227 (2.4) leaves a server its address: it says again where it is, and tells its administrator.
  */
+
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 
 /** Longer than an answer may take. */
 const INTERVAL_MS = 3_000;

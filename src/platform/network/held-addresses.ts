@@ -3,6 +3,8 @@
  * moved by the administrator's program, or, on loopback, only listened on. What is wanted is said again and again, and
  * this follows.
  */
+
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -15,7 +17,6 @@ import {
 } from '../../cluster/addresses/moving-address.ts';
 import { RepeatedAdd } from '../../cluster/addresses/repeated-add.ts';
 import { nearbyV4 } from '../../cluster/networks/ip-address.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import {
   announceV4,
   announceV6,

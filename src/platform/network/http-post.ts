@@ -6,8 +6,8 @@
 import http from 'node:http';
 import https from 'node:https';
 import { Readable } from 'node:stream';
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { streamOfPieces } from '../../base/pieces.ts';
-import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { HttpPost } from '../../base/wire/http-post.ts';
 import { trustedAuthorities } from '../certificates/trusted-authorities.ts';
 

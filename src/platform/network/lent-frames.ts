@@ -1,10 +1,10 @@
 /**
- * Frames in memory that is used again (base/reused-blocks.ts), for a front end that passes on hundreds of megabytes.
+ * Frames in memory that is used again (base/buffer-pool.ts), for a front end that passes on hundreds of megabytes.
  * The socket reads into a block, and its frames are given out as they lie there. Whoever has one gives it back when he
  * is done, and a block is written again when all of its frames are back. Until then others are taken, up to a bound,
  * beyond which frames are copied out. Small ones always are: a few bytes must not hold a whole block.
  */
-import { BufferPool } from '../../base/reused-blocks.ts';
+import { BufferPool } from '../../base/buffer-pool.ts';
 import { checkFrameLength, LENGTH_BYTES } from './frame-decoder.ts';
 
 const BLOCK_BYTES = 512 * 1024;

@@ -7,9 +7,9 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { assert } from '../../base/assert.ts';
+import { BufferPool } from '../../base/buffer-pool.ts';
 import { hold } from '../../base/discard.ts';
 import { messageOf } from '../../base/problem.ts';
-import { BufferPool } from '../../base/reused-blocks.ts';
 import { DrainWaiters } from '../../base/wire/drain-waiters.ts';
 import {
   type Channel,

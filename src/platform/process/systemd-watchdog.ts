@@ -7,9 +7,9 @@
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { runPeriodically } from '../../cluster/run-periodically.ts';
 
 /** Within systemd's limit: on a busy machine one may come late. */
 const NOTICES_IN_LIMIT = 5;

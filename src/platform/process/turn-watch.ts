@@ -9,7 +9,7 @@
  * counts a rest as a turn whenever a socket was opened, closed or paused just before.
  */
 import { createHistogram } from 'node:perf_hooks';
-import type { TurnTimes } from '../../base/turns.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
 
 /** Then its start is forgotten: it has loaded its code, beside all other processes of its host. */
 const START_MS = 2_000;

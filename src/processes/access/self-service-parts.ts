@@ -13,7 +13,7 @@ import { readPage } from '../../web/server/page-files.ts';
 import { SecurityKeys } from '../../web/server/security-keys.ts';
 import { type SelfServiceOptions, selfServicePage } from '../../web/server/self-service/self-service-app.ts';
 import type { HostLinks } from '../common/host-links.ts';
-import { localSettings } from '../common/register-notes.ts';
+import { localSettings } from '../common/local-settings.ts';
 import { countLogin, type LoginCounts } from './counted-logins.ts';
 
 interface HostParts extends LoginCounts {

@@ -12,7 +12,7 @@ import {
   switchedPortsOf,
   withOpenPorts,
 } from '../../settings/switched-protocols.ts';
-import { localSettings } from '../common/register-notes.ts';
+import { localSettings } from '../common/local-settings.ts';
 
 interface SwitchedFrontsOptions extends Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> {
   readonly loginsBy: (protocol: string) => FrontOptions['verify'];

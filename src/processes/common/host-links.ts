@@ -4,12 +4,12 @@
  */
 import { PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
+import { withDeadline } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
-import { withDeadline } from '../../cluster/within-time.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
 /** The other host ends a handshake after this time. */

@@ -6,9 +6,9 @@ import type { TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
 import type { OpenSession } from '../../admin/recipients/access/session-methods.ts';
 import type { LastLogin, LoginAccount } from '../../admin/recipients/login-methods.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import type { TurnTimes } from '../../base/turns.ts';
 import { handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
@@ -16,7 +16,7 @@ import { endProcess } from '../../platform/process/end-process.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { sendExitReason } from '../../platform/process/pulse.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
-import { rereadSettings } from './register-notes.ts';
+import { rereadSettings } from './local-settings.ts';
 
 export interface ReadRequest {
   readonly storageGroup: string;
@@ -64,7 +64,7 @@ export interface RoleRequests {
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
   readonly openSessions: (guid: string) => readonly OpenSession[];
   readonly testAlert: () => Promise<TestAlertResults>;
-  /** What the service has noted (register-notes.ts) holds from the answer on. */
+  /** What the service has noted (local-settings.ts) holds from the answer on. */
   readonly rereadSettings: () => Promise<void>;
 }
 

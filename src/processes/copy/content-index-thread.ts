@@ -15,7 +15,7 @@ import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { BodyPlace } from '../../store/bodies/packs.ts';
 import { openReader } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
-import { IndexRate } from '../../store/index/index-pace.ts';
+import { IndexRate } from '../../store/index/index-rate.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
 import { BackgroundRest, beginBackgroundWork, LOOK_INTERVAL_MS } from './background-rest.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';

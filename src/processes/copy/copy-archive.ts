@@ -11,7 +11,7 @@ import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { gatherFromArchive } from '../../replication/archive/reading/seed-from-archive.ts';
 import { resultOf } from '../../transfer/merge/thread-result.ts';
-import { localSettings } from '../common/register-notes.ts';
+import { localSettings } from '../common/local-settings.ts';
 import type { DrillOrder } from './archive-drill-thread.ts';
 
 /** `root`: the copy's folder. */

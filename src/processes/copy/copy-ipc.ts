@@ -2,12 +2,12 @@
  * The port between the cluster service and a copy (cluster/copy-control.ts), spoken between two processes of one host:
  * the service's end looks to it like the copy, the copy's end looks to it like the service.
  */
-import type { TrainingCounts } from '../../access/spam-teacher.ts';
+import type { TrainingCounts } from '../../access/spam-trainer.ts';
 import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import type { TurnTimes } from '../../base/turns.ts';
 import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
 import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -30,7 +30,7 @@ import type { BackupTaken } from '../../replication/backup/backup-note.ts';
 import type { RestorePoint } from '../../replication/backup/time-search.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import type { CopyParts } from '../../replication/copy-parts.ts';
-import type { CopyHousekeeping, HousekeepingFacts } from '../../replication/maintenance/copy-upkeep.ts';
+import type { CopyHousekeeping, HousekeepingFacts } from '../../replication/maintenance/copy-housekeeping.ts';
 import type { LogFileNeed } from '../../replication/maintenance/explain-truncation.ts';
 import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import type { Quarantine } from '../../replication/passive/quarantine.ts';

@@ -4,8 +4,8 @@
  */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
-import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { MessageBytes } from '../../mail/message/message-bytes.ts';
 import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
 

@@ -4,13 +4,13 @@
  * of them has. The thread is there only while somebody searches.
  */
 import type { Worker } from 'node:worker_threads';
+import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
-import { KeyedSemaphore } from '../../base/keyed-turnstile.ts';
 import type { Logger } from '../../base/logger.ts';
 import { filled } from '../../base/pieces.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { BYTES_PER_TURN } from '../../base/turns.ts';
 import type { ReaderRequest, SearchReader } from '../../mailbox/account/large-message-search.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';

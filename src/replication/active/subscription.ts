@@ -3,13 +3,14 @@
  * common point, then streams the log from there, from the files while the copy is behind and from memory when it is
  * caught up, never more than a window ahead of what the copy has applied.
  */
+
+import { Signal } from '../../base/async/signal.ts';
+import { Throttle } from '../../base/async/throttle.ts';
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
-import { Throttle } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { Signal } from '../../base/signal.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import type { LogItem, TransactionLog } from '../../log/transaction-log.ts';
 import type { Receipt } from '../archive/receipts.ts';

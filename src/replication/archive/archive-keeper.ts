@@ -5,9 +5,9 @@
  */
 
 import { present } from '../../base/assert.ts';
+import { Semaphore } from '../../base/async/semaphore.ts';
 import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
 import { checkActive, checkMayRemove, type Sending } from './archived-copy.ts';
 import type { LogSender } from './log-sender.ts';

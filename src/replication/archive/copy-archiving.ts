@@ -2,9 +2,10 @@
  * A copy's part in the archive. It runs beside everything else and nobody waits for it: a store that is down costs log
  * files, up to the bound for a copy that is away, and shows in the status. It never costs service.
  */
+
+import { pollUntil } from '../../base/async/poll.ts';
 import type { Cancel } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { pollUntil } from '../../base/look-until.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import { quarantineAbandoned } from './abandoned-log.ts';
 import type { Archive } from './archive.ts';

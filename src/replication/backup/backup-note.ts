@@ -3,7 +3,7 @@
  * holds the log. With circular logging off, log files go only below that. Whoever took a backup tells every copy of the
  * storage group; a copy that was away keeps its log until the next one, which costs space and nothing else.
  */
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Disk } from '../../log/disk.ts';
 import type { BackupType } from './backup-manifest.ts';
 

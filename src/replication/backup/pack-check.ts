@@ -37,7 +37,7 @@ export class PackCheck {
 
   /**
    * A pack may end behind any piece of a large message that is coming, or was given up
-   * (store/bodies/coming-messages.ts).
+   * (store/bodies/incoming-messages.ts).
    */
   finish(): void {
     const seenBytes = this.#sizeBytes - this.#leftBytes;

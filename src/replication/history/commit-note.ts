@@ -3,7 +3,7 @@
  * prove a fork (C17): a power loss takes the database back to its last checkpoint, and a standby's is late on purpose.
  * Nothing waits for the note, and one that is missing or damaged only proves less.
  */
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';

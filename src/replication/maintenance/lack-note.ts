@@ -3,7 +3,7 @@
  * the log the copy must not lead by itself, whatever the register says: that may still name it in sync, from the time
  * of another disk, and its last hint may lie before what the backup does not have (C10).
  */
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Disk } from '../../log/disk.ts';
 
 export const LACK_FILE = 'damaged.json';

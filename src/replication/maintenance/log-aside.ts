@@ -3,7 +3,7 @@
  * active copy goes on: so the whole log is put aside, file by file and oldest first, and the copy begins a new one from
  * there, as a copy does that was seeded. Until it holds everything again, a note on its disk keeps it from leading.
  */
-import { encodeCheckedJson } from '../../base/checked-note.ts';
+import { encodeCheckedJson } from '../../base/checked-json.ts';
 import { type Disk, joinName } from '../../log/disk.ts';
 import { LOG_FOLDER, listLogFiles } from '../../log/folder.ts';
 import { freshQuarantine, logFileNames } from '../seeding/seed-place.ts';

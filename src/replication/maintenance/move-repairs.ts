@@ -3,7 +3,7 @@
  * restore writes no records itself: the old site has used the LSNs behind the restored log. So the copy does it in its
  * first epoch, before it has clients or followers.
  */
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';

@@ -8,12 +8,13 @@
  * Its database therefore never holds a record that could be withdrawn: whoever wins the next epoch, only the log's
  * tail may have to be cut, and the cut part is kept in quarantine.
  */
+
+import { Signal } from '../../base/async/signal.ts';
+import { Throttle } from '../../base/async/throttle.ts';
 import type { Clock } from '../../base/clock.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Throttle } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { Signal } from '../../base/signal.ts';
 import { type Channel, isSilenceReason, type Network } from '../../base/wire/network.ts';
 import { Receipts } from '../archive/receipts.ts';
 import type { CopyHosts } from '../copy-hosts.ts';

@@ -2,11 +2,11 @@
  * A standby copy replays late on purpose: a mistake or damage that reached the log is not in its database yet, and an
  * administrator has the lag's time to notice. The log itself comes at once. The unit is the closed log file.
  *
- * Ages count from the arrival on this copy (base/age/age-ledger.ts). The dates in the log would end the lag at once if
+ * Ages count from the arrival on this copy (base/age-ledger.ts). The dates in the log would end the lag at once if
  * this host's clock ran ahead, or the active copy's behind. The ledger holds marks: each is the LSN up to which the log
  * had arrived at some moment.
  */
-import { type AgeFile, AgeLedger, SAVE_AGES_EVERY_MS } from '../../base/age/age-ledger.ts';
+import { type AgeFile, AgeLedger, SAVE_AGES_EVERY_MS } from '../../base/age-ledger.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';

@@ -10,7 +10,7 @@
  * it is finished by whoever opens the copy next, and every step may be repeated. A file that is not on the list stays.
  */
 
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { discard } from '../../base/discard.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';

@@ -1,5 +1,5 @@
 /** The note of a copy that was just seeded: it has a database, and a log that has still to begin. */
-import { decodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-json.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 

@@ -12,7 +12,7 @@ import {
   type AuditRecord,
   auditRecordSchema,
 } from '../../admin/security/audit-methods.ts';
-import { Mutex } from '../../base/one-at-a-time.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import { isMissing, isProblem } from '../../base/problem.ts';
 import { decodeBody } from '../../base/wire/method.ts';
 import { syncPathOnPool, writeSyncedOnPool } from '../../platform/disk/synced-files.ts';

@@ -6,12 +6,12 @@
  * after a start, after a failed send, and every hour. A command is never refused for its record.
  */
 import { AUDIT_RECORDS_AT_ONCE, type AuditRecord, auditMethods } from '../../admin/security/audit-methods.ts';
-import { AgeLedger } from '../../base/age/age-ledger.ts';
+import { AgeLedger } from '../../base/age-ledger.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../../base/wire/method.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { ageFileOf } from '../../platform/config/age-file.ts';
 import { AuditFiles, dayOf } from './audit-files.ts';
 

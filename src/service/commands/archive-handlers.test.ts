@@ -10,7 +10,7 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { rereadSettings } from '../../processes/common/register-notes.ts';
+import { rereadSettings } from '../../processes/common/local-settings.ts';
 import { notedArchive } from '../../processes/copy/copy-archive.ts';
 import { keyFileText } from '../../replication/archive/archive-key.ts';
 import { archiveHandlers } from './archive-handlers.ts';

@@ -2,7 +2,7 @@
  * Planned moves as the host carries them out that serves: it hands over, wakes the target, and waits until it serves.
  */
 import { hostMethods } from '../../admin/host-methods.ts';
-import { pollUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/async/poll.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';

@@ -14,7 +14,7 @@ import type { DownloadsOwner } from '../../transfer/import/downloads.ts';
 import type { ImportResult } from '../../transfer/import/import-mail.ts';
 import type { ImportOrder, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
-import { ImportQueue } from '../../transfer/mailbox-turns.ts';
+import { ImportQueue } from '../../transfer/import-queue.ts';
 import { nameInRequests } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
 import { DOWNLOADS_PREFIX, ImportLeftovers } from './import-leftovers.ts';

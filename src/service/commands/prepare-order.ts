@@ -2,8 +2,8 @@
  * A place for a new copy, as its host prepares it. Whether that needs a port follows from the cluster's format level.
  */
 import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { pollUntil } from '../../base/async/poll.ts';
 import type { Clock } from '../../base/clock.ts';
-import { pollUntil } from '../../base/look-until.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';

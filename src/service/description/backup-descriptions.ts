@@ -4,7 +4,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
 import { makeFolderOnPool } from '../../platform/disk/folders.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { descriptionStatus } from '../../admin/archive/description-standing.ts';
+import { descriptionStatus } from '../../admin/archive/description-status.ts';
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';

@@ -7,8 +7,9 @@
  * was restored elsewhere, and is the old site.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type DescriptionReport, successorWarning } from '../../admin/archive/description-standing.ts';
-import { type AgeFile, AgeLedger } from '../../base/age/age-ledger.ts';
+import { type DescriptionReport, successorWarning } from '../../admin/archive/description-status.ts';
+import { type AgeFile, AgeLedger } from '../../base/age-ledger.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
@@ -17,7 +18,6 @@ import { changeRegister } from '../../cluster/register/change-register.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { familyOf, resumeArchive } from '../../cluster/register/restored-record.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { historiesIn, newHistoryId, putHistory } from '../../replication/archive/histories.ts';

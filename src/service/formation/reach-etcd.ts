@@ -1,6 +1,6 @@
 /** etcd as the tools see it that make hosts: whether it has the register, and whether this machine can use it. */
 import { readFileSync } from 'node:fs';
-import { decodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-json.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { VOTE } from '../../cluster/etcd/etcd-vote.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';

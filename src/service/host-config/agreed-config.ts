@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { type HostConfig, loadConfig, loadWrittenConfig, parseConfig } from '../../platform/config/config.ts';

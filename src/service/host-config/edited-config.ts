@@ -4,12 +4,12 @@
  * and what holds stays. The difference is shown until the file is corrected.
  */
 import type { AdminRequest } from '../../admin/registry.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { placeNode } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry, loadConfig, loadWrittenConfig } from '../../platform/config/config.ts';
 import { mustBeHere } from '../../platform/network/own-address.ts';
 import { type Agreed, readAgreed, writeAgreed } from './agreed-config.ts';

@@ -6,6 +6,7 @@
  */
 import type { DescriptionSync } from '../../admin/cluster-nodes.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
@@ -14,14 +15,13 @@ import { describesCluster } from '../../cluster/register/description.ts';
 import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type HostConfig, rolesSchema } from '../../platform/config/config.ts';
 import { takesCommands } from '../security/host-callers.ts';
 import type { HostKeys } from '../security/host-keys.ts';
 import { addressesOf } from './config-edits.ts';
-import { without } from './description-lessons.ts';
+import { without } from './config-updates.ts';
 import type { HostList } from './host-list.ts';
 
 const LOOK_INTERVAL_MS = 3_000;

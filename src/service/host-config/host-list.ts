@@ -7,8 +7,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { DomainChange } from '../../admin/domains/accepted-domains.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import type { StorageGroupList } from '../../admin/storage/storage-group-list.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
@@ -30,7 +30,7 @@ import { textOf } from '../../platform/config/yaml-text.ts';
 import { replaceFile, replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import { mustBeHere } from '../../platform/network/own-address.ts';
 import { type Agreed, changeAgreed, readAgreed } from './agreed-config.ts';
-import { lessonsOf } from './description-lessons.ts';
+import { lessonsOf } from './config-updates.ts';
 
 export interface AddHostOrder {
   readonly entry: HostEntry;

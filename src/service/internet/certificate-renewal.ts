@@ -8,9 +8,9 @@ import { asciiDomain, internetOf } from '../../admin/internet/internet-facts.ts'
 import type { CertificateState, internetMethods } from '../../admin/internet/internet-methods.ts';
 import { askOrganisation, changeOrganisation } from '../../admin/organisation.ts';
 import { untilSettingsHold } from '../../admin/until-obeyed.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Mutex } from '../../base/one-at-a-time.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { setInternet } from '../../cluster/register/configuration-changes.ts';

@@ -1,9 +1,9 @@
 /** An alert as a mail message, sent directly from this process: the queues may be what has failed. */
 import type { AlertText } from '../../admin/monitoring/alerts.ts';
+import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
+import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KeyedSemaphore } from '../../base/keyed-turnstile.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { withDeadline } from '../../cluster/within-time.ts';
 import { formatMessageDate } from '../../mail/internal-date.ts';
 import { encodeWords } from '../../mail/message/encoded-word.ts';
 import { parseSmartHost, type SendConnector } from '../../mail/transit/send-connector.ts';

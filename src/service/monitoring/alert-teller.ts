@@ -16,15 +16,15 @@ import {
   isSender,
   type KnownIssue,
 } from '../../admin/monitoring/alerts.ts';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
+import { withDeadline } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
-import { withDeadline } from '../../cluster/within-time.ts';
 import { WriteBehind } from '../../platform/disk/write-behind.ts';
 import { type FileAlertSettings, withoutSecrets } from '../../settings/alert-settings.ts';
-import type { AlertChannel } from './alert-ways.ts';
+import type { AlertChannel } from './alert-channels.ts';
 
 const TRIES = 3;
 const RETRY_MS = 20_000;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { overviewOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { HistoryKeeper } from './history-keeper.ts';

@@ -3,7 +3,7 @@
  * costs; a file that cannot be read begins again.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import {
   type History,
   historySchema,
@@ -13,10 +13,10 @@ import {
   OverviewSampler,
   withReading,
 } from '../../admin/monitoring/history.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { WriteBehind } from '../../platform/disk/write-behind.ts';
 
 const LOOK_INTERVAL_MS = 60_000;

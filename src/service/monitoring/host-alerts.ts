@@ -1,15 +1,15 @@
 /** The alerts of an access process, from what its host has on disk: holdfast.yaml, and the noted cluster settings. */
 import { domainToASCII } from 'node:url';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { openSetting } from '../../platform/config/sealed-setting.ts';
-import { localSettings } from '../../processes/common/register-notes.ts';
+import { localSettings } from '../../processes/common/local-settings.ts';
 import type { AlertSettings } from '../../settings/alert-settings.ts';
+import { alertChannels } from './alert-channels.ts';
 import { AlertTeller } from './alert-teller.ts';
-import { alertChannels } from './alert-ways.ts';
 
 export interface HostAlertsOptions {
   readonly config: Pick<HostConfig, 'host' | 'alerts' | 'acceptedDomains'>;

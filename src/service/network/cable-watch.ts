@@ -2,10 +2,11 @@
  * A host sees at once that a cable of its own is out. Heartbeats need two seconds for the same, and by then its lease
  * may have run out over a connection that went that way.
  */
+
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { addressOn, type ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 
 const LOOK_INTERVAL_MS = 250;
 

@@ -3,6 +3,7 @@
  * looked at three times a second, and a hand that gives addresses to it and takes them back.
  */
 import { hostMethods } from '../../admin/host-methods.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
@@ -10,7 +11,6 @@ import type { AddressPort, MovingAddress } from '../../cluster/addresses/address
 import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, networksOf } from '../../platform/config/config.ts';
 import { addressFault } from '../../platform/network/address-fitness.ts';
 import { runAddressCommand } from '../../platform/network/address-program.ts';

@@ -20,6 +20,7 @@ import { measureCluster } from '../../admin/placement/measure.ts';
 import { describeUnfit } from '../../admin/placement/place-copies.ts';
 import { orderSeed } from '../../admin/storage/seed-order.ts';
 import { prepareHost } from '../../admin/storage/storage-group-list.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -36,7 +37,6 @@ import {
   wantCopies,
 } from '../../cluster/placement/wanted-copies.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 
 export interface CopyMakerOptions {
   readonly context: () => AdminContext;

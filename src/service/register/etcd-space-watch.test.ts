@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { overviewOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';

@@ -1,11 +1,12 @@
 /** Surveys etcd periodically, for the checks EtcdCompaction and EtcdSize. */
+
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { type EtcdSpaceReport, type EtcdSurvey, judgeEtcdSpace } from '../../cluster/etcd/etcd-space.ts';
 import { SURVEY_INTERVAL_MS, SURVEYING_NODES } from '../../cluster/etcd/limits.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 
 interface Surveyor {

@@ -1,6 +1,7 @@
 /** A host's part in a forced quorum: what it reports as a survivor, and how it finds out that it was left behind. */
 import { forcedQuorumMethods } from '../../admin/cluster/forced-quorum-methods.ts';
 import { present } from '../../base/assert.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { handler, type ResponseOf } from '../../base/wire/method.ts';
@@ -8,7 +9,6 @@ import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { newestKept } from '../../cluster/etcd/register-memory.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import type { AcceptorReply } from '../../cluster/votes/acceptor.ts';
 import { votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import type { HostConfig } from '../../platform/config/config.ts';

@@ -3,7 +3,7 @@
  * disk, in a file.
  */
 import { readFileSync } from 'node:fs';
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
 import type { KnownSet } from '../../cluster/quorum/acceptor-set.ts';

@@ -3,13 +3,13 @@
  * only be read looks well until it is needed.
  */
 import type { AcceptorReport } from '../../admin/context.ts';
+import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { type Accepted, type Acceptor, highestAccepted, notAdmitted } from '../../cluster/votes/acceptor.ts';
 import { etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
-import { withDeadline } from '../../cluster/within-time.ts';
 
 const RESPONSE_TIMEOUT_MS = 1_500;
 /** Below the timeout of the host's report, whatever the takeover time makes of etcd's own timeouts. */

@@ -16,7 +16,7 @@ import { basePortOf, type ClusterSpecification } from '../formation/cluster-spec
 import { type Founding, foundingOf, newClusterId } from '../formation/form-cluster.ts';
 import { nodeConfiguration } from '../formation/make-node.ts';
 import { etcdIn } from '../formation/reach-etcd.ts';
-import { lessonsOf } from '../host-config/description-lessons.ts';
+import { lessonsOf } from '../host-config/config-updates.ts';
 import { asPlanned, forDrill, forNewMachines, withoutFloatingAddresses } from './restored-register.ts';
 
 export interface SiteWish {

@@ -16,9 +16,9 @@ import {
   moveState,
   USUAL_FOLDER,
 } from '../../admin/storage/copy-move-state.ts';
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { Semaphore } from '../../base/async/semaphore.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';

@@ -5,9 +5,9 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { present } from '../../base/assert.ts';
+import { pollUntil } from '../../base/async/poll.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { pollUntil } from '../../base/look-until.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';

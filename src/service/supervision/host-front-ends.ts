@@ -14,11 +14,11 @@ import {
   type LoginAccount,
   latestLogin,
 } from '../../admin/recipients/login-methods.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { FrontEndProcess } from './front-end-process.ts';
 

@@ -1,16 +1,16 @@
 /** The service's part in message tracking: it searches the log of its host, and keeps it within its bounds. */
 import { once } from 'node:events';
 import { type FoundEvents, type TrackingQuery, trackingMethods } from '../../admin/mailflow/tracking-methods.ts';
-import { AgeLedger } from '../../base/age/age-ledger.ts';
+import { AgeLedger } from '../../base/age-ledger.ts';
+import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
-import { type PeriodicTask, runPeriodically } from '../../cluster/run-periodically.ts';
 import { ageFileOf } from '../../platform/config/age-file.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
-import { localSettings } from '../../processes/common/register-notes.ts';
+import { localSettings } from '../../processes/common/local-settings.ts';
 import { defaultTransportSettings } from '../../settings/transport-settings.ts';
 import { pruneTracking, trackingLimits } from './tracking-files.ts';
 

@@ -6,7 +6,7 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LoggedEvent } from '../../admin/mailflow/tracking-methods.ts';
-import type { AgeLedger } from '../../base/age/age-ledger.ts';
+import type { AgeLedger } from '../../base/age-ledger.ts';
 import { isMissing } from '../../base/problem.ts';
 
 export const DAY_MS = 24 * 60 * 60_000;

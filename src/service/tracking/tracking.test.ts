@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { adminLimits } from '../../admin/limits.ts';
 import type { TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
-import { AgeLedger } from '../../base/age/age-ledger.ts';
+import { AgeLedger } from '../../base/age-ledger.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { type TrackingEvent, trackingIdOf } from '../../mail/transit/tracking.ts';

@@ -2,7 +2,7 @@
  * S2: the epoch that a copy has stored as in use never goes back, unless its disk was lost; and whoever serves under an
  * epoch has stored it so that a loss of power leaves it there.
  */
-import { decodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-json.ts';
 import type { Serving } from '../../replication/copy-options.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';

@@ -3,7 +3,7 @@
  * folder that its record names: unless somebody may have removed it. Where a disk was lost, or a log
  * rotten, nobody knows what is still in a tail.
  */
-import { decodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-json.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { decodeFact, type Fact } from '../../store/facts.ts';

@@ -4,6 +4,8 @@
  * active one. How the front end is, who has the address and when a copy is handed over is decided by the code of
  * production.
  */
+
+import { runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
@@ -11,7 +13,6 @@ import { SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { watchReach } from '../../cluster/ownership/reach-watch.ts';
-import { runPeriodically } from '../../cluster/run-periodically.ts';
 import type { SimulatedProcess } from '../machine/simulated-process.ts';
 import type { BugPorts } from '../planted-bugs/planted-bug.ts';
 import { serveAccess } from '../sessions/simulated-access.ts';

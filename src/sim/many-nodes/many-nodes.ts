@@ -3,6 +3,7 @@
  * The copies only remember (stand-in-copy.ts): a thousand real ones would take hours, and no mail passes the register.
  */
 import { assert } from '../../base/assert.ts';
+import { runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -11,7 +12,6 @@ import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
-import { runPeriodically } from '../../cluster/run-periodically.ts';
 import { MemoryEtcd } from '../../cluster/testing/memory-etcd.ts';
 import { MemoryEtcdClient } from '../../cluster/testing/memory-etcd-client.ts';
 import { defaultTiming } from '../../cluster/timing.ts';

@@ -111,7 +111,9 @@ export class Packs {
     return whole;
   }
 
-  /** A body that comes in pieces, from its beginning on (coming-messages.ts). None lies in two of BODY_PIECE_BYTES. */
+  /**
+   * A body that comes in pieces, from its beginning on (incoming-messages.ts). None lies in two of BODY_PIECE_BYTES.
+   */
   appendPiece(place: BodyPlace, offset: number, bytes: Buffer): void {
     if (offset === 0) this.#device.append(place.pack, place.position, headOf(place));
     this.#device.append(place.pack, place.position + HEAD_BYTES + offset, bytes);

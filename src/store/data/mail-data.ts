@@ -6,8 +6,8 @@ import type { Fact } from '../facts.ts';
 import { isOf } from '../imported/imported-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
-import { sendersNote } from '../recipients/people-notes.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
+import { sendersNote } from '../recipients/recipient-annotations.ts';
 import { grantsOn, planRevocations } from '../sharing/folder-rights.ts';
 import {
   BY_MAILBOX,

@@ -37,7 +37,7 @@ export interface Tally {
   movePack: number;
   moveEnd: number;
   /**
-   * Where the next large message goes (coming-messages.ts); pack 0 while there is none. Behind `longEnd`, up to
+   * Where the next large message goes (incoming-messages.ts); pack 0 while there is none. Behind `longEnd`, up to
    * `comingEnd`, lies what has come of those that no record has brought in yet.
    */
   longPack: number;

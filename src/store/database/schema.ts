@@ -32,12 +32,12 @@ export const SCHEMA_VERSION_WITH_HEADS = 4;
 export const SCHEMA_VERSION_WITH_OUTBOX = 5;
 
 /**
- * The same for people (people-rows.ts), of whom an earlier program would show those that were removed. The first
+ * The same for people (recipient-rows.ts), of whom an earlier program would show those that were removed. The first
  * further address, new name or removal takes the step.
  */
 export const SCHEMA_VERSION_WITH_RECIPIENTS = 6;
 
-/** The same for large messages that come in pieces (coming-messages.ts): the first piece takes the step. */
+/** The same for large messages that come in pieces (incoming-messages.ts): the first piece takes the step. */
 export const SCHEMA_VERSION_WITH_PIECES = 7;
 
 export const KNOWN_SCHEMAS: readonly unknown[] = [

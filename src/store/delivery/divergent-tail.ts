@@ -16,7 +16,7 @@ import type { Mailbox } from '../mail-store.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
 import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
-import { isAboutToldMessages } from '../messages/told-messages.ts';
+import { isAboutToldMessages } from '../messages/recent-marks.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { Queries } from '../queries.ts';
 import type { AccessFact } from '../recipients/access-facts.ts';

@@ -8,7 +8,7 @@ import { UNLIMITED } from '../../settings/setting.ts';
 import type { Fact, FactType } from '../facts.ts';
 import { PLAIN_ADDRESSES_KEPT } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import { mailboxFor } from './further-recipients.ts';
 

@@ -18,8 +18,8 @@ import type { Folder, MessageRow, NewMessage } from '../mail-store.ts';
 import { sortedKeywords } from '../messages/changed-flags.ts';
 import { folderOrProblem, type PlanContext, planRenewal } from '../messages/plan-folders.ts';
 import { movePairs, planAppend, planRemoval } from '../messages/plan-messages.ts';
+import { toldNote } from '../messages/recent-marks.ts';
 import { checkUidsLeft } from '../messages/room.ts';
-import { toldNote } from '../messages/told-messages.ts';
 import type { IdRefusal, ImportedMessage } from './imported-facts.ts';
 import { type FolderImport, type ImportedRows, isOf, type ValidFolder } from './imported-rows.ts';
 

@@ -1,6 +1,6 @@
 /**
  * outgoing-rows.ts as databases have it before schema 10: an annotation of the outbox, whose owner is the message's
- * UID. As in annotated-people.ts, nothing here may change.
+ * UID. As in annotated-recipients.ts, nothing here may change.
  */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';

@@ -7,11 +7,11 @@ import type { Database } from '../database/database.ts';
 import { type MigratedTable, SCHEMA_VERSION_WITH_OWN_TABLES, strayRows } from '../database/migrations.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import { TABLES } from '../database/schema.ts';
-import { wordsOf } from '../recipients/people-notes.ts';
-import { RecipientTables } from '../recipients/people-tables.ts';
+import { wordsOf } from '../recipients/recipient-annotations.ts';
+import { RecipientTables } from '../recipients/recipient-tables.ts';
 import { AnnotatedCommands } from './annotated-commands.ts';
 import { OUTGOING_STATES } from './annotated-outgoing.ts';
-import { AnnotatedRecipients, RECIPIENTS, type RecipientsHere } from './annotated-people.ts';
+import { AnnotatedRecipients, RECIPIENTS, type RecipientsHere } from './annotated-recipients.ts';
 
 /** Problem('DatabaseDamaged') */
 export function leaveAnnotations(database: Database): void {

@@ -107,7 +107,7 @@ async function moveBodies(target: DatabaseSync, options: DefragmentOptions): Pro
   return { bodies, bodyBytes, tally };
 }
 
-/** What has come of large messages, and belongs to no body yet (coming-messages.ts). */
+/** What has come of large messages, and belongs to no body yet (incoming-messages.ts). */
 async function keepComing({ packs, targetPacks, pace }: DefragmentOptions, before: Tally, tally: Tally): Promise<void> {
   if (before.comingEnd === before.longEnd) return;
   tally.longPack = takePackBelow(tally);

@@ -4,7 +4,7 @@
  * the damage. Where neither leaves a log that continues the database, the whole log is put aside, and the copy goes on
  * as one that was just seeded. Nothing is deleted: `quarantine/` keeps every file.
  */
-import { encodeCheckedJson } from '../../base/checked-note.ts';
+import { encodeCheckedJson } from '../../base/checked-json.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
 import { truncateAfter } from '../../log/divergence.ts';

@@ -18,7 +18,7 @@ import {
   UID_TOTAL_MASK,
 } from '../database/schema.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import { RECIPIENTS_OWNER } from '../recipients/people-notes.ts';
+import { RECIPIENTS_OWNER } from '../recipients/recipient-annotations.ts';
 import type { LostMessage } from './repair.ts';
 import type { LostRange } from './salvage.ts';
 

@@ -3,7 +3,7 @@
  * It runs beside the serving, in a thread of its own, and `pace` keeps it slow.
  */
 import type { DatabaseSync } from 'node:sqlite';
-import { decodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { checkBodies } from './check-bodies.ts';

@@ -4,7 +4,7 @@ import { messageOf } from '../../base/problem.ts';
 import type { Fact } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { ANYONE } from '../mailbox-keeping.ts';
-import { isAboutToldMessages } from './told-messages.ts';
+import { isAboutToldMessages } from './recent-marks.ts';
 
 export type FolderListener = (event: FolderEvent) => void;
 

@@ -24,7 +24,7 @@ import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
 import type { Folder, SpecialUse } from '../mail-store.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import type { NewFolder } from './message-facts.ts';
 

@@ -1,6 +1,7 @@
 /** What readers are given of messages: rows, structures, bytes. Most of it is remembered for the next one who asks. */
+
+import type { Steps } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import type { Steps } from '../../base/turns.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';
 import type { ByteRange } from '../../mail/message/section.ts';
 import { bodyNotFound, type Contents } from '../bodies/contents.ts';
@@ -10,8 +11,8 @@ import { BODY_PIECE_BYTES } from '../limits.ts';
 import type { FolderEvent, KeptStructure, MessageRow } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 import { FolderUids } from './folder-uids.ts';
-import { SortKeyCache } from './kept-columns.ts';
 import { MessageBlocks } from './message-blocks.ts';
+import { SortKeyCache } from './sort-key-cache.ts';
 
 export class StoredMessages {
   readonly columns = new SortKeyCache();

@@ -22,7 +22,7 @@ import type { PlanContext } from '../messages/plan-folders.ts';
 import { keywordColumn } from '../queries.ts';
 import type { AddressClaims } from '../recipients/address-claims.ts';
 import { REMOVED_KEY } from '../recipients/mailbox-rows.ts';
-import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../recipients/people-notes.ts';
+import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../recipients/recipient-annotations.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
 import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
 

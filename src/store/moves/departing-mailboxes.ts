@@ -17,11 +17,11 @@ import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import type { RecentMarks } from '../messages/told-messages.ts';
+import type { RecentMarks } from '../messages/recent-marks.ts';
 import type { Queries } from '../queries.ts';
-import type { RemovedMailbox } from '../recipients/people.ts';
-import { MOVED_TO, movingNote, peopleNote } from '../recipients/people-notes.ts';
 import { planRecipientLeft } from '../recipients/plan-recipients.ts';
+import { MOVED_TO, movingNote, peopleNote } from '../recipients/recipient-annotations.ts';
+import type { RemovedMailbox } from '../recipients/recipients.ts';
 import { sharingPairs } from '../sharing/folder-rights.ts';
 import type {
   FolderOutline,

@@ -4,7 +4,7 @@ import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { NewFolder } from '../messages/message-facts.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { toldNote } from '../messages/told-messages.ts';
+import { toldNote } from '../messages/recent-marks.ts';
 import type { MovedFolder, MovedMailbox } from './moving-mailbox.ts';
 
 /** Folders are the same when they have the same own UIDVALIDITY. None is there that is not among `wanted`. */

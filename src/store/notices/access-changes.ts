@@ -7,7 +7,7 @@ import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Queries } from '../queries.ts';
-import { ELSEWHERE, isRecipientAnnotation, type RecipientsElsewhere } from '../recipients/people-notes.ts';
+import { ELSEWHERE, isRecipientAnnotation, type RecipientsElsewhere } from '../recipients/recipient-annotations.ts';
 
 export interface AccessChange {
   /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */

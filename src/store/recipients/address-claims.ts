@@ -11,7 +11,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { ADDRESS_CLAIM_MS, MAX_ADDRESS_CLAIMS } from '../limits.ts';
 import type { Queries } from '../queries.ts';
-import { movingNote } from './people-notes.ts';
+import { movingNote } from './recipient-annotations.ts';
 
 /** What one storage group knows of an address. */
 export interface AddressUse {

@@ -12,10 +12,10 @@ import type { ChangePort } from '../database/change-port.ts';
 import { MAILBOXES_A_TURN } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { RecentMarks } from '../messages/told-messages.ts';
+import { RecentMarks } from '../messages/recent-marks.ts';
 import { allMailboxes } from './all-mailboxes.ts';
-import type { NameChange } from './people.ts';
 import { planNames } from './plan-people.ts';
+import type { NameChange } from './recipients.ts';
 
 /** The mailbox or group that has an address. */
 export interface AddressHolder {

@@ -8,10 +8,10 @@ import { planLimits } from '../mailbox-settings/plan-keeping.ts';
 import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
 import { type PlanContext, planCredential } from '../messages/plan-folders.ts';
 import { planType } from './mailbox-access.ts';
-import type { ForwardingChange, NameChange } from './people.ts';
 import { lockOwnerAfter, planEndOfSessions, planLock } from './plan-account.ts';
 import { planNames } from './plan-people.ts';
 import { planForwarding } from './plan-recipients.ts';
+import type { ForwardingChange, NameChange } from './recipients.ts';
 
 /** An omitted property is unchanged. */
 export interface MailboxChange {

@@ -10,9 +10,9 @@ import { MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
-import type { NameChange } from './people.ts';
-import type { NamedAddress } from './people-facts.ts';
-import { MOVED_TO, movingNote, peopleNote } from './people-notes.ts';
+import { MOVED_TO, movingNote, peopleNote } from './recipient-annotations.ts';
+import type { NamedAddress } from './recipient-facts.ts';
+import type { NameChange } from './recipients.ts';
 
 /**
  * Undefined when it is so already. An address that is replaced as the first one stays as a further one, so that mail

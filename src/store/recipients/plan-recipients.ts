@@ -15,8 +15,8 @@ import { EARLIER_GROUP_RECIPIENTS, MAX_GROUP_RECIPIENTS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
-import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
-import { ELSEWHERE, peopleNote } from './people-notes.ts';
+import { ELSEWHERE, peopleNote } from './recipient-annotations.ts';
+import type { ForwardingChange, MembersChange, NewGroup } from './recipients.ts';
 
 const GUID_BYTES = 16;
 

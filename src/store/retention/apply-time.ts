@@ -5,7 +5,7 @@ import { endPeriod, printPeriods } from '../database/passed-time.ts';
 import { PERIODS_ROW } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
 
 export class TimeWriter {
   readonly #database: Database;

@@ -16,7 +16,7 @@ import {
 } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
 import type { DeletedItem, DeletedItems } from '../mailbox-keeping.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/keeping-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
 import { planEndOfMailbox, planPurge, planRestore } from '../mailbox-settings/plan-keeping.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';

@@ -3,8 +3,8 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
+import { pollUntil } from '../../base/async/poll.ts';
 import { sleep } from '../../base/clock.ts';
-import { pollUntil } from '../../base/look-until.ts';
 import { Problem } from '../../base/problem.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';

@@ -3,7 +3,7 @@
  * from yet; with `--partial` the history before it stands in, as far as that came.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-note.ts';
+import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';

@@ -1,6 +1,6 @@
 /** Commands that `setup` and `join` give to the cluster, as its administrator, from the folder of their host. */
 import type { Row } from '../../admin/command.ts';
-import { pollUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/async/poll.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { AdminClient, findCluster } from '../shell/admin-client.ts';

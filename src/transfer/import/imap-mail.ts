@@ -10,7 +10,7 @@ import { crc32 } from '../../base/checksum.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { addKeywords, parseFlag } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';
-import { repairedContent } from '../../mail/message/mended-content.ts';
+import { repairedContent } from '../../mail/message/repaired-content.ts';
 import type { UidlFormat } from '../../mail/uidl-format.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import type { Downloads } from './downloads.ts';

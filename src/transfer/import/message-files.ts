@@ -8,7 +8,7 @@ import { exportedDateMs, exportedStateBytes } from '../../mail/mbox/exported-mbo
 import { type Marks, marksOf } from '../../mail/mbox/kept-message.ts';
 import { withoutState } from '../../mail/mbox/kept-state.ts';
 import { type MboxRange, MboxSplitter, separatorDateMs, withoutFromQuotes } from '../../mail/mbox/mbox.ts';
-import { repairedContent } from '../../mail/message/mended-content.ts';
+import { repairedContent } from '../../mail/message/repaired-content.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import { isEmlx, readEmlx } from './apple-mail.ts';
 import { unpacked } from './compressed.ts';

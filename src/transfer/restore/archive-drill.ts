@@ -6,7 +6,7 @@
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pollUntil } from '../../base/look-until.ts';
+import { pollUntil } from '../../base/async/poll.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { databaseIn } from '../../platform/disk/database-location.ts';

@@ -11,7 +11,7 @@ import { Packs } from '../../store/bodies/packs.ts';
 import { exportedFiles } from '../../store/data/mailbox-data.ts';
 import { Database } from '../../store/database/database.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
-import { MailboxStateQueries } from '../../store/mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from '../../store/mailbox-settings/mailbox-state-queries.ts';
 import { Queries } from '../../store/queries.ts';
 import { writeExportedFiles } from '../export/exported-files.ts';
 import { type ExportedMailbox, MaildirWriter } from '../export/maildir-writer.ts';

@@ -8,7 +8,7 @@ import { messageMethods } from '../../copy-api/message-methods.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { savedData } from '../../store/data/mailbox-data.ts';
 import type { Database } from '../../store/database/database.ts';
-import { MailboxStateQueries } from '../../store/mailbox-settings/keeping-queries.ts';
+import { MailboxStateQueries } from '../../store/mailbox-settings/mailbox-state-queries.ts';
 import { Queries } from '../../store/queries.ts';
 import {
   MailboxMerger,

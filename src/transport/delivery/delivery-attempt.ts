@@ -4,14 +4,15 @@
  * again the same way does not help); or nobody knows (no answer, wrong copy): then the same id goes to whoever is
  * active next, and whatever had happened before is found out by the store.
  */
+
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
-import type { YieldTurn } from '../../base/turns.ts';
 import type { Rpc } from '../../base/wire/rpc.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
-import { transferTimeMs } from '../../copy-api/line-time.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { pieceHandlers } from '../../copy-api/message-pieces.ts';
+import { transferTimeMs } from '../../copy-api/transfer-time.ts';
 import { type DeliveryResult, decodeDeliveryResults, type RemoteBytes } from '../../mail/transit/delivery.ts';
 import {
   announceDelivery,

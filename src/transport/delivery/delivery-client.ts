@@ -3,9 +3,10 @@
  * same delivery id, so trying once more is always safe. It gives up when no copy has taken the message for
  * `waitForActiveMs`: the caller then has a queue, or says so to the client.
  */
+
+import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Problem } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { DeliveryResult } from '../../mail/transit/delivery.ts';
 import { type Parcel, parcelBytes } from '../../mail/transit/large-delivery.ts';

@@ -2,11 +2,12 @@
  * The other hubs, as the one sees them that has taken a message: who keeps its shadow or its place in the
  * dumpster, and who is told when it has arrived. One is enough, and the first one that answers is taken.
  */
+
+import { Semaphore } from '../../base/async/semaphore.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { wholeOf } from '../../base/pieces.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { shadowLimits } from '../limits.ts';
 import { HubLink } from './hub-link.ts';

@@ -1,11 +1,12 @@
 /** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
+
+import { Semaphore } from '../../base/async/semaphore.ts';
 import { decode, encode } from '../../base/binary.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Pieces, piecesInOrder, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import { type LogRecord, readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { DELIVERY_HEAD_BYTES, deliveryHeadOf } from '../../mail/transit/delivery.ts';

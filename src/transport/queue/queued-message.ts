@@ -1,6 +1,7 @@
 /** A message of a hub's queue on its way in or out. A short one is in memory, a large one is read piece by piece. */
+
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, partOf } from '../../base/pieces.ts';
-import type { YieldTurn } from '../../base/turns.ts';
 import { type Delivery, decodeDelivery, encodeDelivery } from '../../mail/transit/delivery.ts';
 import { asRemoteBytes, beginningOf, encodedInPieces } from '../../mail/transit/large-delivery.ts';
 

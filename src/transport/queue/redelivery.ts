@@ -3,11 +3,12 @@
  * of its coming, a bounded number at a time. A round that the copy's end cuts short is begun
  * again at the next copy; the ids make that safe.
  */
+
+import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, type Problem } from '../../base/problem.ts';
-import { Semaphore } from '../../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { type DeliveryResult, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodedInPieces, parcelOf } from '../../mail/transit/large-delivery.ts';

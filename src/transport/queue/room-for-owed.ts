@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { QuotaCheck } from '../../directory/room-question.ts';
+import { QuotaCheck } from '../../directory/quota-check.ts';
 import { redeliveryLimits } from '../limits.ts';
 import type { DeliveryQueue } from './queue.ts';
 

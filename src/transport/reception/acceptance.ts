@@ -5,12 +5,12 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { YieldTurn } from '../../base/async/turns.ts';
 import { crc32, sha256 } from '../../base/checksum.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { YieldTurn } from '../../base/turns.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';

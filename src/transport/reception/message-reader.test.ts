@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { testNamelessFile } from '../../base/nameless-file.port-suite.ts';
 import { Problem } from '../../base/problem.ts';
+import { testNamelessFile } from '../../base/temp-file.port-suite.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { receptionLimits } from '../limits.ts';

@@ -7,10 +7,11 @@
  * for each piece and not the whole. Silence ends the connection (idleTimeoutMs); the least pace is
  * for clients that send a byte now and then.
  */
+
+import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { isProblem } from '../../base/problem.ts';
-import { BYTES_PER_TURN } from '../../base/turns.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
 import { ContentScanner } from '../../mail/message/content.ts';
 import { deliveryClientLimits, type ReceptionLimits } from '../limits.ts';

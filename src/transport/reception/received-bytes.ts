@@ -4,8 +4,8 @@
  */
 import { assert } from '../../base/assert.ts';
 import { discard } from '../../base/discard.ts';
-import type { OpenTempFile, TempFile } from '../../base/nameless-file.ts';
 import { type Pieces, partOf } from '../../base/pieces.ts';
+import type { OpenTempFile, TempFile } from '../../base/temp-file.ts';
 
 export interface HeldMessage {
   /** All of it, or the beginning of a large one: its header, as far as that means something, and a little more. */

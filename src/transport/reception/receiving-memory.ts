@@ -3,9 +3,10 @@
  * hold, in memory and in files. A message may come slowly, for hours, while there is room. When there is none, whoever
  * has fallen silent gives way, and then whoever has taken longest.
  */
+
+import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
-import { Semaphore } from '../../base/turnstile.ts';
-import { ReadScheduler } from '../../base/wire/shared-reading.ts';
+import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import type { ReceptionLimits } from '../limits.ts';
 
 export interface SlowMessage {

@@ -18,13 +18,13 @@ import {
   type SMTPServerSession,
 } from 'smtp-server';
 import { present } from '../../base/assert.ts';
+import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
-import { runInTurns } from '../../base/turns.ts';
-import type { ConnectionLimiter } from '../../base/wire/connection-room.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
+import type { ConnectionLimiter } from '../../base/wire/connection-limiter.ts';
 import type { RecipientLookup } from '../../directory/recipients.ts';
 import { authorsOf } from '../../mail/transit/authors.ts';
 import { maxRecipientsAt } from '../../mail/transit/delivery.ts';

@@ -2,8 +2,9 @@
  * The hub's part of what mail/transit/departure.ts decides: it knows our domains, and has the key of the return
  * addresses. Recipients share a transaction only where they get the same envelope sender and the same fields.
  */
+
+import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { runInTurns } from '../../base/turns.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { isRelatedDomain } from '../../mail/domains.ts';

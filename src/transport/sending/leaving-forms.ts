@@ -4,9 +4,9 @@
  * first server without 8BITMIME is met, with a signature of its own. All other mail has one form: as it came.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 import { wireMessage } from '../../mail/transit/wire-message.ts';
 import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
 import type { OutgoingJob, SignedBytes } from './outgoing-sender.ts';

@@ -2,8 +2,9 @@
  * A message that leaves, while this hub is at it. It is read for its signatures, and once more for each server that is
  * tried. A large one lies in a file meanwhile, so it takes no more memory than a piece.
  */
-import type { OpenTempFile } from '../../base/nameless-file.ts';
+
 import type { Pieces } from '../../base/pieces.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 import { LineFlaws } from '../../mail/transit/line-flaws.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 import { type HeldMessage, ReceivedBytes } from '../reception/received-bytes.ts';

@@ -9,13 +9,13 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { OpenTempFile } from '../../base/nameless-file.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import type { OpenTempFile } from '../../base/temp-file.ts';
 import { call } from '../../base/wire/method.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
-import { transferTimeMs } from '../../copy-api/line-time.ts';
 import { type OutgoingWorkItem, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import { transferTimeMs } from '../../copy-api/transfer-time.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 import { type AttemptResult, domainOf, OVER_SENDING_LIMIT } from '../../mail/transit/outgoing.ts';
 import { connectorFor, type SendConnector } from '../../mail/transit/send-connector.ts';

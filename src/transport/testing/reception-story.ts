@@ -3,7 +3,7 @@ import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../../base/logger.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-room.ts';
+import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-limiter.ts';
 import type { RecipientLookup } from '../../directory/recipients.ts';
 import { defaultSmtpConnections } from '../../settings/transport-settings.ts';
 import { receptionLimits } from '../limits.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { overviewOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { size } from '../parts/sizes.ts';
 import { commandLine } from './command-line.ts';
 import { EventReader } from './event-reader.ts';

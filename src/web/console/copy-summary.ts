@@ -2,7 +2,7 @@
  * The copies of one machine in a few lines, for a cluster that has too many to show each. What is well is counted. What
  * is not is told once for each state, with some names.
  */
-import type { CopyOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { CopyOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { abbreviatedList, copyStory } from './words.ts';
 
 export interface HeldCopy {

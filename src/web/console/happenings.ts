@@ -1,6 +1,6 @@
 /** What has happened between two pictures of the cluster, in sentences: so a takeover can be followed as it goes. */
 
-import type { ClusterOverview, GroupOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview, GroupOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { abbreviatedList } from './words.ts';
 
 export interface Happening {

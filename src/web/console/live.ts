@@ -1,6 +1,6 @@
 /** The live state of the cluster, and the events derived from its changes. */
 import { useEffect, useState } from 'preact/hooks';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { Refusal } from '../parts/request.ts';
 import { type Happening, happeningsBetween, MAX_HAPPENINGS } from './happenings.ts';
 import { type Server, sentenceOf } from './server.ts';

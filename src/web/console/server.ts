@@ -1,7 +1,7 @@
 /** What the page asks of the host that it came from, always with the token or the session that it has. */
 import type { FailoverSummary } from '../../admin/cluster/past-takeovers.ts';
 import type { Permission, Row } from '../../admin/command.ts';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
 import { ask, Refusal, type Request } from '../parts/request.ts';
 import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';

@@ -1,5 +1,5 @@
 /** Numbers and times as people read them. */
-import type { CopyOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { CopyOverview } from '../../admin/monitoring/cluster-overview.ts';
 
 const MINUTE_SECONDS = 60;
 const HOUR_SECONDS = 3_600;

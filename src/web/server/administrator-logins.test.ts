@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { noHistory } from '../../admin/monitoring/history.ts';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
-import { overviewOf } from '../../admin/testing/picture-of.ts';
+import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';

@@ -6,9 +6,9 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { type History, joinedTakeOvers, type Period, periods } from '../../admin/monitoring/history.ts';
-import type { LiveOverviews } from '../../admin/monitoring/live-pictures.ts';
+import type { LiveOverviews } from '../../admin/monitoring/live-overviews.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { addPageFiles, type Page, type PageFiles } from './pages.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
-import { LiveOverviews } from '../../admin/monitoring/live-pictures.ts';
+import { LiveOverviews } from '../../admin/monitoring/live-overviews.ts';
 import { execute } from '../../admin/registry.ts';
 import { FakeCluster, IDENTITY } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';

@@ -6,7 +6,7 @@ import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
 import { settingsMethods } from '../../../src/copy-api/settings-methods.ts';
 import type { LoginResult } from '../../../src/directory/login/authentication.ts';
 import { Account } from '../../../src/mailbox/account/account.ts';
-import { SessionScheduler } from '../../../src/mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
 import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';

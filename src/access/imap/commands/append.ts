@@ -2,8 +2,8 @@
  * APPEND (RFC 3501 6.3.11), of several messages too (MULTIAPPEND, RFC 3502): one record, so all of them or none.
  *
  * Whole archives come this way, from programs that stop for ever at the first message that is refused. So what an old
- * message has is taken, if need be in the form in which it can be sent (mail/message/mended-content.ts); all others are
- * kept as they came.
+ * message has is taken, if need be in the form in which it can be sent (mail/message/repaired-content.ts); all others
+ * are kept as they came.
  */
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';

@@ -22,8 +22,8 @@ import { tellVanished } from '../resync.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
 import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
 import { printFlags } from '../syntax/print-flags.ts';
-import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
+import type { ResponseBuffer } from '../wire/response-buffer.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
 interface FetchArguments {

@@ -1,8 +1,8 @@
 /** SEARCH and UID SEARCH (RFC 3501 6.4.4). */
 import { type CommandDefinition, defineCommand } from '../command.ts';
 import type { Numbering } from '../message-set.ts';
-import { answerSearch, readReturns } from '../search/search-answer.ts';
 import { readCriteria } from '../search/search-criteria.ts';
+import { answerSearch, readReturns } from '../search/search-response.ts';
 
 function define(name: string, numbering: Numbering): CommandDefinition {
   return defineCommand({

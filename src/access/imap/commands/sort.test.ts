@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { SessionScheduler } from '../../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 const formatLevel = neededLevel.searchExtensions;

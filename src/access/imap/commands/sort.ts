@@ -3,8 +3,8 @@ import type { SortName } from '../../../mail/search/sort-keys.ts';
 import { type SortCriterion, sortMessages } from '../../../mailbox/account/folder-order.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
 import type { Numbering } from '../message-set.ts';
-import { answerSearch, readReturns } from '../search/search-answer.ts';
 import { readCriteria } from '../search/search-criteria.ts';
+import { answerSearch, readReturns } from '../search/search-response.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 

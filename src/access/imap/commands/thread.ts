@@ -6,11 +6,11 @@ import { type Threading, threadMessages } from '../../../mailbox/account/folder-
 import { searchFolder } from '../../../mailbox/account/folder-search.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
 import type { Numbering } from '../message-set.ts';
-import { pauseInAnswer } from '../search/search-answer.ts';
 import { keyOf, numbersOf, readCriteria } from '../search/search-criteria.ts';
+import { pauseInAnswer } from '../search/search-response.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
-import type { ResponseBuffer } from '../wire/answer-bytes.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
+import type { ResponseBuffer } from '../wire/response-buffer.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
 const MOVES_A_LOOK = 4_096;

@@ -2,14 +2,15 @@
  * The bytes of a message, or of a section of it, as a literal (RFC 3501 6.4.5). They leave in pieces, each after the
  * client has taken the one before, so a big message never lies in memory whole for a slow client.
  */
+
+import { runToEnd } from '../../../base/async/turns.ts';
 import { type Pieces, partOf, piecesOf, wholeOf } from '../../../base/pieces.ts';
-import { runToEnd } from '../../../base/turns.ts';
 import { MAX_HEADER_BYTES } from '../../../mail/limits.ts';
 import { canDecode, decodedPart } from '../../../mail/message/decoded-part.ts';
 import { chooseFields } from '../../../mail/message/header.ts';
 import { type ByteRange, findSection, sectionRange } from '../../../mail/message/section.ts';
 import type { SessionContext } from '../command.ts';
-import type { ResponseBuffer } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/response-buffer.ts';
 import type { SectionItem } from './fetch-items.ts';
 import type { FetchedMessage } from './fetched-message.ts';
 

@@ -5,10 +5,10 @@ import type { ByteRange } from '../../../mail/message/section.ts';
 import { encodeStructure } from '../../../mail/message/structure-codec.ts';
 import type { MailQueries } from '../../../mailbox/account/account.ts';
 import { type ObjectKey, objectIdOf } from '../../../mailbox/account/object-ids.ts';
-import type { TimeSlice } from '../../../mailbox/account/slice.ts';
+import type { TimeSlice } from '../../../mailbox/account/time-slice.ts';
 import type { Folder, KeptStructure, MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../command.ts';
-import type { ResponseBuffer } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/response-buffer.ts';
 import type { KnownStructures } from './known-structures.ts';
 import { printBody } from './print-structure.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../base/random.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
-import { ResponseBuffer } from '../wire/answer-bytes.ts';
+import { ResponseBuffer } from '../wire/response-buffer.ts';
 import { KnownStructures } from './known-structures.ts';
 
 test('known structures: any bodies in any order, more than there is room for: each is told as it was, or not at all', () => {

@@ -3,7 +3,7 @@
  * out of the database, which costs several times as much as the rest of the answer. It never changes, so what was
  * printed stays here, the texts of neighbouring messages behind each other.
  */
-import type { ResponseBuffer } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/response-buffer.ts';
 
 const IDS_A_BLOCK = 1_024;
 /** Those of 150,000 plain messages, or of 40,000 with attachments. */

@@ -12,8 +12,8 @@ import type { Parameter } from '../../../mail/message/parameters.ts';
 import { rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { encodeStructure } from '../../../mail/message/structure-codec.ts';
 import { corpusMails } from '../../../mail/testing/corpus.ts';
-import { ResponseBuffer } from '../wire/answer-bytes.ts';
 import { list, nstring, string } from '../wire/print.ts';
+import { ResponseBuffer } from '../wire/response-buffer.ts';
 import { printBody, printEnvelope } from './print-structure.ts';
 
 function addressesOf(addresses: readonly EnvelopeAddress[]): string {

@@ -13,7 +13,7 @@ import { encodeEnvelope } from '../../../mail/message/structure-codec.ts';
 import { type PartPlaces, StructureCursor } from '../../../mail/message/structure-cursor.ts';
 import { EMPTY_LIST, LIST, SAME_AS_FROM } from '../../../mail/message/structure-words.ts';
 import type { KeptStructure } from '../../../store/mail-store.ts';
-import type { ResponseBuffer } from '../wire/answer-bytes.ts';
+import type { ResponseBuffer } from '../wire/response-buffer.ts';
 
 /** The message's bytes from `start` to `end`. Problem('BodyDamaged') */
 export type ReadHeader = (start: number, end: number) => Buffer;

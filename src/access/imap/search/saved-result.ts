@@ -5,7 +5,7 @@
  * It is part of the state by which another copy goes on (session-at-rest.ts), which is told with every answer. So it is
  * short where it can be: neighbours in the folder are one range, since the UIDs between them never come back.
  */
-import type { Steps } from '../../../base/turns.ts';
+import type { Steps } from '../../../base/async/turns.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { searchLimits } from '../../limits.ts';
 

@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLogger } from '../../../base/logger.ts';
 import { Account } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
-import { SessionScheduler } from '../../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import type { GreetingEffect } from '../../front/protocol.ts';
 import { GreetingSession } from '../greeting-session.ts';
 import { ImapSession } from '../session.ts';

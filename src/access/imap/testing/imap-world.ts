@@ -3,15 +3,15 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { BufferPool } from '../../../base/buffer-pool.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
-import { BufferPool } from '../../../base/reused-blocks.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
 import { Account, type FilingListener } from '../../../mailbox/account/account.ts';
 import type { SearchReader } from '../../../mailbox/account/large-message-search.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
-import { SessionScheduler } from '../../../mailbox/account/session-turns.ts';
+import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';

@@ -9,7 +9,7 @@ import { formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
 import { printDuration } from '../../quantities.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
 import { archiveFactsOf } from '../archive-standing.ts';
-import { type DescriptionReport, descriptionStatus, successorWarning } from '../description-standing.ts';
+import { type DescriptionReport, descriptionStatus, successorWarning } from '../description-status.ts';
 
 export const getArchive = declareCommand({
   name: 'Get-Archive',

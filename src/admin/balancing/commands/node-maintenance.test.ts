@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
+import { troublesOf } from '../../monitoring/health-issues.ts';
 import { isServingMail } from '../../monitoring/host-checks.ts';
-import { troublesOf } from '../../monitoring/troubles.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
-import { overviewOf } from '../../testing/picture-of.ts';
+import { overviewOf } from '../../testing/overview-of.ts';
 import { moveMailboxes } from '../mailbox-moves.ts';
 
 const [FIRST, SECOND] = ['mbx01-node1', 'mbx01-node2'] as const;

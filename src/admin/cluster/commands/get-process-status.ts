@@ -3,7 +3,7 @@
  * administrator looks at when everything seems slow and no check fails.
  */
 import { z } from 'zod';
-import type { TurnTimes } from '../../../base/turns.ts';
+import type { TurnTimes } from '../../../base/async/turns.ts';
 import { hostOf } from '../../../cluster/copy-name.ts';
 import { gatherFacts, reportOf } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';

@@ -13,7 +13,7 @@ import {
   keepFailoverTest,
 } from '../../../cluster/register/failover-tests.ts';
 import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
-import { recipientMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';

@@ -4,7 +4,7 @@ import { keysFor } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
 import { acceptedDomain } from '../../domains/accepted-domains.ts';
 import { flag } from '../../schemas.ts';
-import { firstAnswering, serversToAsk } from '../dns-questions.ts';
+import { firstAnswering, serversToAsk } from '../dns-queries.ts';
 import { recordColumns, recordRow, zoneFile, zoneLine } from '../dns-records.ts';
 import { chosenDomains, doubtsAbout, gatherInternetFacts } from '../internet-facts.ts';
 import { proposalsFor } from '../proposed-records.ts';

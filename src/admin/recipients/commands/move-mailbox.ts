@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { formatLevelOf } from '../../../cluster/register/format-level.ts';
-import { moveMethods } from '../../../copy-api/moving-methods.ts';
+import { moveMethods } from '../../../copy-api/move-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { transferMethods } from '../../host-methods.ts';

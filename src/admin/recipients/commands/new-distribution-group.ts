@@ -1,6 +1,6 @@
 /** New-DistributionGroup: one address for several people. */
 import { z } from 'zod';
-import { recipientMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';

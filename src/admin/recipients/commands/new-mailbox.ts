@@ -13,7 +13,7 @@ import { createMailbox, createSharedMailbox, mailboxColumns, mailboxRow } from '
 import { makeMailboxes } from '../many-mailboxes.ts';
 import { refuseHash } from '../passwords/listed-password.ts';
 import { readPasswdFile } from '../passwords/passwd-file.ts';
-import { readUserList, type UserList } from '../people-list.ts';
+import { readUserList, type UserList } from '../user-list.ts';
 
 export const newMailbox = declareCommand({
   name: 'New-Mailbox',

@@ -1,6 +1,6 @@
 /** Remove-DistributionGroup: takes a group away; its members keep their mail. */
 import { z } from 'zod';
-import { recipientMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
 import { findGroup } from '../groups.ts';

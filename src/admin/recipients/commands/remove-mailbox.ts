@@ -1,6 +1,6 @@
 /** Remove-Mailbox: takes a mailbox out of use, so that it can be brought back for a time. */
 import { z } from 'zod';
-import { recipientMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { currentDomainIds } from '../../hosting/domain-owners.ts';
 import { name } from '../../schemas.ts';

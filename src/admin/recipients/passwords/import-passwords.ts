@@ -1,12 +1,12 @@
 /** What New-Mailbox does about the passwords of a list, other than storing those of new mailboxes. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { abbreviatedList } from '../../../base/problem.ts';
-import { recipientMethods } from '../../../copy-api/people-methods.ts';
+import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { AdminContext } from '../../context.ts';
 import type { StorageGroup } from '../../objects.ts';
 import type { ListedMailbox } from '../mailboxes.ts';
-import type { ListedUser, UserList } from '../people-list.ts';
+import type { ListedUser, UserList } from '../user-list.ts';
 
 interface Listed {
   readonly person: ListedUser;

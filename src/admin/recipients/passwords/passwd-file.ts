@@ -9,7 +9,7 @@ import { UNLIMITED } from '../../../settings/setting.ts';
 import { parseSize } from '../../quantities.ts';
 import { together } from '../csv-table.ts';
 import type { ListedLimits } from '../listed-quota.ts';
-import { addressFault, faultOf, type ListedUser, refusePeople, type UserList } from '../people-list.ts';
+import { addressFault, faultOf, type ListedUser, refusePeople, type UserList } from '../user-list.ts';
 import { listedPassword } from './listed-password.ts';
 
 export interface PasswdFileOptions {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
-import { overviewOf } from '../../testing/picture-of.ts';
+import { overviewOf } from '../../testing/overview-of.ts';
 
 async function renamed() {
   const cluster = new FakeCluster();

@@ -12,7 +12,7 @@ import {
 import { packName } from '../../../store/maintenance/pack-name.ts';
 import type { MaintenanceJobs } from './maintenance-jobs.ts';
 
-/** Work in turn with the changes of the copy (replication/maintenance/copy-upkeep.ts). */
+/** Work in turn with the changes of the copy (replication/maintenance/copy-housekeeping.ts). */
 export type InTurn = <T>(work: (store: OnlineStore) => T) => Promise<T>;
 
 export interface CopyDefragmentationOptions {

@@ -3,9 +3,9 @@ import { cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, wr
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
+import { pollUntil } from '../../../base/async/poll.ts';
 import { crc32 } from '../../../base/checksum.ts';
 import { silentLogger } from '../../../base/logger.ts';
-import { pollUntil } from '../../../base/look-until.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { MemoryNetwork } from '../../../base/testing/memory-network.ts';
 import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';

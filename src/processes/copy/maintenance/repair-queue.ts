@@ -2,10 +2,11 @@
  * What was found damaged in a running copy and can be mended from another one, each until it is: tried one after the
  * other, again after a while. Whoever finds damage adds it and goes on.
  */
+
+import { Signal } from '../../../base/async/signal.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { messageOf } from '../../../base/problem.ts';
-import { Signal } from '../../../base/signal.ts';
 
 export interface Damage {
   /** What it is, for people. */

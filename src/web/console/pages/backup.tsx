@@ -1,6 +1,6 @@
 /** What would be left if the site were lost: the archive, its drills, and backups taken by hand. */
 import type { Row } from '../../../admin/command.ts';
-import type { GroupOverview } from '../../../admin/monitoring/cluster-picture.ts';
+import type { GroupOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { shownValue, textOf } from '../labels.ts';
 import { Loaded } from '../parts/notices.tsx';

@@ -3,7 +3,7 @@
  * large cluster a card counts what is well and names what is not, so that the eye finds the one machine that needs it.
  */
 import type { FrontEndReport } from '../../../admin/context.ts';
-import type { ClusterOverview, CopyOverview, HostOverview } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview, CopyOverview, HostOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { size } from '../../parts/sizes.ts';
 import { type HeldCopy, isWell, unwellCopies, wellCopies } from '../copy-summary.ts';
 import { FormLink } from '../parts/advice.tsx';

@@ -1,5 +1,5 @@
 /** The first page: whether mail is being served, what needs attention, the daily tasks, and the machines. */
-import type { ClusterOverview, HealthIssue, Place } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview, HealthIssue, Place } from '../../../admin/monitoring/cluster-overview.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { Loading, PageHead, Panel } from '../../parts/layout.tsx';
 import type { Happening } from '../happenings.ts';

@@ -5,7 +5,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
-import type { ClusterOverview } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Loading, Panel } from '../../parts/layout.tsx';
 import type { Given } from '../command-line.ts';
 import { textOf } from '../labels.ts';

@@ -1,6 +1,6 @@
 /** Storage groups and their copies. */
 import type { Row } from '../../../admin/command.ts';
-import type { ClusterOverview } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { size } from '../../parts/sizes.ts';
 import { shownValue, textOf } from '../labels.ts';

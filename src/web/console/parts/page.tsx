@@ -2,7 +2,7 @@
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
-import type { ClusterOverview } from '../../../admin/monitoring/cluster-picture.ts';
+import type { ClusterOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { Facts, Panel } from '../../parts/layout.tsx';
 import type { Happening } from '../happenings.ts';

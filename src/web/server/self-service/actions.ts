@@ -16,8 +16,8 @@ import type { PublicSite } from '../public/public-routes.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import type { Entered, UserLogins } from './person-logins.ts';
-import type { Person } from './person-sessions.ts';
+import type { Entered, UserLogins } from './user-logins.ts';
+import type { Person } from './user-sessions.ts';
 
 export interface ActionParts {
   readonly logins: UserLogins;

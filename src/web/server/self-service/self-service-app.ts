@@ -19,8 +19,8 @@ import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
 import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import { UserLogins, type UserLoginsOptions } from './person-logins.ts';
-import { type Person, UserSessions } from './person-sessions.ts';
+import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
+import { type Person, UserSessions } from './user-sessions.ts';
 
 export const selfServicePage: Page = {
   name: 'self-service',

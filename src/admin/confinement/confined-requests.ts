@@ -1,0 +1,328 @@
+/**
+ * Every question that a command may ask a copy or a host for an administrator who is bound to domains, each with what
+ * keeps it to them (confinement.ts). One that is not listed is refused.
+ */
+
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { Method } from '../../base/wire/method.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { accessMethods } from '../../copy-api/access-methods.ts';
+import { claimMethods } from '../../copy-api/claim-methods.ts';
+import { domainUseMethod } from '../../copy-api/domain-methods.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import { placementMethods } from '../../copy-api/placement-methods.ts';
+import { recipientMethods } from '../../copy-api/recipient-methods.ts';
+import { referenceMethods } from '../../copy-api/reference-methods.ts';
+import { reviewMethods } from '../../copy-api/review-methods.ts';
+import { ruleMethods } from '../../copy-api/rule-methods.ts';
+import { senderMethods } from '../../copy-api/sender-methods.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import type { Claim } from '../../store/recipients/address-claims.ts';
+import { hostMethods } from '../host-methods.ts';
+import { addedTimes, currentDomainIds, domainsWithIds, isOfPresentOwner } from '../hosting/domain-owners.ts';
+import {
+  type DomainView,
+  notForDomains,
+  ownAmong,
+  ownGuids,
+  ownRemoved,
+  withoutOthers,
+} from '../hosting/domain-view.ts';
+import { trackingMethods } from '../mailflow/tracking-methods.ts';
+import { findStorageGroup } from '../objects.ts';
+import { openSessionsMethod } from '../recipients/access/session-methods.ts';
+import { lastLoginsMethod } from '../recipients/login-methods.ts';
+import { connectRemoved } from '../recipients/removed-mailboxes.ts';
+import { auditMethods } from '../security/audit-methods.ts';
+import { mustRespectLock } from './operator-lock.ts';
+
+/** Asks the copy or the host that the command meant, unconfined. */
+type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
+/** `to`: the storage group or host that is asked. */
+type ConfinedCall<Q, A> = (request: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
+type Rule = readonly [Method, ConfinedCall<unknown, unknown>];
+
+function rule<Q, A>(method: Method<Q, A>, way: ConfinedCall<Q, NoInfer<A>>): Rule {
+  return [method, way as ConfinedCall<unknown, unknown>];
+}
+
+/** Null stands for a whole storage group, or the organisation. Problem('PermissionDenied') */
+function mustBeOwn({ domains }: DomainView, ...addresses: readonly (string | null)[]): void {
+  if (!addresses.every((address) => isInDomains(domains, address ?? '')))
+    throw notForDomains('Cannot go on with the command');
+}
+
+/** About the one mailbox or group at `address`, and nothing else. */
+function ofOwn<Q extends { readonly address: string | null }, A>(method: Method<Q, A>): Rule {
+  return rule(method, (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    return ask(method, request);
+  });
+}
+
+function ofOwner<Q extends { readonly owner: string | null }, A>(method: Method<Q, A>): Rule {
+  return rule(method, (request, ask, view) => {
+    mustBeOwn(view, request.owner);
+    return ask(method, request);
+  });
+}
+
+/** Whoever answers keeps to the `domains` of the question. */
+function withDomains<Q extends { readonly domains?: readonly string[] | undefined }, A>(method: Method<Q, A>): Rule {
+  return rule(method, (request, ask, view) => {
+    if ('address' in request) mustBeOwn(view, String(request.address));
+    return ask(method, { ...request, domains: view.domains });
+  });
+}
+
+/** Commands decide by the answer, and show nothing of it. */
+function unshown<Q, A>(method: Method<Q, A>): Rule {
+  return rule(method, (request, ask) => ask(method, request));
+}
+
+const people = recipientMethods;
+
+const listRules: readonly Rule[] = [
+  rule(people.mailboxPage, async (request, ask, view) => {
+    const page = await ask(people.mailboxPage, { ...request, domains: view.domains });
+    return { ...page, mailboxes: ownAmong(view, page.mailboxes) };
+  }),
+  rule(people.namedMailboxes, async (names, ask, view) => ownAmong(view, await ask(people.namedMailboxes, names))),
+  rule(people.removedMailboxes, async (_, ask, view) =>
+    ownRemoved(view, await ask(people.removedMailboxes, undefined)),
+  ),
+  rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
+  // Only for his own references. He sees where that mail goes, as he does within one storage group.
+  rule(referenceMethods.find, async (request, ask, { domains }) =>
+    (await ask(referenceMethods.find, request)).map((each) =>
+      each === null || isInDomains(domains, each.address) ? each : { ...each, displayName: '', isGroup: false },
+    ),
+  ),
+  rule(referenceMethods.page, async (request, ask, view) => {
+    const page = await ask(referenceMethods.page, request);
+    return { ...page, owners: ownAmong(view, page.owners) };
+  }),
+  // A loop may lead through another customer's mailbox.
+  unshown(referenceMethods.targets),
+  // Only GUIDs, by which his own groups are picked.
+  withDomains(people.groupsWith),
+  // He sees where the mail of his group goes, as he does of any external member.
+  rule(people.groupMembers, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    return (await ask(people.groupMembers, request)).map((member) =>
+      isInDomains(view.domains, member.address) ? member : { address: member.address, isElsewhere: true as const },
+    );
+  }),
+  rule(domainUseMethod, (domains, ask, view) => {
+    mustBeOwn(view, ...domains.map((domain) => `@${domain}`));
+    return ask(domainUseMethod, domains);
+  }),
+  rule(settingsMethods.dkimKeys, async (_, ask, { domains }) =>
+    (await ask(settingsMethods.dkimKeys, undefined)).filter(({ domain }) => domains.includes(domain)),
+  ),
+];
+
+/** What the cluster's administrator has granted to others, or given in other domains, is not shown, and stays. */
+const sharedRules: readonly Rule[] = [
+  rule(people.renameMailbox, async (request, ask, view) => {
+    const { address, change } = request;
+    const { address: next = address, others, added = [], removed = [] } = change;
+    const unknown = removed.find((each) => !isInDomains(view.domains, each));
+    if (unknown !== undefined)
+      throw new Problem('AddressUnknown', `Cannot take ${unknown} away: the mailbox does not have it.`);
+    mustBeOwn(view, address, next, ...added, ...(others ?? []));
+    if (others === undefined) return await ask(people.renameMailbox, request);
+    const all = [...(await ask(people.namedMailboxes, { names: [address] })), ...(await ask(people.groups, undefined))];
+    const { otherAddresses = [] } = all.find((each) => each.address === address) ?? {};
+    const hidden = otherAddresses.filter((each) => !isInDomains(view.domains, each));
+    await ask(people.renameMailbox, { ...request, change: { ...change, others: [...others, ...hidden] } });
+  }),
+  rule(people.connectMailbox, async (request, ask, view, storageGroup) => {
+    const document = await view.whole.register();
+    const removed = (await ask(people.removedMailboxes, undefined)).find(
+      (each) => each.guid === request.guid && isOfPresentOwner(document, each),
+    );
+    mustBeOwn(view, removed?.address ?? null, request.address ?? removed?.address ?? null);
+    const hasHidden = removed?.otherAddresses?.some((each) => !isInDomains(view.domains, each)) === true;
+    if (removed === undefined || !hasHidden) return await ask(people.connectMailbox, request);
+    // The command has not seen the aliases in other domains, so it has not claimed them.
+    const group = findStorageGroup(document, storageGroup);
+    await connectRemoved(view.whole, { group, mailbox: removed }, request);
+    return { address: request.address ?? removed.address };
+  }),
+  rule(people.removeMailbox, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    await ask(people.removeMailbox, { ...request, ...(await currentDomainIds(view.whole)) });
+  }),
+  rule(people.senders, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    const { found } = await ask(people.senders, request);
+    return { found: found && { ...found, senders: await ownGuids(view, found.senders) } };
+  }),
+  rule(people.setSenders, async ({ address, senders }, ask, view) => {
+    mustBeOwn(view, address);
+    const before = (await ask(people.senders, { address })).found?.senders ?? [];
+    const own = await ownGuids(view, [...new Set([...before, ...senders])]);
+    const next = [...before.filter((guid) => !own.includes(guid)), ...senders.filter((guid) => own.includes(guid))];
+    await ask(people.setSenders, { address, senders: next });
+  }),
+  rule(reviewMethods.access, async (request, ask, view) => {
+    const found = await ask(reviewMethods.access, { ...request, domains: view.domains });
+    const own = await ownGuids(view, [...new Set(found.entries.flatMap(({ guid }) => guid ?? []))]);
+    return { ...found, entries: found.entries.filter(({ guid }) => guid === undefined || own.includes(guid)) };
+  }),
+  rule(accessMethods.delegates, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    return await ownGuids(view, await ask(accessMethods.delegates, request));
+  }),
+];
+
+/** Each part passes the rule of its own method, which may refuse or rewrite it. Only then is the whole sent. */
+const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
+  mustBeOwn(view, change.address);
+  const parts: Record<string, unknown> = {};
+  for (const { name, method, question } of requestsOf(change.parts)) {
+    const collect: Ask = async (asked, body) => {
+      if (asked !== method) return await ask(asked, body);
+      await mustRespectLock(view, method, body, ask);
+      parts[name] = body;
+      return undefined as never;
+    };
+    await follow(copyRules.get(method), question, collect, view, to);
+  }
+  await ask(changeMailbox, { ...change, parts });
+});
+
+const { queues, queuesOfSenders, messages, change } = outgoingMethods;
+
+/** Selects the mail that his users have submitted since the domains are his. */
+async function ownMail({ whole, domains }: DomainView) {
+  return { senders: domains, ...addedTimes(await whole.register(), domains) };
+}
+
+const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
+  ...listRules,
+  ...sharedRules,
+  changeRule,
+  ofOwn(people.createMailbox),
+  ofOwn(people.createSharedMailbox),
+  ofOwn(people.setCredential),
+  ofOwn(people.importCredential),
+  rule(people.lockAccount, async (request, ask, view) => {
+    mustBeOwn(view, request.address);
+    const hasOwners = formatLevelOf(await view.whole.register()) >= neededLevel.lockOwners;
+    await ask(people.lockAccount, { ...request, ...(hasOwners && { isByCustomer: true }) });
+  }),
+  ofOwn(people.unbindMailbox),
+  ofOwn(people.setLimits),
+  ofOwn(people.removeGroup),
+  ofOwn(mailMethods.credential),
+  ofOwn(messageMethods.deletedItems),
+  ofOwn(messageMethods.restoreItems),
+  ofOwn(accessMethods.setShared),
+  ofOwn(accessMethods.setDelegate),
+  ofOwn(accessMethods.appPasswords),
+  ofOwn(accessMethods.addAppPassword),
+  ofOwn(accessMethods.removeAppPassword),
+  ofOwn(accessMethods.passkeys),
+  ofOwn(accessMethods.removePasskey),
+  ofOwn(ruleMethods.simpleRules),
+  ofOwn(ruleMethods.setSimpleRules),
+  ofOwner(ruleMethods.scripts),
+  ofOwner(ruleMethods.setScript),
+  ofOwner(ruleMethods.removeScript),
+  withDomains(people.forwardMailbox),
+  withDomains(reviewMethods.grants),
+  withDomains(reviewMethods.revoke),
+  withDomains(reviewMethods.externalForwardings),
+  withDomains(reviewMethods.redirectTargets),
+  withDomains(people.createGroup),
+  withDomains(people.changeMembers),
+  rule(queues, async (_, ask, view) => {
+    const own = await ownMail(view);
+    return await ask(queuesOfSenders, own.addedMs === undefined ? own.senders : own);
+  }),
+  rule(messages, async (request, ask, view) => ask(messages, { ...request, ...(await ownMail(view)) })),
+  // Get-Message asks about the GUIDs in the response above, and the response names no address.
+  rule(senderMethods.states, (request, ask) => ask(senderMethods.states, request)),
+  rule(change, async (request, ask, view) => ask(change, { ...request, ...(await ownMail(view)) })),
+  rule(placementMethods.claimPlaces, (wishes, ask, view) => {
+    mustBeOwn(view, ...wishes.map(({ address }) => address));
+    return ask(placementMethods.claimPlaces, wishes);
+  }),
+  ...[claimMethods.claim, claimMethods.release].map((method: Method<Claim, unknown>) =>
+    rule(method, (claim, ask, view) => {
+      mustBeOwn(view, ...claim.addresses);
+      return ask(method, claim);
+    }),
+  ),
+  ofOwn(claimMethods.stopExpecting),
+  unshown(placementMethods.census),
+  unshown(settingsMethods.version),
+  unshown(settingsMethods.sendConnectors),
+  unshown(settingsMethods.peopleSettings),
+]);
+
+const hostRules = new Map<Method, Rule[1]>([
+  rule(auditMethods.search, async (request, ask, { whole, domains }) =>
+    ask(auditMethods.search, { ...request, domains: domainsWithIds(await whole.register(), domains) }),
+  ),
+  rule(trackingMethods.search, async (request, ask, { whole, domains }) =>
+    ask(trackingMethods.search, { ...request, domains, ...addedTimes(await whole.register(), domains) }),
+  ),
+  rule(hostMethods.cachedAddresses, (request, ask, view) => {
+    mustBeOwn(view, ...request.addresses);
+    return ask(hostMethods.cachedAddresses, request);
+  }),
+  rule(openSessionsMethod, async (request, ask, { domains }) =>
+    (await ask(openSessionsMethod, request)).filter(({ user, mailbox }) =>
+      [user, mailbox].every((address) => isInDomains(domains, address)),
+    ),
+  ),
+  rule(lastLoginsMethod, async (names, ask, view) => {
+    mustBeOwn(view, ...names.filter((name) => name.includes('@')));
+    const isOwn = (address = '') => isInDomains(view.domains, address);
+    // A GUID does not tell its domain, so the address in the response decides.
+    return (await ask(lastLoginsMethod, names)).map((login, index) =>
+      isOwn(login?.address ?? names[index]) && (login?.delegate === undefined || isOwn(login.delegate)) ? login : null,
+    );
+  }),
+]);
+
+/** As AdminContext.askActiveCopy. Problem('PermissionDenied') */
+export function askCopyWithin<Q, A>(
+  view: DomainView,
+  storageGroup: string,
+  method: Method<Q, A>,
+  request: Q,
+): Promise<A> {
+  const send: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
+  const ask: Ask = async (asked, body) => {
+    await mustRespectLock(view, asked, body, send);
+    return await send(asked, body);
+  };
+  return follow(copyRules.get(method), request, ask, view, storageGroup) as Promise<A>;
+}
+
+/** As AdminContext.askHost. Problem('PermissionDenied') */
+export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, request: Q): Promise<A> {
+  const ask: Ask = (asked, body) => view.whole.askHost(host, asked, body);
+  return follow(hostRules.get(method), request, ask, view, host) as Promise<A>;
+}
+
+/** A copy that refuses an address says who has it, and that may be somebody of another domain. */
+async function follow(way: Rule[1] | undefined, request: unknown, ask: Ask, view: DomainView, to: string) {
+  if (way === undefined) throw notForDomains('Cannot go on with the command');
+  try {
+    return await way(request, ask, view, to);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    const message = withoutOthers(view.domains, error.message, JSON.stringify(request));
+    throw new Problem(error.code, message, { temporary: error.temporary, cause: error });
+  }
+}

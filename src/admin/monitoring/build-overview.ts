@@ -1,0 +1,186 @@
+/** From the facts of one moment to the picture of the cluster. Pure. */
+
+import { hostOf } from '../../cluster/copy-name.ts';
+import { networkStatus } from '../../cluster/networks/network-status.ts';
+import { softwareOf } from '../../cluster/register/format-level.ts';
+import { maintenanceOf } from '../../cluster/register/node-maintenance.ts';
+import { member, traitsOf } from '../../cluster/register/register-document.ts';
+import { failoverSummaries } from '../cluster/past-takeovers.ts';
+import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
+import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '../cluster-facts.ts';
+import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
+import { heardByLiving } from '../network-facts.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import type { Backlog } from './backlogs.ts';
+import { backupFactsOf } from './backup-facts.ts';
+import type {
+  BacklogOverview,
+  CheckOverview,
+  ClusterOverview,
+  CopyOverview,
+  GroupOverview,
+  HostOverview,
+} from './cluster-overview.ts';
+import { headlineOf } from './headline.ts';
+import { troublesOf } from './health-issues.ts';
+import type { CheckResult } from './replication-checks.ts';
+
+/** What is finer changes at every look, and a picture that is like the one before is not sent again. */
+const CLOCK_STEP_MS = 100;
+const ROOM_STEP_BYTES = 16 * 1024 ** 2;
+const MEMORY_STEP_BYTES = 256 * 1024 ** 2;
+
+export interface OverviewFacts {
+  readonly atMs: number;
+  readonly seenBy: string;
+  /** Undefined when the register cannot be read; `registerFault` says why. */
+  readonly cluster: ServiceFacts | undefined;
+  readonly registerFault: string | null;
+  readonly hosts: readonly HostReport[];
+  readonly networks: ClusterNetworks;
+  readonly conditions: readonly HostCondition[];
+  readonly votes: readonly AcceptorReport[];
+  readonly checks: readonly CheckResult[];
+  readonly outgoingMessages: (storageGroup: string) => number | null;
+  readonly backlog: (copy: string, seen: Backlog) => BacklogOverview | undefined;
+}
+
+export function buildOverview(facts: OverviewFacts): ClusterOverview {
+  const { atMs, seenBy, cluster, registerFault } = facts;
+  const groups =
+    cluster === undefined
+      ? []
+      : storageGroupsOf(cluster.document).map((group) => ({
+          ...drawGroup(cluster, group),
+          copies: group.record.copies.map((copy) => ({
+            ...drawCopy(cluster, group, copy),
+            backlogs: backlogsOf(cluster, group, copy).flatMap(
+              (seen) => facts.backlog(`${group.name} ${copy}`, seen) ?? [],
+            ),
+          })),
+          outgoingMessages: facts.outgoingMessages(group.name),
+        }));
+  const checks = facts.checks.map(drawCheck);
+  const troubles = troublesOf(facts.hosts, checks);
+  return {
+    atMs,
+    seenBy,
+    headline: headlineOf({ groups, checks, troubles, registerFault }),
+    registerFault,
+    servers: cluster === undefined ? [] : drawServers(cluster),
+    groups,
+    hosts: facts.hosts.map((host) => drawHost(facts, host)),
+    votes: facts.votes.map(({ name, kind, failure }) => ({ name, kind, failure })),
+    networks: facts.networks.networks.map((network) => ({
+      name: network.name,
+      role: network.role,
+      ...networkStatus(network, heardByLiving(facts.hosts)),
+    })),
+    checks,
+    troubles,
+    takeOvers: cluster === undefined ? [] : failoverSummaries(cluster.document),
+  };
+}
+
+function drawServers(cluster: ServiceFacts): ClusterOverview['servers'] {
+  return Object.keys(cluster.document.clusteredMailboxServers).map((name) => {
+    return { name, state: serverStatusOf(cluster, name)?.state ?? '' };
+  });
+}
+
+function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupOverview, 'outgoingMessages' | 'copies'> {
+  const { record, name, shownName, identity } = group;
+  const state = serviceStateOf(cluster, group);
+  // That people do not reach a copy which serves is told of the front ends.
+  const blocked = state.kind === 'failed' && !isServing(cluster, group) ? state.cause : null;
+  const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
+  const { archive, lastBackupMs } = backupFactsOf(cluster, group);
+  return {
+    name,
+    shownName,
+    identity,
+    mode: record.mode,
+    epoch: record.epoch,
+    state: stateOf(cluster, group, blocked),
+    blocked: record.mounted ? blocked : null,
+    exposedChanges: active?.upkeep?.exposedChanges ?? null,
+    commitTimes: active?.upkeep?.commitTimes ?? null,
+    archive: archive && { behindSeconds: archive.behindSeconds, base: archive.base, drill: archive.drill },
+    lastBackupMs,
+  };
+}
+
+function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | null): GroupOverview['state'] {
+  if (isServing(cluster, group)) return 'served';
+  if (!group.record.mounted) return 'offline';
+  return blocked === null ? 'waiting' : 'blocked';
+}
+
+function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omit<CopyOverview, 'backlogs'> {
+  const report = reportOf(cluster, group.name, name);
+  const view = viewOf(cluster, group.name, name);
+  const seed = report?.upkeep?.seed ?? null;
+  const isActive = group.record.active === name && view?.state === 'active';
+  return {
+    name,
+    host: hostOf(name),
+    isStandby: traitsOf(group.record, name).standby !== undefined,
+    status: isActive ? 'Active' : copyStatusAt(cluster, group.name, name),
+    isInSync: group.record.inSync.includes(name),
+    copyQueueLength: view?.copyQueueLength ?? null,
+    replayQueueLength: view?.replayQueueLength ?? null,
+    lastLogMs: lastLogOf(report),
+    freeBytes: roughly(report?.upkeep?.room?.freeBytes ?? null),
+    seedPercent: seed === null ? null : Math.floor((seed.doneBytes * 100) / Math.max(1, seed.totalBytes)),
+    seedSecondsLeft: seed?.secondsLeft ?? null,
+    defragmentation: report?.maintenance?.defragmentation?.progress ?? null,
+    reason: view?.failedMessage ?? member(group.record.suspended, name) ?? null,
+    turns: report?.turns ?? null,
+    ...(report?.lessons && { lessons: report.lessons }),
+  };
+}
+
+/** What a standby copy has not replayed waits on purpose, and a copy that stands still works nothing off. */
+function backlogsOf(cluster: ClusterFacts, group: StorageGroup, name: string): Backlog[] {
+  const { view, upkeep } = reportOf(cluster, group.name, name) ?? {};
+  if (!view || view.failedMessage !== null || member(group.record.suspended, name) !== undefined) return [];
+  const toReplay = traitsOf(group.record, name).standby === undefined ? view.replayQueueLength : 0;
+  const index = upkeep?.contentIndex?.failure === null ? upkeep.contentIndex : undefined;
+  return [
+    { kind: 'log', left: view.copyQueueLength + toReplay },
+    { kind: 'index', left: index?.backlog ?? 0, secondsLeft: index?.secondsLeft },
+  ];
+}
+
+function roughly(freeBytes: number | null, stepBytes = ROOM_STEP_BYTES): number | null {
+  return freeBytes === null ? null : Math.floor(freeBytes / stepBytes) * stepBytes;
+}
+
+function lastLogOf(report: CopyReport | undefined): number | null {
+  return report?.logs?.inspected.timeMs ?? null;
+}
+
+function drawHost({ conditions, cluster }: OverviewFacts, report: HostReport): HostOverview {
+  const { host: name, roles, reachable, clockAheadMs } = report;
+  const condition = conditions.find((each) => each.host === name);
+  const mark = cluster && maintenanceOf(cluster.document, name);
+  return {
+    name,
+    roles,
+    isReachable: reachable,
+    ...(mark && { maintenance: { sinceMs: mark.sinceMs, comment: mark.comment } }),
+    clockAheadMs: clockAheadMs === undefined ? null : Math.round(clockAheadMs / CLOCK_STEP_MS) * CLOCK_STEP_MS,
+    freeBytes: roughly(condition?.freeBytes ?? null),
+    freeMemoryBytes: roughly(condition?.freeMemoryBytes ?? null, MEMORY_STEP_BYTES),
+    doors: reachable ? (condition?.doors ?? []) : [],
+    certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
+    sendsAlerts: condition?.doors.some((frontEnd) => frontEnd.sendsAlerts === true) ?? false,
+    ...(condition?.doors.some(({ alertFile }) => alertFile !== undefined) && { hasAlertFile: true }),
+    software: softwareOf(member(cluster?.document.nodes ?? {}, name)).version,
+    turns: condition?.turns ?? null,
+  };
+}
+
+function drawCheck({ server, check, error, storageGroups = [] }: CheckResult): CheckOverview {
+  return { server, check, error: error ?? null, storageGroups };
+}

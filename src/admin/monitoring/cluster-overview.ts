@@ -1,0 +1,149 @@
+/**
+ * The cluster at one moment, for whoever watches it: the console, and `GET /metrics`. Plain JSON; times in milliseconds
+ * since 1970. Everything that it says is computed once, here beside it, so that page and metrics cannot disagree.
+ */
+import type { TrainingCounts } from '../../access/spam-trainer.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
+import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
+import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
+import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
+import type { FailoverSummary } from '../cluster/past-takeovers.ts';
+import type { AcceptorReport, CertificateReport, FrontEndReport } from '../context.ts';
+
+export interface ClusterOverview {
+  readonly atMs: number;
+  /** The host that looked. */
+  readonly seenBy: string;
+  readonly headline: Headline;
+  /** Why the register cannot be read. Then nothing is known of servers and storage groups. */
+  readonly registerFault: string | null;
+  readonly servers: readonly { readonly name: string; readonly state: string }[];
+  readonly groups: readonly GroupOverview[];
+  readonly hosts: readonly HostOverview[];
+  readonly votes: readonly Pick<AcceptorReport, 'name' | 'kind' | 'failure'>[];
+  readonly networks: readonly NetworkOverview[];
+  /** Of Test-ReplicationHealth. */
+  readonly checks: readonly CheckOverview[];
+  /** The same for people: what is wrong, once each, the cause before what follows from it. */
+  readonly troubles: readonly HealthIssue[];
+  /** The last ones, the newest first. */
+  readonly takeOvers: readonly FailoverSummary[];
+}
+
+export interface HealthIssue {
+  readonly title: string;
+  readonly next: string;
+  /** Of docs/. */
+  readonly page: string;
+  readonly details: readonly string[];
+  /** Where it is, for the command that `next` names. */
+  readonly places: readonly Place[];
+  /** The node in maintenance, if that is the trouble. */
+  readonly node?: string;
+}
+
+export interface Place {
+  readonly server: string;
+  /** Its identity. Null: it is about the server. */
+  readonly storageGroup: string | null;
+}
+
+/** The one sentence to read first. `weak`: people are served, and something needs care. */
+export interface Headline {
+  readonly level: 'good' | 'weak' | 'bad';
+  readonly text: string;
+}
+
+export interface GroupOverview {
+  readonly name: string;
+  /** Another one when it was renamed. */
+  readonly shownName: string;
+  readonly identity: string;
+  readonly mode: string;
+  readonly epoch: number;
+  /** `waiting`: nobody serves it yet, and it needs no help. `blocked`: it does. */
+  readonly state: 'served' | 'waiting' | 'blocked' | 'offline';
+  readonly blocked: string | null;
+  readonly exposedChanges: number | null;
+  /** Of the copy that leads, since it began to. */
+  readonly commitTimes: CommitTimeFacts | null;
+  /** For other domains, as they wait. */
+  readonly outgoingMessages: number | null;
+  readonly copies: readonly CopyOverview[];
+  /** Null without one, and while no active copy tells of it. */
+  readonly archive: Pick<ArchiveFacts, 'behindSeconds' | 'base' | 'drill'> | null;
+  /** Of Backup-StorageGroup, full or incremental. */
+  readonly lastBackupMs: number | null;
+}
+
+/** Long work that a copy does by itself. */
+export interface BacklogOverview {
+  readonly kind: 'log' | 'index';
+  /** Log files, or messages. */
+  readonly left: number;
+  readonly percent: number;
+  /** Null while it does not get less. */
+  readonly secondsLeft: number | null;
+}
+
+export interface CopyOverview {
+  /** A host's first copy is called like the host, a further one has its place behind it. */
+  readonly name: string;
+  readonly host: string;
+  /** It replays late on purpose, and leads only when somebody says so. */
+  readonly isStandby: boolean;
+  readonly status: 'Active' | SummaryCopyStatus;
+  readonly isInSync: boolean;
+  /** Log files. Null: it does not answer. */
+  readonly copyQueueLength: number | null;
+  readonly replayQueueLength: number | null;
+  readonly lastLogMs: number | null;
+  readonly freeBytes: number | null;
+  /** Of a seed that runs. */
+  readonly seedPercent: number | null;
+  readonly seedSecondsLeft: number | null;
+  readonly backlogs: readonly BacklogOverview[];
+  /** How far one that runs is, in words. */
+  readonly defragmentation: string | null;
+  /** Why it is as it is, where that is known. */
+  readonly reason: string | null;
+  readonly turns: TurnTimes | null;
+  /** What its process was to teach the spam filter. */
+  readonly lessons?: TrainingCounts | undefined;
+}
+
+export interface HostOverview {
+  readonly name: string;
+  readonly roles: readonly string[];
+  readonly isReachable: boolean;
+  /** Absent: it is in service. */
+  readonly maintenance?: { readonly sinceMs: number; readonly comment: string };
+  readonly clockAheadMs: number | null;
+  readonly freeBytes: number | null;
+  readonly freeMemoryBytes: number | null;
+  readonly doors: readonly FrontEndReport[];
+  readonly certificates: readonly Pick<CertificateReport, 'shownTo' | 'validToMs'>[];
+  readonly software: string | null;
+  /** It has somewhere to send them. */
+  readonly sendsAlerts: boolean;
+  /** Its holdfast.yaml has alert settings. */
+  readonly hasAlertFile?: boolean;
+  /** Of its service. */
+  readonly turns: TurnTimes | null;
+}
+
+export interface NetworkOverview {
+  readonly name: string;
+  readonly role: string;
+  readonly state: string;
+  readonly faults: readonly string[];
+}
+
+export interface CheckOverview {
+  readonly server: string;
+  readonly check: string;
+  /** Null: it has passed. */
+  readonly error: string | null;
+  /** Those that are at fault, where the check is about storage groups. */
+  readonly storageGroups: readonly string[];
+}

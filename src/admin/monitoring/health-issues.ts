@@ -1,0 +1,81 @@
+/**
+ * One failure makes many checks fail. People want to read what has happened, once, and what to do: a host that does not
+ * answer comes first and takes with it what follows from it; the rest is told by kind. A node in maintenance is one
+ * trouble from beginning to end, whether it runs or not, so that switching it off wakes nobody.
+ */
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import type { HostReport } from '../context.ts';
+import { adviceFor } from './check-advice.ts';
+import type { CheckOverview, HealthIssue, Place } from './cluster-overview.ts';
+
+export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckOverview[]): readonly HealthIssue[] {
+  let open = checks.filter(({ error }) => error !== null);
+  const marks = open.filter(({ check }) => check === 'NodeMaintenance');
+  open = open.filter((check) => !marks.includes(check));
+  const dead = hosts.filter(({ host, reachable }) => !reachable && !marks.some(({ server }) => server === host));
+  const troubles: HealthIssue[] = dead.map((host) => {
+    const caused = open.filter((check) => followsFrom(host, check));
+    open = open.filter((check) => !caused.includes(check));
+    return {
+      title: `${host.host} does not answer`,
+      next: 'Start it. It catches up automatically.',
+      page: `docs/failures/${pageOf(host)}.md`,
+      details: caused.map(detailOf),
+      places: [],
+    };
+  });
+  for (const mark of marks) {
+    const host = hosts.find((each) => each.host === mark.server && !each.reachable);
+    const caused = open.filter((check) => host !== undefined && !unserved.has(check.check) && followsFrom(host, check));
+    open = open.filter((check) => !caused.includes(check));
+    const details = [mark, ...caused].map(detailOf);
+    troubles.push({
+      ...adviceFor(mark.check),
+      title: `${mark.server} is in maintenance`,
+      details,
+      places: placesOf(mark),
+      node: mark.server,
+    });
+  }
+  const byTitle = Map.groupBy(open, ({ check }) => adviceFor(check).title);
+  for (const same of byTitle.values()) {
+    const [first] = same;
+    if (first === undefined) continue;
+    troubles.push({ ...adviceFor(first.check), details: same.map(detailOf), places: same.flatMap(placesOf) });
+  }
+  return troubles;
+}
+
+/** What a takeover looks like while it runs, and what is left to do after it. */
+const afterNode: ReadonlySet<string> = new Set([
+  'CmsGroup',
+  'DBMountedFailover',
+  'DatabaseRedundancy',
+  'SGInitializing',
+]);
+
+/** Maintenance explains none of these. */
+const unserved: ReadonlySet<string> = new Set(['CmsGroup', 'DBMountedFailover']);
+
+/** A vote that is lost beside it is told apart: then the next failure stops everything. */
+function followsFrom({ host, roles }: HostReport, { server, check, error }: CheckOverview): boolean {
+  if (check === 'QuorumGroup') return false;
+  if (afterNode.has(check)) return roles.includes('mailbox');
+  return hostOf(server) === host || (error ?? '').split(/[^\w-]+/).includes(host);
+}
+
+function pageOf(host: HostReport): string {
+  if (host.roles.includes('mailbox')) return 'passive-node-dead';
+  return isFrontEnd(host) ? 'hub-dead' : 'witness-gone';
+}
+
+function placesOf({ server, storageGroups }: CheckOverview): readonly Place[] {
+  return storageGroups.length === 0
+    ? [{ server, storageGroup: null }]
+    : storageGroups.map((storageGroup) => ({ server, storageGroup }));
+}
+
+function detailOf({ server, check, error }: CheckOverview): string {
+  return `${check}, ${server}: ${error ?? ''}`;
+}

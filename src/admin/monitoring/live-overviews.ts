@@ -1,0 +1,144 @@
+/**
+ * The pictures for pages that are open. To look costs every host something, and a cluster at rest is to pay nothing for
+ * being watched. So while nothing happens, pages get the looks that this host takes anyway, for its plots and alerts.
+ * They get one every second while something happens, and at once when this host notices something by itself. However
+ * many pages are open, they share the looks.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { ClusterOverview, CopyOverview } from './cluster-overview.ts';
+
+export const liveLimits = {
+  /** Between the beginnings of two looks while something happens, also right after news. */
+  busyMs: 1_000,
+  /** While something is wrong: somebody may be mending it, and the host does not notice every end by itself. */
+  troubledMs: 2_000,
+  /** While all is well: a little longer than between two looks for the plots. */
+  quietMs: 65_000,
+  /** What has changed once is watched closely for so long. */
+  watchfulMs: 15_000,
+};
+
+export interface LiveOverviewsOptions {
+  readonly picture: () => Promise<ClusterOverview>;
+  readonly clock: Clock;
+}
+
+export class LiveOverviews {
+  readonly #options: LiveOverviewsOptions;
+  readonly #resting = new Set<() => void>();
+  #latest: Promise<ClusterOverview> | undefined;
+  #isLooking = false;
+  #lookedMs = Number.NEGATIVE_INFINITY;
+  #restMs = 0;
+  #watchfulUntilMs = Number.NEGATIVE_INFINITY;
+  #lastStates = '';
+
+  constructor(options: LiveOverviewsOptions) {
+    this.#options = options;
+  }
+
+  /** The host has heard of something. Without a page nobody looks because of it. */
+  noticed(): void {
+    this.#beWatchful();
+    for (const wake of this.#resting) wake();
+  }
+
+  /** The host has looked for a reason of its own. */
+  saw(picture: ClusterOverview): void {
+    if (this.#isLooking) return;
+    this.#lookedMs = this.#options.clock.monotonicMs();
+    this.#latest = Promise.resolve(picture);
+    this.#plan(picture);
+    for (const wake of this.#resting) wake();
+  }
+
+  /** The last one, or a new one when its time has come. */
+  latest(): Promise<ClusterOverview> {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#latest !== undefined && (this.#isLooking || nowMs < this.#dueMs)) return this.#latest;
+    this.#lookedMs = nowMs;
+    this.#restMs = liveLimits.busyMs;
+    this.#isLooking = true;
+    this.#latest = this.#look().finally(() => {
+      this.#isLooking = false;
+    });
+    return this.#latest;
+  }
+
+  /** Resolves when there is a new look or one is due, and after `limitMs` at the latest. */
+  async rest(limitMs: number): Promise<void> {
+    const { clock } = this.#options;
+    const endMs = clock.monotonicMs() + limitMs;
+    const leftMs = (): number => Math.min(endMs, this.#dueMs) - clock.monotonicMs();
+    for (const shown = this.#latest; shown === this.#latest && leftMs() > 0; ) await this.#untilWoken(leftMs());
+  }
+
+  get #dueMs(): number {
+    return this.#lookedMs + this.#restMs;
+  }
+
+  #untilWoken(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      let cancel: Cancel = () => undefined;
+      const wake = (): void => {
+        cancel();
+        this.#resting.delete(wake);
+        resolve();
+      };
+      this.#resting.add(wake);
+      cancel = this.#options.clock.after(delayMs, wake);
+    });
+  }
+
+  #beWatchful(): void {
+    this.#watchfulUntilMs = this.#options.clock.monotonicMs() + liveLimits.watchfulMs;
+    this.#restMs = liveLimits.busyMs;
+  }
+
+  async #look(): Promise<ClusterOverview> {
+    const picture = await this.#options.picture();
+    this.#plan(picture);
+    return picture;
+  }
+
+  /** When to look next. */
+  #plan(picture: ClusterOverview): void {
+    const states = statesIn(picture);
+    if (states !== this.#lastStates) this.#beWatchful();
+    this.#lastStates = states;
+    const isWatchful = this.#options.clock.monotonicMs() < this.#watchfulUntilMs;
+    this.#restMs = isWatchful || isAtWork(picture) ? liveLimits.busyMs : restAfter(picture);
+  }
+}
+
+function restAfter({ headline }: ClusterOverview): number {
+  return headline.level === 'good' ? liveLimits.quietMs : liveLimits.troubledMs;
+}
+
+/** What moves by itself, and is shown with how far it is. */
+function isAtWork({ groups }: ClusterOverview): boolean {
+  return groups.some(({ state, copies }) => state === 'waiting' || copies.some(isBusy));
+}
+
+function isBusy({ status, seedPercent, backlogs, defragmentation }: CopyOverview): boolean {
+  return seedPercent !== null || moving.has(status) || backlogs.length > 0 || defragmentation !== null;
+}
+
+const moving: ReadonlySet<string> = new Set(['Seeding', 'Resynchronizing', 'Initializing', 'Copying']);
+
+/** What is so, without the numbers, which are always others. */
+function statesIn({ headline, groups, hosts, troubles, networks, takeOvers }: ClusterOverview): string {
+  return JSON.stringify([
+    headline,
+    groups.map(({ name, epoch, state, copies }) => [
+      name,
+      epoch,
+      state,
+      copies.map((copy) => [copy.name, copy.status, copy.isInSync]),
+    ]),
+    hosts.map(({ name, isReachable }) => [name, isReachable]),
+    troubles.map(({ title }) => title),
+    networks.map(({ name, state }) => [name, state]),
+    takeOvers.length,
+  ]);
+}

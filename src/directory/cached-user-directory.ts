@@ -1,0 +1,144 @@
+/**
+ * What a directory of people has said, so that mail and logins go on while it is away. An answer is good for a minute
+ * without asking: after a takeover everybody comes back at once. Later the directory is asked again, and only when it
+ * does not answer the old answer counts.
+ *
+ * Of a password a keyed hash is kept, whose key never leaves this process. One that the directory has refused is
+ * remembered as well: it counts them, and a telephone that tries last month's password every second would lock its
+ * owner out.
+ */
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Clock } from '../base/clock.ts';
+import { isProblem } from '../base/problem.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { canonicalAddress } from '../mail/address.ts';
+import type { AddressOwner, DirectoryMatch, DirectoryUser, LoginNames, UserDirectory } from './user-directory.ts';
+
+interface Remembered<T> {
+  readonly answer: T;
+  readonly atMs: number;
+  /** Of people, for the bound. */
+  readonly weight: number;
+}
+
+interface CheckedPassword {
+  readonly proof: Buffer;
+  readonly result: DirectoryUser | 'wrong';
+}
+
+export class CachedUserDirectory implements UserDirectory {
+  readonly #directory: UserDirectory;
+  readonly #clock: Clock;
+  readonly #key = randomBytes(32);
+  readonly #found: Memory<DirectoryMatch | undefined>;
+  /** A large group takes seconds to read: whoever asks meanwhile waits for the same answer. */
+  readonly #asking = new Map<string, Promise<DirectoryMatch | undefined>>();
+  /** By user: the right password, and the wrong one that was tried last. */
+  readonly #right: Memory<CheckedPassword>;
+  readonly #wrong: Memory<CheckedPassword>;
+  readonly #enabled: Memory<DirectoryUser>;
+
+  constructor(directory: UserDirectory, clock: Clock) {
+    this.#directory = directory;
+    this.#clock = clock;
+    this.#found = new Memory(clock);
+    this.#right = new Memory(clock);
+    this.#wrong = new Memory(clock);
+    this.#enabled = new Memory(clock);
+  }
+
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
+    const key = canonicalAddress(address);
+    const known = this.#found.get(key);
+    if (known !== undefined && this.#isFresh(known)) return known.answer;
+    try {
+      const asking = this.#asking.get(key) ?? this.#directory.resolve(address).finally(() => this.#asking.delete(key));
+      this.#asking.set(key, asking);
+      const response = await asking;
+      this.#found.set(key, response, response?.kind === 'group' ? 1 + response.members.length : 1);
+      return response;
+    } catch (error) {
+      // That it knew nobody is no reason to refuse mail now.
+      if (!isProblem(error, 'DirectoryAway') || known?.answer === undefined) throw error;
+      return known.answer;
+    }
+  }
+
+  /** What was remembered of another owner is forgotten. */
+  async ownerOf(address: string): Promise<AddressOwner | undefined> {
+    const owner = await this.#directory.ownerOf?.(address);
+    const key = canonicalAddress(address);
+    const known = this.#found.get(key)?.answer;
+    if (known?.kind !== 'group' && known?.person.identity !== owner?.identity) this.#found.delete(key);
+    return owner;
+  }
+
+  async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
+    const key = canonicalAddress(names.user);
+    const proof = createHmac('sha256', this.#key).update(password).digest();
+    const tried = [this.#right.get(key), this.#wrong.get(key)];
+    const known = tried.find((each) => each !== undefined && timingSafeEqual(each.answer.proof, proof));
+    if (known !== undefined && this.#isFresh(known)) return known.answer.result;
+    try {
+      const result = await this.#directory.verify(names, password);
+      if (result === undefined || (result === 'wrong' && known === tried[0])) this.#right.delete(key);
+      if (result !== undefined) (result === 'wrong' ? this.#wrong : this.#right).set(key, { proof, result }, 1);
+      return result;
+    } catch (error) {
+      if (!isProblem(error, 'DirectoryAway') || known === undefined) throw error;
+      return known.answer.result;
+    }
+  }
+
+  async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
+    const key = canonicalAddress(names.user);
+    const known = this.#enabled.get(key);
+    if (known !== undefined && this.#isFresh(known)) return known.answer;
+    try {
+      const person = await this.#directory.findEnabled?.(names);
+      // Names that somebody only guesses must not push out those of people.
+      if (person === undefined) this.#enabled.delete(key);
+      else this.#enabled.set(key, person, 1);
+      return person;
+    } catch (error) {
+      if (!isProblem(error, 'DirectoryAway') || known === undefined) throw error;
+      return known.answer;
+    }
+  }
+
+  #isFresh({ atMs }: Remembered<unknown>): boolean {
+    return this.#clock.monotonicMs() - atMs < directoryLimits.peopleFreshMs;
+  }
+}
+
+/** Bounded by people and by time; what was heard longest ago goes first. */
+class Memory<T> {
+  readonly #clock: Clock;
+  readonly #entries = new Map<string, Remembered<T>>();
+  #weight = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get(key: string): Remembered<T> | undefined {
+    const found = this.#entries.get(key);
+    const isKept = found !== undefined && this.#clock.monotonicMs() - found.atMs < directoryLimits.peopleKeptMs;
+    return isKept ? found : undefined;
+  }
+
+  set(key: string, answer: T, weight: number): void {
+    this.delete(key);
+    this.#entries.set(key, { answer, weight, atMs: this.#clock.monotonicMs() });
+    this.#weight += weight;
+    for (const oldest of this.#entries.keys()) {
+      if (this.#weight <= directoryLimits.maxPeopleKept) break;
+      this.delete(oldest);
+    }
+  }
+
+  delete(key: string): void {
+    this.#weight -= this.#entries.get(key)?.weight ?? 0;
+    this.#entries.delete(key);
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Where the mail of people in a directory goes. A mailbox that somebody has comes first. A new one is made only for
+ * whoever can log in to it; the mail of contacts, and of people of other domains, leaves by the outbox.
+ */
+import { isProblem } from '../base/problem.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { canonicalDomain } from '../mail/address.ts';
+import { domainOf } from '../mail/transit/outgoing.ts';
+import type { FoundMailbox } from './locator.ts';
+import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-user.ts';
+import type { DirectoryUser } from './user-directory.ts';
+
+export interface MailPlace extends FoundMailbox {
+  /** The address is in another domain, and the storage group is the one whose outbox takes the mail. */
+  readonly isOutgoing?: true;
+}
+
+/**
+ * `wanted`: the address that led to them. While a storage group cannot say who it has, nobody gets the mail yet:
+ * whoever is left out would never hear of it. An error of one member is told, and the others go on.
+ */
+export async function placesOfPeople(
+  parts: MailboxOfUserParts,
+  people: readonly DirectoryUser[],
+  wanted: string,
+): Promise<readonly MailPlace[] | 'undecided'> {
+  const places = new Map<string, MailPlace>();
+  let hasFault = false;
+  for (let start = 0; start < people.length; start += directoryLimits.peopleAtOnce) {
+    const some = people.slice(start, start + directoryLimits.peopleAtOnce);
+    for (const place of await Promise.all(some.map((person) => placeOrFault(parts, person, wanted)))) {
+      if (place === 'undecided') return place;
+      if (place === 'fault') hasFault = true;
+      else if (place !== undefined) places.set(place.address, place);
+    }
+  }
+  return hasFault && places.size === 0 ? 'undecided' : [...places.values()];
+}
+
+async function placeOrFault(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  wanted: string,
+): Promise<MailPlace | 'undecided' | 'fault' | undefined> {
+  try {
+    const place = await placeOf(parts, person, wanted);
+    const why = 'it is a contact without an address in another domain, and no mailbox has its address';
+    if (place === undefined) parts.people.tell?.(wanted, `${person.id} gets no mail: ${why}.`);
+    return place;
+  } catch (error) {
+    if (!isProblem(error) || error.code === 'DirectoryAway') throw error;
+    parts.people.tell?.(wanted, `${person.id} gets no mail: ${error.message}`);
+    return 'fault';
+  }
+}
+
+async function placeOf(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  wanted: string,
+): Promise<MailPlace | 'undecided' | undefined> {
+  const { login, target, addresses } = person;
+  const isOutside = (address: string | undefined): boolean =>
+    address !== undefined && !parts.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(address));
+  const isElsewhere = login === 'never' || isOutside(target) || (login === 'unnamed' && isOutside(addresses[0]));
+  const mailbox = await mailboxOfUser({ ...parts, isElsewhere }, person, wanted);
+  if (mailbox !== 'unknown') return mailbox;
+  const address = target ?? addresses.find(isOutside);
+  if (address === undefined) return undefined;
+  if (!isOutside(address)) return placeOfTarget(parts, address);
+  const finder = parts.finders.find((each) => each.active() !== undefined) ?? parts.finders[0];
+  return finder === undefined ? 'undecided' : { finder, address, isOutgoing: true };
+}
+
+/** A contact that stands for somebody here. One step only: contacts may name one another. */
+async function placeOfTarget(parts: MailboxOfUserParts, address: string): Promise<MailPlace | 'undecided' | undefined> {
+  const known = parts.recall?.(address);
+  if (known !== undefined) return known;
+  const found = await parts.people.resolve(address);
+  if (found?.kind !== 'person') return undefined;
+  const { target, ...person } = found.person;
+  return target === undefined ? placeOf(parts, person, address) : undefined;
+}

@@ -1,0 +1,223 @@
+/**
+ * The mailbox of somebody whom a directory of people knows. It is the one that is bound to his identity, whatever he is
+ * called by now. Else it is the first one that has any of his addresses and is not another person's, and is bound to
+ * him from then on. Whoever has none gets one, with his first mail or his first login. It has no password of its own:
+ * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
+ */
+import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
+import { call } from '../base/wire/method.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { recipientMethods } from '../copy-api/recipient-methods.ts';
+import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
+import { isAnothers, ownerNow } from './changing-hands.ts';
+import { whileClaimed } from './claimed-address.ts';
+import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-requests.ts';
+import { askAllGroups, type KnownGroups } from './known-groups.ts';
+import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
+import { placeOfNew } from './place-of-new.ts';
+import { type LimitedDomains, roomInDomain } from './room-in-domain.ts';
+import type { DirectoryUser, UserDirectory } from './user-directory.ts';
+
+export interface MailboxOfUserParts extends KnownGroups, LimitedDomains {
+  readonly purpose: 'mail' | 'login';
+  /** He reads his mail somewhere else: he gets no new mailbox. */
+  readonly isElsewhere?: boolean;
+  readonly people: UserDirectory;
+  readonly acceptedDomains: readonly string[];
+  /** What is known without asking a copy, if anything is. */
+  readonly recall?: (address: string) => FoundMailbox | undefined;
+}
+
+/**
+ * `wanted`: the address that led to the person. `unknown`: none of his addresses is in a domain of ours, or he is
+ * elsewhere; `undecided`: no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway' | 'DomainFull')
+ */
+export async function mailboxOfUser(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  wanted: string,
+): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  const addresses = addressesHere(parts, person);
+  if (addresses.length === 0) return 'unknown';
+  const request = { identity: person.identity ?? null, addresses };
+  const waitMs = recalled(parts, addresses) === undefined ? directoryLimits.lookupWaitMs : 0;
+  const isBoundToHim = ({ identity }: FoundHolder): boolean => identity === person.identity;
+  const isNew = (response: Holders | 'not-kept') =>
+    response !== 'not-kept' && response.isWhole && response.own === undefined;
+  const ask = async () => {
+    // Nearly everybody has his mailbox under his name.
+    const listed = listing(parts.finders, addresses);
+    const near = listed.length < parts.finders.length ? await askForHolders(listed, request, waitMs) : 'not-kept';
+    const isHis = near !== 'not-kept' && near.own !== undefined && near.holders.some(isBoundToHim);
+    return isHis ? near : await askForHolders(parts.finders, request, waitMs);
+  };
+  const isByAddress = person.login === 'never' || (person.identity === undefined && parts.purpose === 'mail');
+  const found = isByAddress ? 'not-kept' : await askAllGroups(parts, ask, isNew);
+  if (found === 'undecided') return found;
+  if (found === 'not-kept') return mailboxByAddress(parts, person, { addresses, wanted });
+  const holders = await withoutFormerOwners(parts, person, found.holders);
+  const taken = new Set(holders.filter((each) => isAnothers(each, person.identity)).map(({ address }) => address));
+  const his = { addresses: addresses.filter((address) => !taken.has(address)), wanted };
+  if (found.own !== undefined) return underHisName(parts, person, { ...found, own: found.own, holders });
+  // His own may be in the storage group that is silent. Mail is taken through a failover all the same.
+  if (!found.isWhole) return recalled(parts, his.addresses) ?? 'undecided';
+  if (his.addresses.length === 0) throw anothers(person, addresses[0] ?? '');
+  return bindFirst(
+    parts,
+    person,
+    his,
+    holders.find(({ address }) => !taken.has(address)),
+  );
+}
+
+interface Names {
+  /** His, in domains of ours; at least one. */
+  readonly addresses: readonly string[];
+  readonly wanted: string;
+}
+
+/** Those who still have one of his addresses, after it was taken from each who has lost it to him. */
+async function withoutFormerOwners(
+  { people }: MailboxOfUserParts,
+  { identity }: DirectoryUser,
+  holders: readonly FoundHolder[],
+): Promise<readonly FoundHolder[]> {
+  const left: FoundHolder[] = [];
+  for (const holder of holders) {
+    const isLost =
+      identity !== undefined && isAnothers(holder, identity) && (await ownerNow(people, holder.address)) === identity;
+    if (!isLost || !(await changeIdentity('release', holder, holder.identity ?? ''))) left.push(holder);
+  }
+  return left;
+}
+
+/** A mailbox that has none of his addresses any more gets the first one that is free. */
+async function underHisName(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  { own, holders, isWhole }: Holders & { readonly own: FoundMailbox },
+): Promise<FoundMailbox> {
+  const { identity = '' } = person;
+  const address = addressesHere(parts, person).find((each) => !holders.some((holder) => holder.address === each));
+  if (!isWhole || address === undefined || holders.some((holder) => holder.identity === identity)) return own;
+  if ((await ownerNow(parts.people, address)) !== identity) return own;
+  const renamed = { finder: own.finder, address };
+  const within = await roomInDomain(parts, renamed);
+  if (within === 'undecided') return own;
+  const rename = () => changeIdentity('rename', renamed, identity, within);
+  return (await whileClaimed(parts.finders, renamed, rename)) === true ? renamed : own;
+}
+
+/** Of somebody who has no mailbox bound to him. `holder`: the first that has one of his addresses. */
+async function bindFirst(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  { addresses: [primary = ''], wanted }: Names,
+  holder: FoundHolder | undefined,
+): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  const { identity } = person;
+  if (holder === undefined && parts.isElsewhere === true) return 'unknown';
+  await mustBeHis(parts, person, holder?.address ?? primary, wanted);
+  // A remembered login must neither open nor create a mailbox at an address that has passed to a newcomer.
+  if (parts.purpose === 'login' && identity !== undefined) {
+    const owner = await ownerNow(parts.people, holder?.address ?? primary);
+    if (owner !== undefined && owner !== identity) return 'unknown';
+  }
+  const found = holder ?? (await makeMailbox(parts, primary, person.displayName));
+  if (found === 'undecided') return found;
+  const mailbox = { finder: found.finder, address: found.address };
+  if (identity === undefined || holder?.isLocal === true) return mailbox;
+  // Mail that is there is not given away for good on an answer that may be old.
+  if (holder !== undefined && (await ownerNow(parts.people, holder.address)) !== identity) return mailbox;
+  return (await changeIdentity('bind', mailbox, identity)) ? mailbox : 'undecided';
+}
+
+function anothers({ id, identity }: DirectoryUser, address: string): Problem {
+  const next =
+    identity === undefined
+      ? 'Let -User read objectGUID or entryUUID.'
+      : 'Test-LdapDirectory shows who has the address.';
+  return temporaryProblem(
+    'DirectoryAmbiguous',
+    `Cannot give ${id} the mailbox ${address}: it is another person's. ${next}`,
+  );
+}
+
+async function mailboxByAddress(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  { addresses, wanted }: Names,
+): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  const [primary = ''] = addresses;
+  const ask = () => askForMailbox(parts.finders, addresses, directoryLimits.lookupWaitMs);
+  const found = recalled(parts, addresses) ?? (await askAllGroups(parts, ask, (response) => response === 'unknown'));
+  if (typeof found === 'object') {
+    await mustBeHis(parts, person, found.address, wanted);
+    return found;
+  }
+  if (found === 'undecided' || parts.isElsewhere === true) return found;
+  await mustBeHis(parts, person, primary, wanted);
+  return makeMailbox(parts, primary, person.displayName);
+}
+
+function addressesHere({ acceptedDomains }: MailboxOfUserParts, { addresses }: DirectoryUser): readonly string[] {
+  const ours = new Set(acceptedDomains.map(canonicalDomain));
+  return addresses.filter((address) => ours.has(canonicalDomain(parseAddress(address)?.domain ?? '')));
+}
+
+function recalled({ recall }: MailboxOfUserParts, addresses: readonly string[]): FoundMailbox | undefined {
+  for (const address of addresses) {
+    const found = recall?.(address);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/**
+ * Two entries may claim one address by mistake: then neither gets into the other's mailbox. Mail to somebody's primary
+ * address is for him without a question, or a group of a thousand would cost as many.
+ */
+async function mustBeHis(
+  { people, purpose }: MailboxOfUserParts,
+  person: DirectoryUser,
+  address: string,
+  wanted: string,
+): Promise<void> {
+  const certain = purpose === 'mail' ? [wanted, person.addresses[0] ?? ''] : [wanted];
+  if (certain.some((each) => canonicalAddress(each) === canonicalAddress(address))) return;
+  const owner = await people.resolve(address);
+  if (owner?.kind === 'person' && owner.person.id === person.id) return;
+  throw temporaryProblem(
+    'DirectoryAmbiguous',
+    `Cannot say whose mailbox ${address} is: ${person.id} has the address, and so has another entry of the directory. Take it from one of them.`,
+  );
+}
+
+/**
+ * Two hubs may do it at once. Both take the same storage group, and there the second one finds it made. `unknown` was
+ * the answer of all storage groups before.
+ */
+async function makeMailbox(
+  parts: MailboxOfUserParts,
+  address: string,
+  displayName: string,
+): Promise<FoundMailbox | 'undecided'> {
+  const place = await placeOfNew(parts, address);
+  if (place === 'undecided') return place;
+  if (place.isMade) return place.mailbox;
+  const { finder } = place.mailbox;
+  const copy = finder.active();
+  if (copy === undefined) return 'undecided';
+  const name = displayName.slice(0, directoryLimits.maxDisplayNameCharacters);
+  const within = await roomInDomain(parts, { finder, address });
+  if (within === 'undecided') return within;
+  return whileClaimed(parts.finders, place.mailbox, async () => {
+    try {
+      await call(copy.rpc, recipientMethods.createMailbox, { address, displayName: name, credential: null, ...within });
+    } catch (error) {
+      if (!isProblem(error) || error.code === 'DomainFull') throw error;
+      if (error.code !== 'MailboxExists') return 'undecided';
+    }
+    return { finder, address };
+  });
+}

@@ -1,0 +1,234 @@
+/**
+ * People, aliases and groups of an LDAP directory. Several servers hold the same; one that does not answer is left
+ * alone for a while. Whoever logs in proves his password to the directory itself, on a connection of his own.
+ */
+import { AndFilter, type Entry, type Filter, FilterParser, PresenceFilter } from 'ldapts';
+import { assert } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
+import type {
+  AddressOwner,
+  DirectoryMatch,
+  DirectoryUser,
+  LoginNames,
+  UserDirectory,
+} from '../../directory/user-directory.ts';
+import { isEnabled, stateAttributes } from './account-state.ts';
+import { type EntryReader, readGroup } from './group-members.ts';
+import { LdapConnection, type LdapQuery } from './ldap-connection.ts';
+import {
+  addressFilter,
+  entryAttributes,
+  hasAddress,
+  hasUserName,
+  identityOf,
+  isGroup,
+  personOf,
+  userFilter,
+} from './ldap-entries.ts';
+import { type LdapLimits, ldapLimits } from './limits.ts';
+
+const ANYTHING = new PresenceFilter({ attribute: 'objectClass' });
+/** One more than there may be. */
+const TWO = 2;
+
+export class LdapDirectory implements UserDirectory {
+  readonly #settings: DirectorySettings;
+  readonly #clock: Clock;
+  readonly #limits: LdapLimits;
+  /** By server; the connection on which people are looked up. */
+  readonly #open = new Map<string, Promise<LdapConnection>>();
+  readonly #pausedUntilMs = new Map<string, number>();
+
+  constructor(settings: DirectorySettings, clock: Clock, limits: LdapLimits = ldapLimits) {
+    this.#limits = limits;
+    this.#settings = settings;
+    this.#clock = clock;
+  }
+
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
+    const entry = await this.#findOne(address, addressFilter(address), hasAddress);
+    if (entry === undefined) return undefined;
+    if (isGroup(entry)) return readGroup(this.#reader(), entry.dn);
+    const person = personOf(entry);
+    return person && { kind: 'person', person };
+  }
+
+  /** Whoever does not match the administrator's filter, perhaps for a time, has not left. */
+  async ownerOf(address: string): Promise<AddressOwner | undefined> {
+    const entry = await this.#findOne(address, addressFilter(address), hasAddress);
+    if (entry !== undefined)
+      return { identity: identityOf(entry), person: isGroup(entry) ? undefined : personOf(entry) };
+    if (this.#settings.filter === null) return undefined;
+    const hidden = await this.#findOne(address, addressFilter(address), hasAddress, []);
+    return hidden && { identity: identityOf(hidden), isHidden: true };
+  }
+
+  async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
+    const entry = await this.#findLogin(names);
+    if (entry === undefined || isGroup(entry)) return undefined;
+    const request = { base: entry.dn, scope: 'base', filter: ANYTHING, attributes: stateAttributes } as const;
+    const [state] = await this.#ask((connection) => connection.search({ ...request, maxEntries: 1 }));
+    const person = state !== undefined && isEnabled(state, this.#clock.wallMs()) ? personOf(entry) : undefined;
+    return person?.login === 'never' ? undefined : person;
+  }
+
+  async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
+    const entry = await this.#findLogin(names);
+    const person = entry && personOf(entry);
+    if (entry === undefined || person === undefined || isGroup(entry)) return undefined;
+    const isRight = await this.#ask(async (_connection, server) => {
+      const own = new LdapConnection(this.#settings, server, this.#limits);
+      try {
+        return await own.isRight(entry.dn, password);
+      } finally {
+        own.close();
+      }
+    });
+    return isRight ? person : 'wrong';
+  }
+
+  /** Problem('DirectoryAway') unless it answers, and has what everybody is looked for below. */
+  async check(): Promise<void> {
+    const { baseDn } = this.#settings;
+    this.#only();
+    const request = {
+      base: baseDn,
+      scope: 'base',
+      filter: ANYTHING,
+      attributes: ['objectClass'],
+      maxEntries: 1,
+    } as const;
+    const found = await this.#ask((connection) => connection.search(request));
+    if (found.length > 0) return;
+    throw temporaryProblem(
+      'DirectoryAway',
+      `Cannot find anybody in the directory: it shows nothing at ${baseDn}. Correct -BaseDN or -User with Set-LdapDirectory.`,
+    );
+  }
+
+  close(): void {
+    for (const connection of this.#open.values())
+      connection.then(
+        (each) => each.close(),
+        () => undefined,
+      );
+    this.#open.clear();
+  }
+
+  /** What everybody must match, if the administrator has said something. Problem('FilterInvalid') */
+  #only(): readonly Filter[] {
+    const { filter } = this.#settings;
+    try {
+      return filter === null ? [] : [FilterParser.parseString(filter)];
+    } catch (error) {
+      throw new Problem(
+        'FilterInvalid',
+        `Cannot use ${filter} as a filter: ${messageOf(error)}. Write it as in (department=Sales).`,
+        { cause: error },
+      );
+    }
+  }
+
+  async #findLogin({ user, address }: LoginNames): Promise<Entry | undefined> {
+    const entry = await this.#findOne(address, addressFilter(address), hasAddress);
+    return entry ?? (await this.#findOne(user, userFilter(user), hasUserName));
+  }
+
+  async #findOne(
+    name: string,
+    filter: Filter,
+    has: (entry: Entry, name: string) => boolean,
+    only = this.#only(),
+  ): Promise<Entry | undefined> {
+    const wanted = new AndFilter({ filters: [filter, ...only] });
+    const request = {
+      base: this.#settings.baseDn,
+      scope: 'sub',
+      filter: wanted,
+      attributes: entryAttributes,
+    } as const;
+    const entries = await this.#ask((connection) => connection.search({ ...request, maxEntries: TWO }));
+    const [found, other] = entries.filter((entry) => has(entry, name));
+    if (other === undefined) return found;
+    throw temporaryProblem(
+      'DirectoryAmbiguous',
+      `Cannot tell who ${name} is: ${found?.dn} and ${other.dn} both have the name. Remove it from one of them.`,
+    );
+  }
+
+  #reader(): EntryReader {
+    const search = (request: LdapQuery) => this.#ask((connection) => connection.search(request), { isOfGroup: true });
+    const only = this.#only();
+    const matching = (filter: Filter): Filter => new AndFilter({ filters: [filter, ...only] });
+    const base = this.#settings.baseDn;
+    return {
+      read: async (dn, attributes) =>
+        (await search({ base: dn, scope: 'base', filter: matching(ANYTHING), attributes, maxEntries: 1 }))[0],
+      findAll: (filter) => search({ base, scope: 'sub', filter: matching(filter), attributes: entryAttributes }),
+      findByAddress: (address) => this.#findOne(address, addressFilter(address), hasAddress),
+    };
+  }
+
+  /**
+   * The first server that answers. What is asked for a group may be too long or too slow by itself, so no server is
+   * left alone for it. Problem('DirectoryAway')
+   */
+  async #ask<T>(
+    request: (connection: LdapConnection, server: string) => Promise<T>,
+    { isOfGroup = false } = {},
+  ): Promise<T> {
+    let failure: unknown;
+    for (const server of this.#settings.servers) {
+      if (this.#clock.monotonicMs() < (this.#pausedUntilMs.get(server) ?? 0)) continue;
+      try {
+        return await this.#askOne(server, request);
+      } catch (error) {
+        if (!isProblem(error, 'DirectoryAway')) throw error;
+        failure = error;
+        if (!isOfGroup) this.#pausedUntilMs.set(server, this.#clock.monotonicMs() + this.#limits.pauseMs);
+      }
+    }
+    throw failure ?? away();
+  }
+
+  /** A server ends connections that nobody uses, perhaps at this moment: that says nothing about a new one. */
+  async #askOne<T>(server: string, question: (connection: LdapConnection, server: string) => Promise<T>): Promise<T> {
+    const before = await this.#open.get(server)?.catch(() => undefined);
+    if (before?.isOpen === true) {
+      try {
+        return await question(before, server);
+      } catch (error) {
+        if (!isProblem(error, 'DirectoryAway') || before.isOpen) throw error;
+      }
+    }
+    if ((await this.#open.get(server)?.catch(() => undefined)) === before)
+      this.#open.set(server, openConnection(this.#settings, server, this.#limits));
+    const connection = await this.#open.get(server);
+    assert(connection !== undefined, 'A connection was just begun');
+    return question(connection, server);
+  }
+}
+
+async function openConnection(
+  settings: DirectorySettings,
+  server: string,
+  limits: LdapLimits,
+): Promise<LdapConnection> {
+  const connection = new LdapConnection(settings, server, limits);
+  try {
+    await connection.open();
+    return connection;
+  } catch (error) {
+    connection.close();
+    throw error;
+  }
+}
+
+function away(): Problem {
+  return temporaryProblem(
+    'DirectoryAway',
+    `Cannot ask the directory: none of its servers has answered. They are asked again after ${ldapLimits.pauseMs / 1_000} seconds.`,
+  );
+}

@@ -1,0 +1,197 @@
+/**
+ * The directory of people as administrators have set it (Set-LdapDirectory), followed while this process runs. Where
+ * none is set, nobody is known there, and nothing is asked but the active copy.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
+import { bindMailboxes } from '../../directory/bind-mailboxes.ts';
+import { CachedUserDirectory } from '../../directory/cached-user-directory.ts';
+import { fetchDirectorySettings } from '../../directory/directory-settings.ts';
+import type {
+  AddressOwner,
+  DirectoryMatch,
+  DirectoryUser,
+  LoginNames,
+  UserDirectory,
+} from '../../directory/user-directory.ts';
+import { EntryFaults } from './entry-faults.ts';
+import { faultOf } from './group-members.ts';
+import { LdapDirectory } from './ldap-directory.ts';
+import { ldapLimits } from './limits.ts';
+
+export interface OrganisationDirectoryOptions {
+  readonly finders: readonly CopyFinder[];
+  /** Given where this process binds the mailboxes that exist to their people: the accepted domains. */
+  readonly bindsIn?: readonly string[] | undefined;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Current {
+  readonly settings: DirectorySettings;
+  readonly ldap: LdapDirectory;
+  readonly people: CachedUserDirectory;
+  readonly faults: EntryFaults;
+}
+
+export class OrganisationDirectory implements UserDirectory {
+  readonly #options: OrganisationDirectoryOptions;
+  #current: Current | undefined;
+  #askedMs = Number.NEGATIVE_INFINITY;
+  #version = 0;
+  #asking: Promise<void> | undefined;
+  #fault: string | null = null;
+  /** When mailboxes are bound next; never while it is under way. */
+  #bindAtMs = 0;
+  #cancelLook: Cancel | undefined;
+
+  constructor(options: OrganisationDirectoryOptions) {
+    this.#options = options;
+  }
+
+  /** Why it cannot be asked; null: it can. Undefined: there is none. */
+  get fault(): string | null | undefined {
+    return this.#current && this.#fault;
+  }
+
+  /** What is wrong with single entries; null: nothing that was met. Undefined: there is no directory. */
+  get entryFault(): string | null | undefined {
+    return this.#current?.faults.summary;
+  }
+
+  /** Whether it is known that there is none. */
+  get isNone(): boolean {
+    return this.#current === undefined && this.#askedMs >= 0;
+  }
+
+  /** Looks now and then whether it answers, so that somebody is told before people notice. */
+  start(): void {
+    this.#cancelLook = this.#options.clock.after(directoryLimits.peopleSettingsMs, () => this.#look());
+  }
+
+  close(): void {
+    this.#cancelLook?.();
+    this.#current?.ldap.close();
+  }
+
+  async resolve(address: string): Promise<DirectoryMatch | undefined> {
+    return (await this.#people())?.resolve(address);
+  }
+
+  async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
+    return (await this.#people())?.verify(names, password);
+  }
+
+  async findEnabled(names: LoginNames): Promise<DirectoryUser | undefined> {
+    return (await this.#people())?.findEnabled?.(names);
+  }
+
+  /** Mail to every mailbox asks this, so it waits neither for settings nor for a directory that is known to be away. */
+  async ownerOf(address: string): Promise<AddressOwner | undefined> {
+    return this.#fault === null ? this.#current?.people.ownerOf(address) : undefined;
+  }
+
+  tell(address: string, fault: string): void {
+    this.#current?.faults.note(address, fault);
+  }
+
+  #look(): void {
+    void this.#check().finally(() => {
+      this.#cancelLook = this.#options.clock.after(ldapLimits.lookMs, () => this.#look());
+    });
+  }
+
+  async #check(): Promise<void> {
+    try {
+      await this.#people();
+      const current = this.#current;
+      if (current === undefined) return;
+      await this.#noting(current.ldap.check());
+      void this.#bind(current);
+    } catch (error) {
+      if (!isProblem(error)) this.#options.logger.error({ error: messageOf(error) }, 'directory: internal error');
+    }
+  }
+
+  async #bind({ people: remembered }: Current): Promise<void> {
+    const { finders, bindsIn: acceptedDomains, clock, logger } = this.#options;
+    if (acceptedDomains === undefined || clock.monotonicMs() < this.#bindAtMs) return;
+    this.#bindAtMs = Number.POSITIVE_INFINITY;
+    const ownerOf = (address: string): Promise<AddressOwner | undefined> => {
+      if (this.#current?.people === remembered) return remembered.ownerOf(address);
+      throw temporaryProblem('DirectoryAway', 'Cannot ask the directory: its settings have changed.');
+    };
+    const people = {
+      ownerOf,
+      resolve: this.resolve.bind(this),
+      verify: this.verify.bind(this),
+      tell: this.tell.bind(this),
+    };
+    const isWhole = await bindMailboxes({ finders, acceptedDomains, people }).catch((error: unknown) => {
+      if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'directory: internal error');
+      return false;
+    });
+    this.#bindAtMs = isWhole ? clock.monotonicMs() + ldapLimits.bindEveryMs : 0;
+  }
+
+  /** Of what the directory itself says, and not of what is remembered. */
+  async #noting<T>(response: Promise<T>, name?: string): Promise<T> {
+    try {
+      const result = await response;
+      this.#fault = null;
+      return result;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      if (name !== undefined && error.code !== 'DirectoryAway') this.tell(name, error.message);
+      else if (error.message !== this.#fault)
+        this.#options.logger.warn({ problem: error.message }, 'directory of people');
+      if (error.code === 'DirectoryAway') this.#fault = error.message;
+      throw error;
+    }
+  }
+
+  async #people(): Promise<UserDirectory | undefined> {
+    if (this.#options.clock.monotonicMs() - this.#askedMs > directoryLimits.peopleSettingsMs) {
+      this.#asking ??= this.#learn().finally(() => {
+        this.#asking = undefined;
+      });
+      await this.#asking;
+    }
+    return this.#current?.people;
+  }
+
+  /** While no copy can say it, what was known holds. */
+  async #learn(): Promise<void> {
+    const heard = await fetchDirectorySettings(this.#options.finders, this.#version);
+    if (heard === undefined) return;
+    const { settings, version = 0 } = heard;
+    this.#version = version;
+    this.#askedMs = this.#options.clock.monotonicMs();
+    if (JSON.stringify(settings) === JSON.stringify(this.#current?.settings ?? null)) return;
+    this.#current?.ldap.close();
+    this.#fault = null;
+    if (Number.isFinite(this.#bindAtMs)) this.#bindAtMs = 0;
+    this.#current = settings === null ? undefined : this.#follow(settings);
+  }
+
+  #follow(settings: DirectorySettings): Current {
+    const { clock, logger } = this.#options;
+    const ldap = new LdapDirectory(settings, clock);
+    const faults = new EntryFaults(clock, logger);
+    const asked: UserDirectory = {
+      resolve: async (address) => {
+        const found = await this.#noting(ldap.resolve(address), address);
+        faults.note(address, found?.kind === 'group' ? faultOf(found) : undefined);
+        return found;
+      },
+      ownerOf: (address) => this.#noting(ldap.ownerOf(address), address),
+      verify: (names, password) => this.#noting(ldap.verify(names, password), names.address),
+      findEnabled: (names) => this.#noting(ldap.findEnabled(names), names.address),
+    };
+    return { settings, ldap, faults, people: new CachedUserDirectory(asked, clock) };
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Files of no name, for what comes of long messages: each loses its name as soon as it is open, so nothing of it is
+ * left when the process ends. A message that is not answered for may be lost, and yet they are synced now and then.
+ * Otherwise the system writes gigabytes of them at once, and the syncs of log and votes wait for seconds behind that.
+ *
+ * All files of a process take turns to be written. Otherwise the four threads of Node's pool would all be busy with
+ * them, and the thread that serves would have a fifth of the processors' time.
+ */
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, unlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Semaphore } from '../../base/async/semaphore.ts';
+import type { OpenTempFile, TempFile } from '../../base/temp-file.ts';
+import { diskProblem } from './disk-problem.ts';
+import { makeFolder, removeFolder } from './folders.ts';
+
+const ACTION = 'keep a long message in a file';
+/** Of all files together. Beyond it a file that grows is synced, unless it has only little to write. */
+const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
+const LEAST_SYNCED_BYTES = 256 * 1024;
+
+interface AllFiles {
+  unsyncedBytes: number;
+  readonly writes: Semaphore;
+  /** Apart from the writes: a sync waits for the disk, and needs hardly any processor. */
+  readonly syncs: Semaphore;
+}
+
+/**
+ * `folder` is for them alone. It is recreated for the first file, without what a killed process has left there. Not
+ * earlier: a process must start on a full disk, too.
+ */
+export function namelessFiles(folder: string): OpenTempFile {
+  const lineFor = (maxInside: number) => new Semaphore({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
+  const all: AllFiles = { unsyncedBytes: 0, writes: lineFor(1), syncs: lineFor(2) };
+  let isMade = false;
+  return async () => {
+    try {
+      if (!isMade) {
+        removeFolder(folder);
+        makeFolder(folder);
+        isMade = true;
+      }
+      return fileOf(await all.writes.pass(0, () => openWithoutName(join(folder, randomUUID()))), all);
+    } catch (error) {
+      throw diskProblem(error, ACTION);
+    }
+  };
+}
+
+async function openWithoutName(path: string): Promise<FileHandle> {
+  const handle = await open(path, 'wx+', 0o600);
+  await unlink(path);
+  return handle;
+}
+
+function fileOf(handle: FileHandle, all: AllFiles): TempFile {
+  let sizeBytes = 0;
+  let syncedBytes = 0;
+  const countAsSynced = (): void => {
+    all.unsyncedBytes -= sizeBytes - syncedBytes;
+    syncedBytes = sizeBytes;
+  };
+  let last: Promise<unknown> = Promise.resolve();
+  const inOrder = <T>(work: () => Promise<T>): Promise<T> => {
+    const result = last.then(work).catch((error: unknown) => {
+      throw diskProblem(error, ACTION);
+    });
+    last = result.catch(() => undefined);
+    return result;
+  };
+  return {
+    append: (chunks) =>
+      inOrder(async () => {
+        const position = sizeBytes;
+        sizeBytes += chunks.reduce((sum, { length }) => sum + length, 0);
+        all.unsyncedBytes += sizeBytes - position;
+        if (sizeBytes > position) await all.writes.pass(0, () => writeAll(handle, chunks, position));
+        if (all.unsyncedBytes <= MAX_UNSYNCED_BYTES || sizeBytes - syncedBytes < LEAST_SYNCED_BYTES) return;
+        countAsSynced();
+        await all.syncs.pass(0, () => handle.datasync());
+      }),
+    read: (offset, length, memory) =>
+      inOrder(() => {
+        const thereBytes = Math.max(0, Math.min(length, sizeBytes - offset));
+        return fill(handle, offset, memory?.subarray(0, thereBytes) ?? Buffer.allocUnsafeSlow(thereBytes));
+      }),
+    close: () => inOrder(() => handle.close().finally(countAsSynced)),
+  };
+}
+
+async function writeAll(handle: FileHandle, chunks: readonly Buffer[], position: number): Promise<void> {
+  const left = [...chunks];
+  for (let at = position; left.length > 0; ) {
+    const { bytesWritten } = await handle.writev(left, at);
+    at += bytesWritten;
+    dropFirst(left, bytesWritten);
+  }
+}
+
+function dropFirst(chunks: Buffer[], bytes: number): void {
+  let rest = bytes;
+  for (let first = chunks[0]; first !== undefined && first.length <= rest; first = chunks[0]) {
+    rest -= first.length;
+    chunks.shift();
+  }
+  if (rest > 0 && chunks[0] !== undefined) chunks[0] = chunks[0].subarray(rest);
+}
+
+async function fill(handle: FileHandle, offset: number, bytes: Buffer): Promise<Buffer> {
+  for (let at = 0; at < bytes.length; ) {
+    const { bytesRead } = await handle.read(bytes, at, bytes.length - at, offset + at);
+    if (bytesRead === 0) throw new Error(`the file ends at ${offset + at} of ${offset + bytes.length} bytes`);
+    at += bytesRead;
+  }
+  return bytes;
+}

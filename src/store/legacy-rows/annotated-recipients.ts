@@ -1,0 +1,157 @@
+/**
+ * recipient-rows.ts as databases have it before schema 10: among the annotations, under owners that no mailbox can be.
+ * Earlier versions read these rows, and their digests are compared with ours, so nothing here may change.
+ *
+ * An address has two rows: of mailbox 0, for whoever looks for it, and of the mailbox itself. Of a removed mailbox only
+ * the second one is left, so that others may have the address.
+ */
+import type { Database } from '../database/database.ts';
+import type { FurtherRecipients } from '../delivery/further-recipients.ts';
+import type { FactOf } from '../facts.ts';
+import {
+  ARRIVING,
+  ELSEWHERE,
+  fromName,
+  MOVED_TO,
+  type MovingKind,
+  RECIPIENTS_OWNER,
+  type RecipientsElsewhere,
+  SEND_AS,
+  SENDERS,
+  wordsOf,
+} from '../recipients/recipient-annotations.ts';
+import type { NamedAddress } from '../recipients/recipient-facts.ts';
+import { type Move, RecipientRows, type Removal } from '../recipients/recipient-rows.ts';
+import { OwnersRows } from './owners-rows.ts';
+
+/** Its value is a RecipientsHere in JSON. */
+export const RECIPIENTS = 'takers';
+
+export interface RecipientsHere {
+  readonly keepsCopy: boolean;
+  readonly takerIds: readonly number[];
+}
+
+export class AnnotatedRecipients extends RecipientRows {
+  readonly people: OwnersRows;
+  readonly senders: OwnersRows;
+
+  constructor(database: Database) {
+    super();
+    this.people = new OwnersRows(database, RECIPIENTS_OWNER);
+    this.senders = new OwnersRows(database, SENDERS);
+  }
+
+  ownerOf(addressKey: string): number | undefined {
+    return this.#number(0, `address ${addressKey}`);
+  }
+
+  addressesOf(mailboxId: number): string[] {
+    return this.people.beginningWith(mailboxId, 'address').map(({ value }) => value.toString());
+  }
+
+  removals(): Removal[] {
+    const rows = this.people.beginningWith(0, 'removed');
+    return rows.map(({ name, value }) => ({
+      mailboxId: Number(wordsOf(name)[1]),
+      removedMs: Number(value.toString()),
+    }));
+  }
+
+  isGroup(id: number): boolean {
+    return this.people.get(0, `group ${id}`) !== undefined;
+  }
+
+  groupIds(): ReadonlySet<number> {
+    return new Set(this.people.beginningWith(0, 'group').map(({ name }) => Number(wordsOf(name)[1])));
+  }
+
+  recipientsOf(id: number): FurtherRecipients | undefined {
+    const here = parsed<RecipientsHere>(this.people.get(id, RECIPIENTS));
+    const there = parsed<RecipientsElsewhere>(this.people.get(id, ELSEWHERE));
+    const keepsCopy = (here ?? there)?.keepsCopy;
+    if (keepsCopy === undefined) return undefined;
+    return { keepsCopy, recipientIds: here?.takerIds ?? [], elsewhere: there?.addresses ?? [] };
+  }
+
+  whoSendOnTo(id: number): number[] {
+    const rows = this.people.all(RECIPIENTS);
+    return rows.filter(({ value }) => parsed<RecipientsHere>(value)?.takerIds.includes(id)).map((row) => row.mailboxId);
+  }
+
+  whoSendElsewhere(): number[] {
+    return this.people.all(ELSEWHERE).map(({ mailboxId }) => mailboxId);
+  }
+
+  sendersOf(id: number): readonly string[] {
+    return parsed<string[]>(this.senders.get(id, SEND_AS)) ?? [];
+  }
+
+  sendableBy(guid: string): number[] {
+    const rows = this.senders.all(SEND_AS);
+    return rows.filter(({ value }) => parsed<string[]>(value)?.includes(guid)).map((row) => row.mailboxId);
+  }
+
+  moveOf(mailboxId: number): Move {
+    const storageGroup = this.people.get(mailboxId, MOVED_TO)?.toString();
+    return { storageGroup, isArriving: this.people.get(mailboxId, ARRIVING) !== undefined };
+  }
+
+  arrivingFolder(mailboxId: number, sourceFolderId: number): number | undefined {
+    return this.#number(mailboxId, fromName(sourceFolderId));
+  }
+
+  protected movingId(kind: MovingKind, addressKey: string): number | undefined {
+    return this.#number(0, `${kind} ${addressKey}`);
+  }
+
+  #number(mailboxId: number, name: string): number | undefined {
+    const value = this.people.get(mailboxId, name);
+    return value === undefined ? undefined : Number(value.toString());
+  }
+
+  setAddresses(mailboxId: number, addresses: readonly NamedAddress[]): void {
+    for (const name of this.#freeAddresses(mailboxId)) this.people.set(mailboxId, name, null);
+    this.people.set(0, `removed ${mailboxId}`, null);
+    for (const { key, address } of addresses) {
+      this.people.set(mailboxId, `address ${key}`, Buffer.from(address));
+      this.people.set(0, `address ${key}`, Buffer.from(String(mailboxId)));
+    }
+  }
+
+  setRemoved({ mailboxId, removedMs }: Removal): void {
+    this.#freeAddresses(mailboxId);
+    this.people.set(0, `removed ${mailboxId}`, Buffer.from(String(removedMs)));
+  }
+
+  /** Returns the names of their rows. Somebody else may have an address since the mailbox was removed. */
+  #freeAddresses(mailboxId: number): readonly string[] {
+    const names = this.people.beginningWith(mailboxId, 'address').map(({ name }) => name);
+    for (const name of names) if (this.#number(0, name) === mailboxId) this.people.set(0, name, null);
+    return names;
+  }
+
+  setRecipients({ mailboxId, keepsCopy, recipientIds: takerIds }: FactOf<'TakersSet'>): void {
+    const value = takerIds.length === 0 ? null : Buffer.from(JSON.stringify({ keepsCopy, takerIds }));
+    this.people.set(mailboxId, RECIPIENTS, value);
+  }
+
+  addGroup(id: number): void {
+    this.people.set(0, `group ${id}`, Buffer.alloc(0));
+  }
+
+  note({ mailboxId, ownerId, values }: FactOf<'AnnotationsSet'>): void {
+    for (const { name, value } of values)
+      (ownerId === RECIPIENTS_OWNER ? this.people : this.senders).set(mailboxId, name, value);
+  }
+
+  forget(mailboxId: number): void {
+    const moving = ['moved', 'expected'].flatMap((kind) => this.people.beginningWith(0, kind));
+    const its = moving.filter(({ value }) => value.toString() === String(mailboxId)).map(({ name }) => name);
+    for (const name of [...its, `removed ${mailboxId}`, `group ${mailboxId}`]) this.people.set(0, name, null);
+  }
+}
+
+function parsed<T>(value: Buffer | undefined): T | undefined {
+  return value && (JSON.parse(value.toString()) as T);
+}

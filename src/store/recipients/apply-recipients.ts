@@ -1,0 +1,79 @@
+/** The records about whose a mailbox is, as rows (recipient-rows.ts). Part of apply.ts, the only writer. */
+import type { Database, Prepared } from '../database/database.ts';
+import { noteRemoval } from '../database/passed-time.ts';
+import { expectRows, impossible } from '../database/record-problem.ts';
+import { SCHEMA_VERSION_WITH_RECIPIENTS, type Table, tablesAt } from '../database/schema.ts';
+import type { FactOf } from '../facts.ts';
+import type { FolderEvent } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+import { REMOVED_KEY } from './mailbox-rows.ts';
+
+/** The rows of `table` whose `column` holds a mailbox's id (data/mailbox-data.ts). */
+type OwnRows = readonly { readonly table: Table; readonly column: string }[];
+
+const SQL = {
+  name: 'UPDATE mailbox SET address = ?, address_key = ?, display_name = ? WHERE id = ?',
+  remove: `UPDATE mailbox SET address_key = '${REMOVED_KEY}' || guid WHERE id = ?`,
+  insertGroup: 'INSERT INTO mailbox VALUES (?, ?, ?, ?, ?, NULL, ?)',
+  insertUsage: 'INSERT INTO mailbox_usage VALUES (?, 0, 0)',
+  folders: 'SELECT id FROM folder WHERE mailbox = ?',
+};
+
+export class RecipientWriter {
+  readonly #database: Database;
+  readonly #sql: Prepared<typeof SQL>;
+  readonly #queries: Queries;
+  readonly #purged: OwnRows;
+
+  constructor(database: Database, queries: Queries, purged: OwnRows) {
+    this.#database = database;
+    this.#queries = queries;
+    this.#sql = database.prepareAll(SQL);
+    this.#purged = purged;
+  }
+
+  named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): FolderEvent[] {
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
+    expectRows(1, this.#sql.name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
+    this.#queries.people.setAddresses(mailboxId, others);
+    return [];
+  }
+
+  /** To whoever looks into its folders they are gone. */
+  removed({ mailboxId, removedMs }: FactOf<'MailboxRemoved'>, lsn: number): FolderEvent[] {
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
+    expectRows(1, this.#sql.remove.run(mailboxId), 'the mailbox');
+    this.#queries.people.setRemoved({ mailboxId, removedMs });
+    noteRemoval(this.#database.tally, removedMs);
+    return this.#folderIds(mailboxId).map((folderId) => ({ type: 'deleted', folderId, lsn }));
+  }
+
+  purged({ mailboxId }: FactOf<'MailboxPurged'>): FolderEvent[] {
+    if (this.#folderIds(mailboxId).length > 0) throw impossible(`mailbox ${mailboxId} has folders`);
+    this.#queries.people.forget(mailboxId);
+    const present = tablesAt(this.#database.schemaVersion);
+    for (const { table, column } of this.#purged)
+      if (present.includes(table)) this.#database.prepare(`DELETE FROM ${table} WHERE ${column} = ?`).run(mailboxId);
+    return [];
+  }
+
+  recipientsSet(fact: FactOf<'TakersSet'>): FolderEvent[] {
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
+    this.#queries.people.setRecipients(fact);
+    return [];
+  }
+
+  groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): FolderEvent[] {
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
+    this.#sql.insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
+    this.#sql.insertUsage.run(id);
+    this.#queries.people.addGroup(id);
+    const { tally } = this.#database;
+    tally.nextMailboxId = Math.max(tally.nextMailboxId, id + 1);
+    return [];
+  }
+
+  #folderIds(mailboxId: number): number[] {
+    return (this.#sql.folders.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * What is known of mailboxes beside their own rows: further addresses, when they were removed, which are groups, who
+ * gets their mail, who may send as them, and where they are moving. It has tables (recipient-tables.ts); until their
+ * migration it stands among the annotations (legacy-rows/annotated-recipients.ts).
+ */
+import { addressKeys } from '../../mail/address.ts';
+import type { FurtherRecipients } from '../delivery/further-recipients.ts';
+import type { FactOf } from '../facts.ts';
+import type { MovingKind } from './recipient-annotations.ts';
+import type { NamedAddress } from './recipient-facts.ts';
+
+export interface Removal {
+  readonly mailboxId: number;
+  readonly removedMs: number;
+}
+
+/** Of a mailbox that is in use in another storage group. */
+export interface Move {
+  readonly storageGroup: string | undefined;
+  /** It comes from there, and is not whole yet. */
+  readonly isArriving: boolean;
+}
+
+export abstract class RecipientRows {
+  /** Whose further address this is. */
+  abstract ownerOf(addressKey: string): number | undefined;
+  /** The further ones, also of a mailbox that was removed. */
+  abstract addressesOf(mailboxId: number): string[];
+  abstract removals(): Removal[];
+  abstract isGroup(id: number): boolean;
+  abstract groupIds(): ReadonlySet<number>;
+  /** Undefined: nobody but itself. */
+  abstract recipientsOf(id: number): FurtherRecipients | undefined;
+  /** Ids of the mailboxes and groups that send mail on to this one. */
+  abstract whoSendOnTo(id: number): number[];
+  /** Ids of those that have recipients elsewhere, ascending. */
+  abstract whoSendElsewhere(): number[];
+  /** GUIDs of those who may send as it: names change, and ids mean nothing in another storage group. */
+  abstract sendersOf(id: number): readonly string[];
+  /** Ids of the mailboxes and groups that the user with this GUID may send as. */
+  abstract sendableBy(guid: string): number[];
+  abstract moveOf(mailboxId: number): Move;
+  /** Where an arriving mailbox has the items of a folder that was deleted in the storage group that it leaves. */
+  abstract arrivingFolder(mailboxId: number, sourceFolderId: number): number | undefined;
+  protected abstract movingId(kind: MovingKind, addressKey: string): number | undefined;
+
+  /** Where mail for an address goes that had a mailbox here. */
+  departureOf(address: string): { readonly mailboxId: number; readonly storageGroup: string } | undefined {
+    const mailboxId = this.#moving('moved', address);
+    const storageGroup = mailboxId && this.moveOf(mailboxId).storageGroup;
+    return mailboxId && storageGroup ? { mailboxId, storageGroup } : undefined;
+  }
+
+  /** Whether a mailbox is on its way here. Until it is whole, it counts as removed. */
+  expectsAny(): boolean {
+    return this.removals().some(({ mailboxId }) => this.moveOf(mailboxId).isArriving);
+  }
+
+  /** Nobody can say yet that this address is unknown here. */
+  isExpected(address: string): boolean {
+    return this.expectedAt(address) !== undefined;
+  }
+
+  /** The id of the arriving mailbox that is about to have this address. */
+  expectedAt(address: string): number | undefined {
+    const mailboxId = this.#moving('expected', address);
+    return mailboxId !== undefined && this.moveOf(mailboxId).isArriving ? mailboxId : undefined;
+  }
+
+  #moving(kind: MovingKind, address: string): number | undefined {
+    for (const key of addressKeys(address)) {
+      const mailboxId = this.movingId(kind, key);
+      if (mailboxId !== undefined) return mailboxId;
+    }
+    return undefined;
+  }
+
+  // ── for apply.ts, the only writer ────────────────────────────────────────────────────────────────────────────────
+
+  /** It holds these further addresses and no others, and is not removed. */
+  abstract setAddresses(mailboxId: number, addresses: readonly NamedAddress[]): void;
+  abstract setRemoved(removal: Removal): void;
+  abstract setRecipients(fact: FactOf<'TakersSet'>): void;
+  abstract addGroup(id: number): void;
+  /** One of recipient-annotations.ts. */
+  abstract note(fact: FactOf<'AnnotationsSet'>): void;
+  /** What names the mailbox in rows that are not its own. */
+  abstract forget(mailboxId: number): void;
+}

@@ -1,0 +1,373 @@
+/**
+ * Whose the mailboxes of a mounted storage group are: their names and addresses, who gets their mail, groups, and those
+ * that were removed.
+ */
+
+import { present } from '../../base/assert.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import type { SendingLimits } from '../../settings/transport-settings.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { FurtherRecipients } from '../delivery/further-recipients.ts';
+import { planRefusal } from '../delivery/plan-delivery.ts';
+import type { Mailbox } from '../mail-store.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
+import type { ChangeSource } from '../notices/notice-text.ts';
+import type { Account } from './account-facts.ts';
+import { type AddressChange, listEntriesOf } from './address-changes.ts';
+import { type AddressClaims, StoredClaims } from './address-claims.ts';
+import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
+import { type Identities, StoredIdentities } from './identities.ts';
+import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
+import {
+  isLockedByOperator,
+  limitedAddresses,
+  planEndOfSessions,
+  planSending,
+  type SendingVerdict,
+} from './plan-account.ts';
+import { type MailboxChange, planChange } from './plan-change.ts';
+import { planReturnOfMailbox } from './plan-people.ts';
+import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
+import { MOVED_TO, peopleNote, sendersNote } from './recipient-annotations.ts';
+import { type References, StoredReferences } from './references.ts';
+import { type SenderAccounts, senderAccounts } from './sender-accounts.ts';
+
+/** What is left out stays. */
+export interface NameChange {
+  readonly displayName?: string;
+  /** The one that it has first stays as a further one. */
+  readonly address?: string;
+  /** All further addresses. */
+  readonly others?: readonly string[];
+  readonly added?: readonly string[];
+  readonly removed?: readonly string[];
+}
+
+/** What is left out stays. */
+export interface ForwardingChange {
+  /** The address of a mailbox or a group; null: to nobody. */
+  readonly to?: string | null;
+  /** As of MembersChange. */
+  readonly elsewhere?: readonly string[];
+  readonly domains?: readonly string[] | undefined;
+  readonly keepsCopy?: boolean;
+}
+
+export interface NewGroup {
+  readonly address: string;
+  readonly displayName: string;
+}
+
+/** Addresses of mailboxes and groups. */
+export interface MembersChange {
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+  /** References to those of `added` that are not in this storage group: no store can tell by itself. */
+  readonly elsewhere?: readonly string[];
+  /**
+   * Of an administrator who is bound to them. Somebody of another domain is kept by the address that was given, as if
+   * he were far away: so no answer tells whether he exists, or what else he is called.
+   */
+  readonly domains?: readonly string[] | undefined;
+}
+
+export interface RemovedMailbox extends Mailbox {
+  readonly removedMs: number;
+}
+
+/** Mailboxes and groups have ids of the same row of numbers, and share what is said of a mailbox unless it says so. */
+export interface Recipients {
+  readonly all: AllMailboxes;
+  /** Whose they are in a directory of people. */
+  readonly identities: Identities;
+  /** Who gets into them without their passwords. */
+  readonly access: MailboxAccess;
+  /** Their locks and sending limits, for outgoing mail. */
+  readonly sending: SenderAccounts;
+  readonly claims: AddressClaims;
+  /** How storage groups refer to each other's mailboxes and groups. */
+  readonly references: References;
+
+  /** Not one that was removed, or is on its way here. */
+  withGuid(guid: string): Mailbox | undefined;
+  /** The further ones. */
+  addressesOf(mailboxId: number): readonly string[];
+  /** Problem('MailboxNotFound' | 'AddressTaken' | 'FormatLevelTooLow' | …) */
+  rename(mailboxId: number, change: NameChange): Promise<void>;
+  /** Applies all of it or, after a Problem, nothing. Of a group, only the names can be changed. */
+  change(mailboxId: number, change: MailboxChange): Promise<void>;
+
+  account(mailboxId: number): Account;
+  /** Locked, and not by a domain administrator. */
+  isLockedByOperator(mailboxId: number): boolean;
+  /** Another one after every change that may end a session, and under every epoch. */
+  accountsVersion(): number;
+  /** Mail comes all the same. Problem('MailboxNotFound' | 'FormatLevelTooLow') */
+  setLocked(mailboxId: number, isLocked: boolean): Promise<void>;
+  /** Counts recipients in other domains, if the limits have room for them. Problem('FormatLevelTooLow') */
+  countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict>;
+  /** Of the open accounts that have lately wanted more than that. */
+  limitedAddresses(): readonly string[];
+
+  /** Not of a group. Its addresses are free at once; it can be brought back for a time. Problem('MailboxNotFound') */
+  remove(mailboxId: number): Promise<void>;
+  /** Without those that have left for another storage group, or are arriving from one. */
+  removed(): readonly RemovedMailbox[];
+  /**
+   * Also undoes a departure. `address` null: as it was called.
+   * Problem('MailboxNotFound' | 'AddressTaken' | 'AddressInvalid')
+   */
+  bringBack(mailboxId: number, address: string | null): Promise<Mailbox>;
+
+  /** A recipient that has moved here since it was named is among the ids. Undefined: mail goes nowhere else. */
+  recipients(mailboxId: number): FurtherRecipients | undefined;
+  /** Problem('MailboxNotFound' | 'RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
+  forward(mailboxId: number, change: ForwardingChange, source?: ChangeSource): Promise<void>;
+  /** What a recipient would hear of a message of this size now. */
+  refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal>;
+  /** True: nothing is refused to this recipient until `onChange` is called, which is once at most. */
+  takesEverything(recipient: string, onChange: () => void): boolean;
+
+  /** GUIDs of those who may send as this mailbox or group, beside its owner. */
+  senders(id: number): readonly string[];
+  /** Problem('MailboxNotFound') */
+  setSenders(id: number, guids: readonly string[]): Promise<void>;
+
+  /** Its mailbox comes from another storage group and will be served here at any moment. */
+  isExpected(address: string): boolean;
+  /** Whether any mailbox is on its way here. */
+  expectsAny(): boolean;
+  /** As of address-changes.ts. */
+  listEntries(mailbox: Mailbox): readonly string[];
+  onAddresses(listener: (change: AddressChange) => void): void;
+
+  isGroup(id: number): boolean;
+  groupIds(): ReadonlySet<number>;
+  /** Problem('MailboxExists' | 'AddressInvalid' | …) as for its members; then there is no group. */
+  createGroup(
+    group: NewGroup,
+    members: readonly string[],
+    elsewhere?: readonly string[],
+    domains?: readonly string[],
+  ): Promise<Mailbox>;
+  /**
+   * Problem('GroupNotFound' | 'RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge')
+   */
+  changeMembers(groupId: number, change: MembersChange): Promise<void>;
+  /** For good. Problem('GroupNotFound') */
+  removeGroup(groupId: number): Promise<void>;
+}
+
+export class StoredRecipients implements Recipients {
+  readonly all: AllMailboxes;
+  readonly identities: Identities;
+  readonly access: MailboxAccess;
+  readonly claims: AddressClaims;
+  readonly references: References;
+  readonly sending: SenderAccounts;
+  readonly #port: ChangePort;
+  readonly #random: Random;
+
+  constructor(port: ChangePort, random: Random) {
+    this.all = allMailboxes(port);
+    this.identities = new StoredIdentities(port);
+    this.access = new StoredAccess(port, random);
+    this.claims = new StoredClaims(port);
+    this.references = new StoredReferences(port);
+    this.sending = senderAccounts(port);
+    this.#port = port;
+    this.#random = random;
+  }
+
+  withGuid(guid: string): Mailbox | undefined {
+    const found = this.#port.present().queries.mailboxByGuid(guid);
+    return found?.isRemoved === false ? found.mailbox : undefined;
+  }
+
+  get #queries() {
+    return this.#port.present().queries;
+  }
+
+  addressesOf(mailboxId: number): readonly string[] {
+    return this.#queries.people.addressesOf(mailboxId);
+  }
+
+  rename(mailboxId: number, change: NameChange): Promise<void> {
+    return this.change(mailboxId, { names: change });
+  }
+
+  change(mailboxId: number, change: MailboxChange): Promise<void> {
+    return this.#port.change((state) => {
+      const { names: _, ...others } = change;
+      if (Object.values(others).some((each) => each !== undefined)) mailboxOrProblem(state, mailboxId);
+      const facts = planChange(state, mailboxId, change);
+      if (facts.length > 0) this.#port.record(facts, 'administrator');
+    });
+  }
+
+  account(mailboxId: number): Account {
+    return this.#queries.accounts.of(mailboxId);
+  }
+
+  countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      const { facts, verdict } = planSending(state, mailboxId, recipients, limits);
+      if (facts.length > 0) this.#port.record(facts);
+      return verdict;
+    });
+  }
+
+  limitedAddresses(): readonly string[] {
+    return limitedAddresses(this.#port.present());
+  }
+
+  isLockedByOperator(mailboxId: number): boolean {
+    return isLockedByOperator(this.#port.present(), mailboxId);
+  }
+
+  accountsVersion(): number {
+    return this.#queries.accounts.changedLsn;
+  }
+
+  setLocked(mailboxId: number, isLocked: boolean): Promise<void> {
+    return this.change(mailboxId, { isLocked });
+  }
+
+  remove(mailboxId: number): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      const hasLeft = state.queries.people.moveOf(mailboxId).storageGroup !== undefined;
+      this.#port.record([
+        ...planEndOfSessions(state, mailboxId),
+        { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
+        // One that had left and was connected again would look as if it were on its way.
+        ...(hasLeft ? [peopleNote(mailboxId, { [MOVED_TO]: null })] : []),
+      ]);
+    });
+  }
+
+  removed(): readonly RemovedMailbox[] {
+    const { people } = this.#queries;
+    return this.#queries.removedMailboxes().filter(({ id }) => people.moveOf(id).storageGroup === undefined);
+  }
+
+  bringBack(mailboxId: number, address: string | null): Promise<Mailbox> {
+    return this.#port.change((state) => {
+      const removed = state.queries.removedMailboxes().find(({ id }) => id === mailboxId);
+      if (removed === undefined) throw notFound(mailboxId);
+      this.#port.record(planReturnOfMailbox(state, removed, address));
+      return mailboxOrProblem(state, mailboxId);
+    });
+  }
+
+  recipients(mailboxId: number): FurtherRecipients | undefined {
+    const stored = this.#queries.people.recipientsOf(mailboxId);
+    return stored && settledRecipients(this.#port.present(), stored);
+  }
+
+  forward(mailboxId: number, change: ForwardingChange, source?: ChangeSource): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      this.#port.record(planForwarding(state, mailboxId, change), source);
+    });
+  }
+
+  refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal> {
+    return planRefusal(this.#port.present(), recipient, sizeBytes);
+  }
+
+  takesEverything(recipient: string, onChange: () => void): boolean {
+    const { plain } = this.#port.present();
+    if (plain.byAddress(recipient) === undefined) return false;
+    plain.onNextChange(onChange);
+    return true;
+  }
+
+  senders(id: number): readonly string[] {
+    return this.#queries.people.sendersOf(id);
+  }
+
+  setSenders(id: number, guids: readonly string[]): Promise<void> {
+    return this.#port.change(({ queries }) => {
+      if (queries.mailboxById(id) === undefined) throw notFound(id);
+      this.#port.record([sendersNote(id, guids)]);
+    });
+  }
+
+  isExpected(address: string): boolean {
+    return this.#queries.people.isExpected(address);
+  }
+
+  expectsAny(): boolean {
+    return this.#queries.people.expectsAny();
+  }
+
+  listEntries(mailbox: Mailbox): readonly string[] {
+    return listEntriesOf(this.#queries, mailbox);
+  }
+
+  onAddresses(listener: (change: AddressChange) => void): void {
+    this.#queries.addressChanges.listen(listener);
+  }
+
+  isGroup(id: number): boolean {
+    return this.#queries.people.isGroup(id);
+  }
+
+  groupIds(): ReadonlySet<number> {
+    return this.#queries.people.groupIds();
+  }
+
+  async createGroup(
+    group: NewGroup,
+    members: readonly string[],
+    elsewhere?: readonly string[],
+    domains?: readonly string[],
+  ): Promise<Mailbox> {
+    return this.#port.change((state) => {
+      const fact = planGroup(state, this.#random, group);
+      // As it will be: its members are looked at before there is a record.
+      const made = { id: fact.id, address: group.address };
+      const recipients = planMembers(state, made, {
+        added: members,
+        removed: [],
+        domains,
+        ...(elsewhere && { elsewhere }),
+      });
+      this.#port.record(members.length === 0 ? [fact] : [fact, ...recipients]);
+      return present(state.queries.mailboxById(fact.id), 'The group was just made');
+    });
+  }
+
+  changeMembers(groupId: number, change: MembersChange): Promise<void> {
+    return this.#port.change((state) => {
+      this.#port.record(planMembers(state, groupOrProblem(state, groupId), change));
+    });
+  }
+
+  removeGroup(groupId: number): Promise<void> {
+    return this.#port.change((state) => {
+      const { id: mailboxId } = groupOrProblem(state, groupId);
+      const removed = { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs } as const;
+      this.#port.record([removed, { type: 'MailboxPurged', mailboxId }]);
+    });
+  }
+}
+
+function mailboxOrProblem({ queries }: PlanContext, mailboxId: number): Mailbox {
+  const mailbox = queries.mailboxById(mailboxId);
+  if (mailbox === undefined || queries.people.isGroup(mailboxId)) throw notFound(mailboxId);
+  return mailbox;
+}
+
+function groupOrProblem({ queries }: PlanContext, groupId: number): Mailbox {
+  const group = queries.mailboxById(groupId);
+  if (group !== undefined && queries.people.isGroup(groupId)) return group;
+  throw new Problem('GroupNotFound', `Cannot find group ${groupId}: it does not exist.`);
+}
+
+function notFound(mailboxId: number): Problem {
+  return new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+}

@@ -1,0 +1,33 @@
+/**
+ * Imports into mailboxes, a few at a time and never two into one: both would bring what it lacks. The others wait. An
+ * import goes on when whoever gave the command has gone, so the same command given again often meets the first one.
+ */
+import { KeyedSemaphore } from '../base/async/keyed-semaphore.ts';
+import { type Problem, temporaryProblem } from '../base/problem.ts';
+
+/** Each has a thread, and the list of its messages in memory. */
+const MAX_AT_ONCE = 4;
+const MAX_WAITING = 1_000;
+
+export class ImportQueue {
+  readonly #turnstile = new KeyedSemaphore<string>(MAX_AT_ONCE);
+  #waiting = 0;
+
+  /** Problem('ImportBusy'), or whatever `task` throws. */
+  async take<T>(address: string, task: () => Promise<T>, onProgress: (line: string) => void): Promise<T> {
+    if (this.#waiting >= MAX_WAITING) throw busy(address);
+    if (this.#turnstile.has(address)) onProgress('another import into this mailbox is under way; this one comes next');
+    this.#waiting += 1;
+    return await this.#turnstile.pass(address, () => {
+      this.#waiting -= 1;
+      return task();
+    });
+  }
+}
+
+function busy(address: string): Problem {
+  return temporaryProblem(
+    'ImportBusy',
+    `Cannot import mail into ${address}: ${MAX_WAITING} other imports wait on this host. Run the command later.`,
+  );
+}

@@ -1,0 +1,176 @@
+/**
+ * How people get into the self-service page, and how they change their password. Passwords go through the same
+ * Authenticator as those of IMAP, so guesses here and there count together.
+ *
+ * An app password does not open the page: a stolen telephone must not make itself further ones. Nor does full access
+ * to a mailbox, which is to its mail and not to its account.
+ */
+import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
+import type { CopyFinder } from '../../../copy-api/copy-finder.ts';
+import { type Owner, ownerMethods } from '../../../copy-api/owner-methods.ts';
+import type { Authenticator, LoginResult } from '../../../directory/login/authentication.ts';
+import { networkOf } from '../../../directory/login/failure-delays.ts';
+import { HashScheduler } from '../../../directory/login/hash-scheduler.ts';
+import { findPasskeyOwner } from '../../../directory/login/passkey-owner.ts';
+import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
+import { OwnMailbox } from '../../../directory/own-mailbox.ts';
+import type { SecurityKeys } from '../security-keys.ts';
+import type { BrowserPlace, KeyQuestion } from '../session-routes.ts';
+import { selfServiceLimits as limits } from './limits.ts';
+import type { Person, UserSessions } from './user-sessions.ts';
+
+export interface UserLoginsOptions {
+  readonly authenticator: Authenticator;
+  readonly finders: readonly CopyFinder[];
+  readonly keys: SecurityKeys;
+  /** What a mailbox keeps of a new password. */
+  readonly credentialOf: (password: string) => Promise<string>;
+  /** Hears of each attempt. `passkey`: its name. */
+  readonly onLogin: (result: LoginResult, way: { from: string; passkey?: string | undefined }) => void;
+  readonly watch: Authenticator['watch'];
+}
+
+export interface Entered {
+  /** Shown as a bearer token from now on. Empty: he has to log in. */
+  readonly session: string;
+}
+
+/** All throw Problems: 'LoginRefused', 'KeyRefused', and temporary ones. */
+export class UserLogins {
+  readonly #options: UserLoginsOptions;
+  readonly #sessions: UserSessions;
+  readonly #hashes = new HashScheduler(limits.hashes);
+
+  constructor(options: UserLoginsOptions, sessions: UserSessions) {
+    this.#options = options;
+    this.#sessions = sessions;
+  }
+
+  async byPassword(given: { name: string; password: string }, { remoteAddress }: BrowserPlace): Promise<Entered> {
+    const login = await this.#options.authenticator.verify({
+      user: given.name,
+      password: given.password,
+      remoteAddress,
+    });
+    if (login.outcome === 'ok' && login.appPassword !== undefined)
+      throw refused('that is an app password, which is for mail programs only. Use your own password');
+    if (login.outcome === 'ok' && login.delegate !== undefined)
+      throw refused('this page is for your own mailbox only. Use your own address');
+    this.#options.onLogin(login, { from: remoteAddress });
+    return this.#begin(login, 'the address or the password is wrong', { name: given.name });
+  }
+
+  askPasskey(place: BrowserPlace): Promise<KeyQuestion> {
+    return this.#options.keys.askAnybody(networkOf(place.remoteAddress), place);
+  }
+
+  async byPasskey(given: { ticket: string; response: object }, place: BrowserPlace): Promise<Entered> {
+    const { authenticator, onLogin } = this.#options;
+    const from = place.remoteAddress;
+    const proved = await this.#checkPasskey(given, place);
+    const login = await (proved === undefined ? authenticator.refuse(from) : authenticator.admit(proved, from));
+    onLogin(login, { from, passkey: proved?.passkey.name });
+    return this.#begin(login, 'this passkey is not accepted. Use your password', { passkey: proved?.passkey.id });
+  }
+
+  /** Undefined: no passkey of the mailbox that it names has signed it. */
+  async #checkPasskey({ ticket, response }: { ticket: string; response: object }, place: BrowserPlace) {
+    const { keys, finders } = this.#options;
+    const asked = keys.take(ticket, 'ask');
+    const guid = guidIn(response);
+    const owner = guid === undefined ? 'unknown' : await findPasskeyOwner(finders, guid);
+    if (owner === 'unavailable') throw unavailable();
+    if (owner === 'unknown' || guid === undefined) return undefined;
+    try {
+      return { guid, address: owner.address, passkey: await keys.check(asked, owner.passkeys, response, place) };
+    } catch (error) {
+      if (!isProblem(error, 'KeyRefused')) throw error;
+      return undefined;
+    }
+  }
+
+  /** All sessions end with the old password, also this one. Problem('PasswordRefused') */
+  async changePassword(
+    person: Person,
+    { current, next }: { current: string; next: string },
+    place: BrowserPlace,
+  ): Promise<void> {
+    const { mailbox } = person;
+    const { credentialOf } = this.#options;
+    const fault = mailbox.owner.phc === null ? 'it is kept in your directory. Change it there' : passwordFault(next);
+    if (fault !== undefined) throw notChanged(fault);
+    if (!(await this.#isOwnPassword(person, current, place)))
+      throw notChanged('the current password is wrong. Type it again');
+    const made = await this.#hashes.run(mailbox.owner.guid, async () => ({ credential: await credentialOf(next) }));
+    if (made === undefined) throw unavailable();
+    await mailbox.change(ownerMethods.setCredential, made);
+  }
+
+  /** Proves that the user at the keyboard owns the session. Problem('PasswordNeeded' | 'PasswordRefused') */
+  async confirm(person: Person, password: string | undefined, place: BrowserPlace): Promise<void> {
+    if (password === undefined || password === '') {
+      const next = 'Enter it. If the form has no field for it, reload the page.';
+      throw new Problem('PasswordNeeded', `Cannot make this change: it needs your password. ${next}`);
+    }
+    if (!(await this.#isOwnPassword(person, password, place)))
+      throw new Problem('PasswordRefused', 'Cannot make this change: the password is wrong. Type it again.');
+  }
+
+  /** An app password does not count. A wrong password is delayed like a failed login. */
+  async #isOwnPassword({ mailbox, directoryName }: Person, password: string, { remoteAddress }: BrowserPlace) {
+    const { authenticator } = this.#options;
+    // A directory may accept only the user name, and the address of the login may be another user's by now.
+    const user = directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;
+    const login = await authenticator.verify({ user, password, remoteAddress });
+    if (login.outcome === 'unavailable') throw unavailable();
+    const [held] = login.outcome === 'ok' && login.appPassword === undefined ? authenticator.heldBy(login) : [];
+    return held?.guid === mailbox.owner.guid;
+  }
+
+  #begin(
+    login: LoginResult,
+    whyNot: string,
+    { name, passkey }: { name?: string; passkey?: string | undefined },
+  ): Entered {
+    const { authenticator, finders } = this.#options;
+    if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unavailable();
+    const { guid, phc = null } = authenticator.heldBy(login)[0] ?? {};
+    if (guid === undefined) throw unavailable(); // Its copy has not yet heard of the format level.
+    const owner: Owner = { guid, phc, passkey };
+    const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));
+    const watch = (end: () => void) => this.#options.watch(login, end);
+    return {
+      session: this.#sessions.begin(
+        { address: login.address, mailbox, directoryName: phc === null ? name : undefined },
+        watch,
+      ),
+    };
+  }
+}
+
+/** The user handle of WebAuthn, as the passkey was given it. */
+function guidIn(response: object): string | undefined {
+  const handle: unknown = Reflect.get(Object(Reflect.get(response, 'response')), 'userHandle');
+  const guid = typeof handle === 'string' ? Buffer.from(handle, 'base64url').toString('hex') : '';
+  return guid.length === 32 ? guid : undefined;
+}
+
+function passwordFault(password: string): string | undefined {
+  if (Array.from(password).length < limits.leastPasswordCharacters)
+    return `the new one has fewer than ${limits.leastPasswordCharacters} characters. Choose a longer one`;
+  if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return 'the new one is too long. Choose a shorter one';
+  const isPlain = password.isWellFormed() && !/\p{Cc}/u.test(password);
+  return isPlain ? undefined : 'the new one has a character that mail programs cannot send. Choose another';
+}
+
+function refused(state: string): Problem {
+  return new Problem('LoginRefused', `Cannot log in: ${state}.`);
+}
+
+function notChanged(state: string): Problem {
+  return new Problem('PasswordRefused', `Cannot change the password: ${state}.`);
+}
+
+function unavailable(): Problem {
+  return temporaryProblem('Busy', 'Cannot check the login: nobody can say at this moment.');
+}
