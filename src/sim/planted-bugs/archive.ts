@@ -98,7 +98,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'uncommitted records archived',
-    what: 'a sender reads its log file to the end, and not to the commit point',
+    what: 'a sender reads its log past the commit point',
     breaks: 'A1',
     faults: ['slow disk', 'link between nodes cut'],
     ports: sendsWholeFile,
@@ -106,7 +106,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'archive goes on from a lost record',
-    what: 'after a takeover a sender goes on from the last record in the archive, although its own log lacks that one',
+    what: 'after a failover a sender continues from an archived record that its own log lacks',
     breaks: 'A1',
     mode: 'async',
     faults: ['active lost ahead in the archive'],
@@ -115,7 +115,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'expired base takes its chunks along',
-    what: 'the chunks of a base that has expired are removed, also those that a later base shares',
+    what: 'expiring a base deletes chunks that a later base shares',
     breaks: 'A2',
     faults: ['move'],
     ports: removesChunksWithBase,
@@ -123,7 +123,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'refused batch counts as archived',
-    what: 'a sender does not look at the answer to a put of the log',
+    what: 'a sender ignores the response to a batch upload',
     breaks: 'A3',
     faults: ['store full'],
     ports: believesFullStore,
@@ -131,7 +131,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'batch dated by the wall clock alone',
-    what: 'a batch states the wall clock as its monotonic one, so a restore cannot measure a jump',
+    what: 'a batch gives the wall clock as its monotonic clock, which hides jumps',
     breaks: 'A2',
     faults: ['clock wrong for a while'],
     ports: statesWallClockOnly,
@@ -139,7 +139,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'bases expire by their dates',
-    what: 'a base is removed when the date of a new one is far enough from its own',
+    what: 'bases expire by their wall-clock dates',
     breaks: 'A2',
     faults: ['clock wrong for a while'],
     ports: expiresByDate,
@@ -147,7 +147,7 @@ export const archiveBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'archive compared by LSN alone',
-    what: 'a sender takes every record in the archive for its own if its log has that LSN, and ignores the others',
+    what: 'a sender compares archived records by LSN only, and ignores those that its log lacks',
     breaks: 'A1',
     faults: ['move', 'all rolled back'],
     ports: { archiveLevel: neededLevel.archive },

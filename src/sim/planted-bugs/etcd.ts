@@ -75,7 +75,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'lease key not compared',
-    what: "a takeover in etcd does not compare the owner's lease key",
+    what: "a failover in etcd does not compare the owner's lease key",
     breaks: 'C4',
     budgetSeeds: 40,
     faults: ['etcd writes late'],
@@ -95,7 +95,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'renewal does not read the head',
-    what: 'an owner renews its own key in etcd, and does not see that its storage group was taken over',
+    what: 'an owner renews its key in etcd without detecting a failover',
     breaks: 'S5',
     budgetSeeds: 20,
     faults: ['stop', 'cut off from etcd'],
@@ -104,7 +104,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'timeout taken for a failure',
-    what: 'a write that etcd has not answered counts as not made',
+    what: 'an etcd write that timed out counts as not applied',
     breaks: 'C4',
     budgetSeeds: 20,
     faults: ['etcd loses answers', 'etcd writes late'],
@@ -113,7 +113,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'silent watch believed',
-    what: 'a key of which its watch says nothing counts as unchanged',
+    what: 'a key without watch events counts as unchanged',
     breaks: 'L1',
     budgetSeeds: 20,
     faults: ['etcd watches silent', 'database dismounted'],
@@ -122,7 +122,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'restored etcd unnoticed',
-    what: "nobody compares etcd's revision with its Raft log, so a host that was off believes an old snapshot",
+    what: "etcd's revision is not compared with its Raft log, so a restarted host trusts an old snapshot",
     breaks: 'S8',
     budgetSeeds: 20,
     faults: ['etcd restored while a node is off'],
@@ -131,7 +131,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'oldest register remembered',
-    what: 'a host remembers the version with which it started, and none that it has read in etcd since',
+    what: 'a host never updates its saved version of the register',
     breaks: 'S8',
     budgetSeeds: 20,
     faults: ['etcd emptied', 'move'],
@@ -140,7 +140,7 @@ export const etcdBugs: readonly PlantedBug[] = [
   {
     ...inEtcd,
     name: 'etcd used after the move',
-    what: 'a host goes on in etcd when the register has left it',
+    what: 'a host keeps using etcd after the register has moved',
     breaks: 'S8',
     budgetSeeds: 20,
     faults: ['register moved', 'move'],

@@ -69,7 +69,7 @@ function speaksForItsHost(network: Network): Network {
 export const furtherCopiesBugs: readonly PlantedBug[] = [
   {
     name: 'second disk leads by itself',
-    what: 'whoever takes over does not ask whether its copy waits for a word',
+    what: 'a failover ignores that a copy needs manual activation',
     breaks: 'S25',
     budgetSeeds: 10,
     topology: oneMachine,
@@ -79,7 +79,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'second disk not counted',
-    what: 'commits wait for hosts, so the second copy on the host that leads need not have them',
+    what: "commits wait for hosts, not copies, and skip the active host's second copy",
     breaks: 'C1',
     budgetSeeds: 20,
     topology: secondDisk,
@@ -89,7 +89,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'copy speaks for its host',
-    what: 'the second copy on a host does not say which one it is, and counts as the first',
+    what: "a host's second copy identifies itself as the first",
     breaks: 'C1',
     budgetSeeds: 20,
     topology: secondDisk,
@@ -99,7 +99,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'standby copy in sync',
-    what: 'a standby copy is taken into the in-sync set as any other',
+    what: 'a standby copy joins the in-sync set',
     breaks: 'S25',
     budgetSeeds: 10,
     topology: standby,
@@ -109,7 +109,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'standby copy leads by itself',
-    what: 'where the dial allows a takeover, nobody asks whether it is a standby copy that takes over',
+    what: 'a standby copy takes over automatically when the dial allows it',
     breaks: 'S25',
     budgetSeeds: 10,
     topology: standbyAlone,
@@ -119,7 +119,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'lag ignored',
-    what: 'a standby copy replays its log as soon as it comes',
+    what: 'a standby copy replays its log immediately',
     breaks: 'S26',
     budgetSeeds: 10,
     topology: standby,
@@ -129,7 +129,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'lag by the wall clock',
-    what: 'a standby copy measures its lag on the clock that people set',
+    what: 'a standby copy measures its lag on the wall clock',
     breaks: 'S26',
     budgetSeeds: 20,
     topology: standby,
@@ -141,7 +141,7 @@ export const furtherCopiesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'lag of truncation ignored',
-    what: 'a standby copy removes a log file as soon as it has replayed it',
+    what: 'a standby copy deletes a log file immediately after replay',
     breaks: 'S26',
     budgetSeeds: 10,
     topology: standbyThatKeeps,

@@ -5,7 +5,7 @@ import type { PlantedBug } from './planted-bug.ts';
 export const hubBugs: readonly PlantedBug[] = [
   {
     name: 'queue not synced',
-    what: "the hub acknowledges what stands in its queue's log and is not yet durable",
+    what: 'the hub acknowledges queued mail before it is durable',
     breaks: 'S13',
     budgetSeeds: 20,
     faults: ['hub power loss', 'node cut off', 'power loss of all'],
@@ -14,7 +14,7 @@ export const hubBugs: readonly PlantedBug[] = [
   },
   {
     name: 'loss kept quiet',
-    what: 'a copy does not tell the hub that its epoch began with a loss, so the dumpster is not asked',
+    what: 'a copy does not report a lossy epoch to the hub, so the dumpster is not redelivered',
     breaks: 'M1',
     budgetSeeds: 40,
     faults: ['link between nodes cut', 'power loss', 'active lost behind a cut'],
@@ -23,7 +23,7 @@ export const hubBugs: readonly PlantedBug[] = [
   },
   {
     name: 'dumpster dropped early',
-    what: 'the hub keeps nothing of what the active copy has confirmed, in async mode either',
+    what: 'the hub drops delivered mail in async mode too',
     breaks: 'M1',
     budgetSeeds: 40,
     faults: ['link between nodes cut', 'power loss', 'active lost behind a cut'],
@@ -32,7 +32,7 @@ export const hubBugs: readonly PlantedBug[] = [
   },
   {
     name: 'dumpster on one hub',
-    what: 'only the hub that took a message keeps it, and that hub dies with the active copy',
+    what: 'only the receiving hub keeps a message, and dies with the active copy',
     breaks: 'H6',
     budgetSeeds: 20,
     faults: ['active lost with its hub'],

@@ -75,7 +75,7 @@ function readsWithoutLease(store: MailStore): MailStore {
 export const leaseBugs: readonly PlantedBug[] = [
   {
     name: 'lease for ever',
-    what: 'the active copy never doubts its lease',
+    what: "the active copy's lease never expires",
     breaks: 'S5',
     budgetSeeds: 40,
     faults: ['node cut off', 'freeze', 'stop'],
@@ -90,7 +90,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     name: 'lease from receipt',
-    what: 'the lease counts from the moment when its renewal was confirmed, not from when it was sent',
+    what: 'the lease starts when its renewal is confirmed, not when it is sent',
     breaks: 'C7',
     budgetSeeds: 20,
     faults: ['slow node', 'node cut off', 'one way cut'],
@@ -107,7 +107,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     name: 'pause unnoticed',
-    what: 'nobody compares the clocks after the machine was frozen',
+    what: 'the clocks are not compared after the machine was frozen',
     breaks: 'C7',
     budgetSeeds: 20,
     faults: ['freeze'],
@@ -116,7 +116,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     name: 'times by the wall clock',
-    what: 'lease and grace are measured on the clock that people set',
+    what: 'lease and grace period use the wall clock',
     breaks: 'S6',
     budgetSeeds: 20,
     faults: ['clock set', 'node cut off'],
@@ -125,7 +125,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     name: 'reads without the lease',
-    what: 'a question is answered without a look at the lease when nothing is left to commit',
+    what: 'a read skips the lease check when nothing awaits commit',
     breaks: 'S5',
     budgetSeeds: 40,
     faults: ['node cut off', 'stop', 'freeze'],
@@ -134,7 +134,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     name: 'does not step down',
-    what: 'a copy that lost its place goes on until its lease ends',
+    what: 'a deposed copy serves until its lease expires',
     breaks: 'S4',
     budgetSeeds: 20,
     faults: ['node cut off', 'move'],
@@ -143,7 +143,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     name: 'watcher sees no renewals',
-    what: 'whoever watches takes a living owner for one that stands still',
+    what: 'a passive node misses the lease renewals of a live owner',
     breaks: 'S5',
     budgetSeeds: 20,
     mode: 'sync',
@@ -154,7 +154,7 @@ export const leaseBugs: readonly PlantedBug[] = [
 export const ownershipBugs: readonly PlantedBug[] = [
   {
     name: 'stale copy mounts',
-    what: 'whoever takes over does not ask who is in sync',
+    what: 'a failover ignores the in-sync set',
     breaks: 'S7',
     budgetSeeds: 40,
     ports: {
@@ -164,7 +164,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'empty disk leads',
-    what: 'a copy whose disk is new takes its empty log for the whole one',
+    what: 'a copy on a new disk treats its empty log as complete',
     breaks: 'C10',
     budgetSeeds: 40,
     faults: ['copy disk lost', 'slow link'],
@@ -183,7 +183,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'restored copy leads',
-    what: 'a copy that comes from a backup takes it for the whole, because the register still names it in sync',
+    what: 'a restored copy counts as complete because the register lists it as in sync',
     breaks: 'S3',
     budgetSeeds: 40,
     faults: ['copy restored', 'slow link'],
@@ -200,7 +200,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'dial ignored',
-    what: 'whoever takes over tolerates as many missing log files as the highest dial, whatever is set',
+    what: 'a failover always uses the most tolerant dial',
     breaks: 'S7',
     budgetSeeds: 40,
     faults: ['activated by force', 'mount policy set'],
@@ -209,7 +209,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'move without drain',
-    what: 'a planned move does not wait until the target holds everything',
+    what: 'a planned move does not wait for the target to catch up',
     breaks: 'C10',
     budgetSeeds: 40,
     faults: ['move', 'slow link'],
@@ -218,7 +218,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'hint never published',
-    what: 'the register does not learn how far the log has come',
+    what: 'the log position is never written to the register',
     breaks: 'S11',
     budgetSeeds: 5,
     mode: 'sync',
@@ -226,7 +226,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'hint ahead of the log',
-    what: 'the active copy publishes an end that its log has not reached',
+    what: 'the active copy publishes a position beyond the end of its log',
     breaks: 'S11',
     budgetSeeds: 10,
     faults: ['kill', 'copy killed'],
@@ -241,7 +241,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'loss not recorded',
-    what: 'a takeover that may lose records does not say so',
+    what: 'a lossy failover is not recorded as lossy',
     breaks: 'S7',
     budgetSeeds: 40,
     faults: ['link between nodes cut', 'power loss', 'node cut off'],
@@ -256,7 +256,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
   },
   {
     name: 'no gap of UIDs',
-    what: 'a takeover that may have lost records gives their UIDs out again',
+    what: 'a lossy failover reuses UIDs',
     breaks: 'M2',
     budgetSeeds: 20,
     faults: ['link between nodes cut', 'power loss', 'node cut off'],

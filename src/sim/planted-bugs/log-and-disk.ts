@@ -181,7 +181,7 @@ function commitsAtOnce(database: Database): Database {
 export const logAndDiskBugs: readonly PlantedBug[] = [
   {
     name: 'acknowledges before the sync',
-    what: 'the log writer reports success when the write has begun',
+    what: 'the log writer reports success as soon as the write has started',
     breaks: 'S13',
     budgetSeeds: 20,
     faults: ['slow disk', 'power loss', 'power loss of all', 'link between nodes cut'],
@@ -206,7 +206,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'failed sync tried again',
-    what: 'after an error of fdatasync another one is asked for, and believed',
+    what: 'a failed fdatasync is retried, and the second result is trusted',
     breaks: 'S17',
     budgetSeeds: 20,
     faults: ['failing disk', 'power loss'],
@@ -215,7 +215,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'folders never synced',
-    what: 'files are synced and renamed, their names are not',
+    what: 'files are synced and renamed, but their directories are not synced',
     breaks: 'S19',
     budgetSeeds: 10,
     faults: ['power loss of all', 'power loss'],
@@ -224,7 +224,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'epoch used before it is stored',
-    what: 'the file with the epoch gets its name before its bytes are synced',
+    what: 'the epoch file is renamed before its content is synced',
     breaks: 'S2',
     budgetSeeds: 10,
     faults: ['power loss', 'kill'],
@@ -233,7 +233,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'recovery forgives damage',
-    what: 'the log is cut at the first bad record, although records behind it were durable',
+    what: 'the log is truncated at the first bad record, although later records were durable',
     breaks: 'S15',
     budgetSeeds: 30,
     faults: ['log rotten', 'copy killed'],
@@ -250,7 +250,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'damage not noted',
-    what: 'a copy that lost records to damage passes for whole',
+    what: 'a copy that lost records to damage counts as complete',
     breaks: 'S16',
     budgetSeeds: 60,
     faults: ['log rotten', 'copy killed'],
@@ -259,7 +259,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'recovered tail not synced',
-    what: 'what recovery reads at the end of the log counts as durable',
+    what: 'the log tail that recovery reads counts as durable',
     breaks: 'S13',
     budgetSeeds: 30,
     faults: ['copy killed', 'kill', 'slow disk'],
@@ -273,7 +273,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'divergent tail thrown away',
-    what: 'records that the new history lacks are cut off without being put into quarantine',
+    what: 'divergent records are truncated without being quarantined',
     breaks: 'S20',
     budgetSeeds: 30,
     faults: ['node cut off', 'link between nodes cut', 'stop'],
@@ -282,7 +282,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'divergent tail kept',
-    what: 'a copy that lost the race goes on behind its own records',
+    what: 'a deposed copy appends after its divergent records',
     breaks: 'S14',
     budgetSeeds: 30,
     faults: ['node cut off', 'link between nodes cut', 'stop'],
@@ -291,7 +291,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'log files removed too early',
-    what: 'a closed log file goes although a copy, or the database, still needs it',
+    what: 'a log file is deleted while a copy or the database needs it',
     breaks: 'L2',
     budgetSeeds: 20,
     faults: ['kill', 'power loss', 'link between nodes cut'],
@@ -303,7 +303,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'last common file removed',
-    what: 'the log file goes in which the last record of another copy stands, because nothing behind it is missing there',
+    what: "the log file with another copy's last record is deleted",
     breaks: 'C12',
     budgetSeeds: 20,
     faults: ['power loss', 'kill'],
@@ -313,7 +313,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'closed log truncated',
-    what: 'the log is truncated while it is closed, when nobody can say what is needed of it',
+    what: 'the log is truncated while it is closed and its retention is unknown',
     breaks: 'C12',
     budgetSeeds: 20,
     faults: ['node cut off', 'link between nodes cut', 'stop'],
@@ -335,7 +335,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
   },
   {
     name: 'database ahead of the other copies',
-    what: 'the database commits what is applied, without asking who else holds it',
+    what: 'the database commits records that other copies lack',
     breaks: 'C9',
     budgetSeeds: 20,
     faults: ['slow link', 'link between nodes cut', 'slow disk'],

@@ -68,7 +68,7 @@ function withoutCompare(register: Register): Register {
 export const registerAndVotesBugs: readonly PlantedBug[] = [
   {
     name: 'votes in memory',
-    what: 'an acceptor answers before its promise is durable',
+    what: 'an acceptor responds before its promise is durable',
     breaks: 'S2',
     register: 'votes',
     budgetSeeds: 10,
@@ -78,7 +78,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'vote accepts below its promise',
-    what: 'an acceptor takes a value of a lower ballot than it has promised',
+    what: 'an acceptor accepts a ballot lower than its promise',
     breaks: 'S1',
     register: 'votes',
     budgetSeeds: 60,
@@ -88,7 +88,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'vote promises every ballot',
-    what: 'an acceptor forgets the higher promise when a lower ballot asks',
+    what: "a lower ballot overwrites an acceptor's promise",
     breaks: 'S1',
     register: 'votes',
     budgetSeeds: 60,
@@ -98,7 +98,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'empty vote counts',
-    what: 'an acceptor that lost its disk votes as if it had never promised anything',
+    what: 'an acceptor that lost its disk votes with empty state',
     breaks: 'C10',
     register: 'votes',
     budgetSeeds: 250,
@@ -113,7 +113,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'first value taken',
-    what: 'of the accepted values that a majority reports the proposer goes on with the one that came first',
+    what: 'the proposer continues with the first accepted value that is reported',
     breaks: 'S12',
     register: 'votes',
     budgetSeeds: 10,
@@ -123,7 +123,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'quorum of one',
-    what: 'a host asks its own vote only',
+    what: 'a host queries only its own vote',
     breaks: 'S1',
     register: 'votes',
     budgetSeeds: 5,
@@ -132,7 +132,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'every vote needed',
-    what: 'a host decides nothing until every vote has answered, and not only a majority',
+    what: 'a host waits for all votes instead of a majority',
     breaks: 'L1',
     register: 'votes',
     budgetSeeds: 5,
@@ -143,7 +143,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'change without compare',
-    what: 'a change is decided on what was seen last, and overwrites what came between',
+    what: 'a change overwrites concurrent changes',
     breaks: 'S1',
     budgetSeeds: 20,
     faults: ['link between nodes cut', 'kill', 'move', 'slow link'],
@@ -152,7 +152,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'epoch granted twice',
-    what: 'a takeover goes on under the epoch of the owner before',
+    what: "a failover reuses the previous owner's epoch",
     breaks: 'S1',
     budgetSeeds: 10,
     faults: ['kill', 'power loss', 'node cut off'],
@@ -166,7 +166,7 @@ export const registerAndVotesBugs: readonly PlantedBug[] = [
   },
   {
     name: 'evicted vote counts',
-    what: 'a vote answers for every set of votes alike, also for one in which it is no more, or not alone',
+    what: 'an acceptor ignores which set of votes a request is for',
     breaks: 'S8',
     register: 'votes',
     budgetSeeds: 40,

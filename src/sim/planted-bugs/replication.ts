@@ -79,14 +79,14 @@ function activatedWith(alter: (grant: ActivationGrant, host: string) => Activati
 export const replicationBugs: readonly PlantedBug[] = [
   {
     name: 'shrinks alone',
-    what: 'the active copy takes another one out of the in-sync set without the register',
+    what: 'the active copy shrinks the in-sync set without the register',
     breaks: 'S9',
     budgetSeeds: 20,
     ports: { wrapRequests: (requests) => altered(requests, { requestShrink: () => Promise.resolve('changed') }) },
   },
   {
     name: 'set never shrinks',
-    what: 'the active copy waits for a copy that is gone until it is back',
+    what: 'the active copy waits indefinitely for an offline copy',
     breaks: 'L1',
     budgetSeeds: 10,
     faults: ['kill'],
@@ -96,7 +96,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'set grows by itself',
-    what: 'the register names a copy in sync before commits wait for it',
+    what: 'the register lists a copy as in sync before commits wait for it',
     breaks: 'S10',
     budgetSeeds: 20,
     faults: ['link between nodes cut', 'kill', 'power loss'],
@@ -111,7 +111,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'tail left lying',
-    what: 'the mail in quarantine is read and goes nowhere',
+    what: 'quarantined mail is read but not redelivered',
     breaks: 'S20',
     budgetSeeds: 100,
     faults: ['active lost behind a cut'],
@@ -127,7 +127,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'tail under new ids',
-    what: 'the mail in quarantine is delivered as if it were new',
+    what: 'quarantined mail is redelivered under new ids',
     breaks: 'S20',
     budgetSeeds: 100,
     faults: ['active lost behind a cut'],
@@ -149,7 +149,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'begins alone',
-    what: 'a copy that becomes active forgets who else is in the in-sync set',
+    what: 'a newly active copy ignores the rest of the in-sync set',
     breaks: 'C1',
     budgetSeeds: 20,
     faults: ['copy killed', 'move', 'link between nodes cut'],
@@ -158,7 +158,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'acknowledges on receipt',
-    what: 'a passive copy acknowledges what has arrived and is not yet synced',
+    what: 'a passive copy acknowledges records before syncing them',
     breaks: 'S13',
     budgetSeeds: 10,
     mode: 'sync',
@@ -175,7 +175,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'answers as in async',
-    what: 'the active copy waits for nobody, whatever the mode',
+    what: 'the active copy waits for no other copy, in any mode',
     breaks: 'C1',
     budgetSeeds: 10,
     mode: 'sync',
@@ -183,7 +183,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'strict taken for sync',
-    what: 'in sync-strict a copy that is alone answers nevertheless',
+    what: 'in sync-strict mode a single copy acknowledges changes',
     breaks: 'C3',
     budgetSeeds: 20,
     faults: ['kill', 'power loss', 'node cut off'],
@@ -192,7 +192,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'no epoch check',
-    what: 'a passive copy follows whoever calls itself active, under a lower epoch than it has seen as well',
+    what: 'a passive copy replicates from a copy with a stale epoch',
     breaks: 'S4',
     budgetSeeds: 60,
     faults: ['old owner wakes'],
@@ -201,7 +201,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'frames not verified',
-    what: 'nobody looks whether the frame that comes is the next one, and what was sent',
+    what: 'the order and integrity of frames are not checked',
     breaks: 'S4',
     budgetSeeds: 20,
     faults: ['noisy link'],

@@ -18,14 +18,14 @@ export const rollbackBugs: readonly PlantedBug[] = [
   {
     ...world,
     name: 'logs not compared',
-    what: 'an unverified copy leads without asking its peers for their logs',
+    what: 'an unverified copy becomes active without comparing logs',
     breaks: 'C15',
     ports: { wrapControl: (control) => altered(control, { compareLogs: () => Promise.resolve({ silent: [] }) }) },
   },
   {
     ...world,
     name: 'no gap when unverified',
-    what: 'a copy that leads without a comparison continues with the next UID',
+    what: 'an unverified active copy continues with the next UID',
     breaks: 'C16',
     ports: {
       wrapControl: (control) =>

@@ -33,7 +33,7 @@ export const seedingBugs: readonly PlantedBug[] = [
   },
   {
     name: 'seed not synced',
-    what: 'the files of a seed take the place of the old ones before they are durable',
+    what: 'seeded files replace the old ones before they are durable',
     breaks: 'S19',
     budgetSeeds: 20,
     faults: ['power loss'],

@@ -9,7 +9,7 @@ export const sharedStorageBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'fence not awaited',
-    what: 'a machine counts as switched off as soon as the command for it was given',
+    what: 'a machine counts as fenced as soon as the fence command starts',
     budgetSeeds: 20,
     faults: ['stop', 'freeze', 'node cut off'],
     ports: {
@@ -21,7 +21,7 @@ export const sharedStorageBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'files closed too early',
-    what: 'an owner says that its files are closed while the process that has them goes on',
+    what: 'an owner reports its files closed while their process still runs',
     budgetSeeds: 20,
     faults: ['move', 'node cut off'],
     ports: { wrapClose: () => async () => undefined },
@@ -29,7 +29,7 @@ export const sharedStorageBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'opener forgotten',
-    what: 'the register does not remember who has the files open',
+    what: 'the register does not record which host has the files open',
     budgetSeeds: 20,
     faults: ['stop', 'freeze', 'node cut off'],
     ports: {
@@ -39,7 +39,7 @@ export const sharedStorageBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'failed fence taken for done',
-    what: 'nobody looks whether the command that switches a machine off has succeeded',
+    what: 'the result of the fence command is ignored',
     budgetSeeds: 20,
     topology: { ...sharedStorage, sharedStorage: { fence: 'fails' } },
     faults: ['stop', 'freeze', 'node cut off'],
@@ -48,7 +48,7 @@ export const sharedStorageBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'wrong machine switched off',
-    what: 'the command is given for the first machine in the list, and not for the one that has the files open',
+    what: 'the first machine in the list is fenced, not the one with the open files',
     budgetSeeds: 20,
     faults: ['stop', 'freeze', 'node cut off'],
     ports: { wrapFence: (fence) => (_host, command) => fence('node3', command) },
@@ -56,7 +56,7 @@ export const sharedStorageBugs: readonly PlantedBug[] = [
   {
     ...common,
     name: 'owner alone in sync',
-    what: 'whoever takes shared files over is alone in sync from then on, as with copies of their own',
+    what: 'a failover on shared storage shrinks the in-sync set to the new owner',
     breaks: 'L1',
     budgetSeeds: 10,
     faults: ['copy killed', 'kill'],

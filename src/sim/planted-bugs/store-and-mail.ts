@@ -125,7 +125,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'no read barrier',
-    what: 'a question is answered from what is applied and not yet committed',
+    what: 'a read returns uncommitted data',
     breaks: 'M4',
     budgetSeeds: 5,
     mode: 'sync',
@@ -133,14 +133,14 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'deduplication off',
-    what: 'every attempt to deliver counts as another message',
+    what: 'every delivery attempt counts as a new message',
     breaks: 'M7',
     budgetSeeds: 20,
     ports: { wrapStore: deduplicatesNothing },
   },
   {
     name: 'deduplication in memory',
-    what: 'which deliveries are known is forgotten with the process',
+    what: 'delivery ids are lost when the process exits',
     breaks: 'M7',
     budgetSeeds: 20,
     faults: ['copy killed', 'kill', 'node cut off'],
@@ -157,7 +157,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'command done again',
-    what: 'a command that is said to the next copy is done there, whether it was done before or not',
+    what: 'a command that is retried on the next copy is executed twice',
     breaks: 'M7',
     budgetSeeds: 200,
     faults: ['copy killed', 'connections broken', 'clients cut off'],
@@ -168,7 +168,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'duplicate answered at once',
-    what: 'a delivery that is known already is answered before it is committed',
+    what: 'a duplicate delivery is acknowledged before the original is committed',
     breaks: 'C1',
     budgetSeeds: 60,
     faults: ['connections broken', 'slow disk', 'clients cut off'],
@@ -177,7 +177,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'UIDVALIDITY of the process',
-    what: 'a folder gets another UIDVALIDITY whenever a copy becomes active',
+    what: "every activation changes a folder's UIDVALIDITY",
     breaks: 'M2',
     budgetSeeds: 10,
     faults: ['copy killed', 'kill', 'move'],
@@ -186,7 +186,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'UID guessed',
-    what: 'APPEND answers the UIDNEXT that is left behind the message as the UID of it',
+    what: "APPEND returns the new UIDNEXT as the message's UID",
     breaks: 'M2',
     budgetSeeds: 5,
     mode: 'sync',
@@ -202,7 +202,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'flags beside the log',
-    what: 'a change of flags is answered and not recorded',
+    what: 'a flag change is acknowledged but not logged',
     breaks: 'M11',
     budgetSeeds: 10,
     faults: ['copy killed', 'kill'],
@@ -211,7 +211,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
   },
   {
     name: 'age by the wall clock',
-    what: 'deleted items grow old with the clock that people set',
+    what: 'deleted items expire by the wall clock',
     breaks: 'M12',
     budgetSeeds: 20,
     faults: ['clock set'],

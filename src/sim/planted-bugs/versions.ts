@@ -8,7 +8,7 @@ const faults: readonly FaultKind[] = ['another version', 'format level raised'];
 export const versionBugs: readonly PlantedBug[] = [
   {
     name: 'new kinds written at once',
-    what: 'the active copy writes every kind of record that its own software knows, whatever the format level of the cluster is',
+    what: "the active copy writes record kinds above the cluster's format level",
     breaks: 'C11',
     budgetSeeds: 20,
     faults,
@@ -22,7 +22,7 @@ export const versionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'unknown kind acknowledged',
-    what: 'a copy takes records of kinds that its software does not know, and finds out when it is to apply them',
+    what: 'a copy acknowledges record kinds that it cannot apply',
     breaks: 'C11',
     budgetSeeds: 20,
     faults,
@@ -31,7 +31,7 @@ export const versionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'unknown field dropped',
-    what: 'a host writes the register back without the fields that the version before did not have',
+    what: 'a host drops the register fields that the previous version lacked',
     breaks: 'C11',
     budgetSeeds: 20,
     faults,
