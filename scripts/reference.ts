@@ -1,21 +1,22 @@
 /**
- * `npm run reference`: writes docs/reference/commands.md, the page of all commands. It is made from the registry, which
- * help and HTTP are made from too, and a tidy test holds the committed page against it, so the page cannot say anything
- * else than the program.
+ * `npm run reference`: writes the generated parts of the manual. The page of all commands comes from the registry, and
+ * the table of format levels from the comments in format-levels.ts. A tidy test fails when either is stale.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from '../src/admin/command.ts';
 import { describeParameters, syntaxOf } from '../src/admin/help.ts';
 import { registry } from '../src/admin/registry.ts';
+import { neededLevel } from '../src/base/format-levels.ts';
 import { projectRoot } from './source-tree.ts';
 
 export const referencePath = 'docs/reference/commands.md';
+export const upgradePath = 'docs/operations/upgrade.md';
 
-/** GitHub's way of making a heading's anchor, for names of letters and hyphens. */
+/** A heading's anchor on GitHub, for names of letters and hyphens. */
 const anchorOf = (name: string): string => `#${name.toLowerCase()}`;
 
-/** A table's cell is one line, and a bar would end it, in code as well. */
+/** A table cell is one line, and an unescaped bar would end it, even inside code. */
 const code = (text: string): string => `\`${text.replaceAll('|', '\\|').replaceAll('\n', ' ')}\``;
 
 /** Text that Markdown must not take for HTML. */
@@ -43,7 +44,7 @@ function propertyRows(command: Command): string[] {
 function boundNote({ confinedTo, unboundOnly }: Command): string[] {
   const without =
     unboundOnly === undefined ? '' : `, without ${unboundOnly.map((name) => code(`-${name}`)).join(', ')}`;
-  return confinedTo === undefined ? [] : [`Open to [domain administrators](../hosting.md)${without}.`];
+  return confinedTo === undefined ? [] : [`Open to [domain administrators](../guide/hosting-customers.md)${without}.`];
 }
 
 function section(command: Command): string {
@@ -90,8 +91,23 @@ export function referencePage(): string {
   ].join('\n');
 }
 
+const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
+
+function levelRows(): string[] {
+  const source = read('src/base/format-levels.ts').replaceAll(/(?<=^ {2}\/\/ .*)\n {2}\/\//gm, '');
+  return Object.entries(neededLevel).map(([feature, level]) => {
+    const [, written, below] = new RegExp(`// (.+)\\. Below: (.+)\\.\n {2}${feature}: `).exec(source) ?? [];
+    if (below === undefined) throw new Error(`neededLevel.${feature} needs a comment: "What is written. Below: …."`);
+    return `| ${level} | ${written} | ${below} |\n`.replaceAll('](docs/', '](../');
+  });
+}
+
+/** The committed page, with the rows for the levels above 1 regenerated. */
+export function upgradePage(): string {
+  return read(upgradePath).replace(/(?<=^\| 1 \| .*\n)(\|.*\n)*/m, () => levelRows().join(''));
+}
+
 if (import.meta.main) {
-  const path = join(projectRoot, referencePath);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, referencePage());
+  writeFileSync(join(projectRoot, referencePath), referencePage());
+  writeFileSync(join(projectRoot, upgradePath), upgradePage());
 }

@@ -1,147 +1,211 @@
 /**
- * What needs which format level: the one table. A cluster writes nothing above the level in its register, because a
- * host of an earlier version could not read it (cluster/register/format-level.ts). All that comes between two releases
- * is one level. docs/operations/upgrade.md says what happens below each.
+ * The format level that each feature needs. A cluster writes nothing above the level in its register, because a host of
+ * an earlier version could not read it (cluster/register/format-level.ts). All features of one release share a level.
+ *
+ * `npm run reference` turns the comments into the table of docs/operations/upgrade.md. Each has the form "What is
+ * written. Below: the behaviour below that level.", in Markdown with links from the repository's root.
  */
 
-/** Of a cluster, and of a host, that says nothing: both are older than levels. */
+/** The level of a cluster or host that reports none, because it predates format levels. */
 export const FIRST_LEVEL = 1;
 
 export const neededLevel = {
-  /** The certificate of a node that was added again, in the register. */
+  // Node certificates in the register. Below: if a node is added again under the same name, its earlier certificate
+  // stays valid.
   nodeCertificates: 2,
-  /** The record that counts time, by which deleted items go for good. */
+  // The time that a storage group has been in service. Below: deleted items are never purged.
   passedTime: 2,
-  /** A folder's name keeps its spelling, and a folder may go before those below it. */
+  // Folder names in their original Unicode form, and folders whose parent was deleted. Below: names are normalized to
+  // composed form, and a folder with subfolders cannot be deleted.
   freeFolders: 2,
-  /** Return-Path, Delivered-To and Received in front of delivered mail. */
+  // Return-Path, Delivered-To and Received headers on newly delivered mail. Below: they are not added.
   heads: 2,
 
+  // Every host's key in the register. Below: the certificate authority's key is enough to issue a valid host
+  // certificate.
   hostKeys: 3,
-  /** Of hubs and of IMAP. */
+  // Settings for all hubs and for IMAP. Below: `Set-TransportConfig` and `Set-ImapSettings` are refused.
   frontEndSettings: 3,
-  /** And heartbeats. */
+  // A custom takeover time and heartbeats. Below: `Set-Cluster` is refused.
   takeoverTime: 3,
+  // Floating IP addresses, and whether clients reach a node's front ends. Below: `Set-ClusteredMailboxServer` is
+  // refused.
   movingAddresses: 3,
-  /** A head has the verdicts on its message. */
+  // Authentication-Results and X-Spam-Status headers. Below: they are not added, and spam goes to the inbox.
   findings: 3,
-  /** Copies in another folder, on a second disk, and standby copies. */
+  // Copies on a host's second disk, and standby copies. Below: `Enable-StorageGroupCopy` refuses to create them.
   copyTraits: 3,
+  // Storage groups on shared storage. Below: `New-StorageGroup -SharedStoragePath` is refused.
   sharedStorage: 3,
-  /** Further addresses, new names, forwarding, groups, and mailboxes that were removed. */
+  // Aliases, renames, forwarding, groups and removed mailboxes. Below: their commands are refused.
   people: 3,
+  // Moves of mailboxes between storage groups. Below: `Move-Mailbox` is refused.
   movingMailboxes: 3,
+  // Outgoing mail and send connectors. Below: `New-SendConnector` is refused, and no mail is sent to other domains.
   outgoingMail: 3,
 
-  /** Large messages in pieces, in the log of a storage group. */
+  // Large messages in chunks, interleaved with other mail. Below: a large message delays all other mail.
   pieces: 4,
 
-  /** Domains, ports and networks in the register. */
+  // Accepted domains, ports of new storage groups and network settings in the register. Below: changing them requires
+  // every host to respond.
   description: 5,
-  /** Of IMAP commands, so that each is done once. */
+  // IMAP command IDs. Below: a client with a change in progress during a failover gets `* BYE`, and must check whether
+  // it was applied.
   commandIds: 5,
+  // File systems that only the owner mounts. Below: `-AttachCommand` and `-DetachCommand` are refused.
   attachedStorage: 5,
 
-  /** Large messages in pieces, in the queue of a hub. */
+  // Large messages in chunks in a hub's queue. Below: in async mode, or while no copy is active, a large message delays
+  // other mail.
   queuePieces: 6,
 
-  /** The record that takes a step of store/database/migrations.ts. */
+  // Schema migrations as log records. Schema 10: tables for addresses, groups, send permissions, the outbox and
+  // commands. Below: they are stored as annotations.
   migrations: 7,
-  /** An id and a thread for every message, and OBJECTID in IMAP. */
-  messageIdentities: 7,
-  /** IMAP's further ways to find and show messages: whichever copy takes a session over must know them. */
-  searchExtensions: 7,
-  /** Those that a session's state at rest names, or that a copy which takes over must know. */
-  imapExtensions: 7,
-  /** When a message came into its folder. */
-  saveDates: 7,
-  /** Hubs and access hosts say which level they read. */
-  frontEndLevels: 7,
-  /** Connectors, keys and the directory have a home and a version. */
-  organisation: 7,
-  /** Locks, and counts of recipients. */
+  // Schema 8: locked accounts, recipient counts and limits. Below: `-AccountDisabled` and the limits are refused.
   accounts: 7,
-  /** Those of settings/mailbox-settings.ts that are no limits of space. */
-  mailboxSettings: 7,
-  /** Mailboxes that are bound to people of a directory. */
+  // Schema 8: mailboxes bound to directory entries. Below: the next directory user with an address gets its mailbox.
   identities: 7,
-  /** Shared mailboxes, full access to another one's mailbox, and app passwords. */
+  // Schema 9: mailbox settings other than quotas. Below: `Set-Mailbox -ExternalRecipientsPerHour` and
+  // `-ExternalRecipientsPerDay` are refused.
+  mailboxSettings: 7,
+  // Schema 11: message and thread IDs. Below: IMAP does not advertise OBJECTID.
+  messageIdentities: 7,
+  // Schema 12: shared mailboxes, full access and app passwords. Below: `New-Mailbox -Shared`, `Set-Mailbox -Type`,
+  // `Add-MailboxPermission` and `New-AppPassword` are refused.
   mailboxAccess: 7,
-  /** Every hub goes by the origin of a message, and knows return addresses. */
-  origin: 7,
-  largeGroups: 7,
-  /** Sieve scripts, and deliveries with flags. */
+  // Schema 13: [Sieve scripts](docs/guide/mail-rules.md). Below: scripts and automatic replies are refused.
   rules: 7,
-  /** Signed addresses and internal servers. */
-  namedClients: 7,
-  relayDomains: 7,
-  /** Its failure action, controller and password. */
-  spamFilterSettings: 7,
-  trackingSettings: 7,
-  /** Whether POP3 and ManageSieve are on. Copies of an earlier version have no such sessions. */
-  switchedProtocols: 7,
-  /** The settings of the self-service page, and passkeys. */
+  // Schema 14: save dates. Below: IMAP does not advertise SAVEDATE.
+  saveDates: 7,
+  // Schema 15: passkeys. The self-service settings in the register. Below: `Set-SelfServiceSettings` is refused, and
+  // the page's port stays closed.
   selfService: 7,
-  /** The public name, load balancers, and certificates by ACME. */
+  // SORT, THREAD, SEARCHRES, WITHIN and PREVIEW, which every copy must know to take a session over. Below: they are not
+  // advertised.
+  searchExtensions: 7,
+  // [IMAP4rev2, NOTIFY and others](docs/reference/imap-extensions.md), likewise. Below: they are not advertised.
+  imapExtensions: 7,
+  // Hubs and access hosts report which level they read. Below: `Set-ClusterVersion` does not check them.
+  frontEndLevels: 7,
+  // A [home](docs/operations/storage-groups.md#while-a-storage-group-is-offline) for send connectors, DKIM keys and the
+  // directory. Below: each storage group has its own, and all must be online to change them.
+  organisation: 7,
+  // Return addresses (SRS) for forwarded mail, and the origin of redirected mail. Below: forwarded mail keeps its
+  // sender, and a redirect is refused at submission.
+  origin: 7,
+  // Groups of up to 10,000 members. Below: a group has at most 1,000.
+  largeGroups: 7,
+  // `-SignedAddresses` and `-InternalSMTPServers` in the register. Below: `Set-TransportConfig` refuses them.
+  namedClients: 7,
+  // Internal relay domains in the register. Below: the commands refuse them.
+  relayDomains: 7,
+  // The spam filter's failure action, controller and password. Below: `Set-TransportConfig` refuses them.
+  spamFilterSettings: 7,
+  // The settings of message tracking. Below: `-MessageTrackingLog…` is refused.
+  trackingSettings: 7,
+  // The POP3 and ManageSieve settings in the register. Below: `Set-PopSettings` and `Set-ManageSieveSettings` are
+  // refused, and the ports stay closed.
+  switchedProtocols: 7,
+  // The public name, load balancers and ACME certificates. Below: `Set-InternetConfig` and `Enable-AcmeCertificate` are
+  // refused.
   internet: 7,
-  /** Administrators who are bound to domains, and the limits of a domain. */
+  // [Domain administrators and limits](docs/guide/hosting-customers.md). Below: `-Domains` and the limits of
+  // `Set-AcceptedDomain` are refused.
   hosting: 7,
-  /** Tokens for a witness, and for a node that gets copies. */
+  // Join tokens for a witness, and for a node that gets copies. Below: `New-ClusterToken -Witness` and `-WithCopies`
+  // are refused.
   joinKinds: 7,
-  /** A takeover with a loss moves UIDVALIDITY on, as it does UIDs. */
+  // UIDVALIDITY skips ahead after a lossy failover. Below: a recreated folder can get that of a lost one.
   validityGaps: 7,
-  /** Copies of an earlier version would send nothing, and keep no log for it. */
+  // The [archive](docs/operations/archive.md). Below: `Enable-Archive` is refused.
   archive: 7,
-  /** As a place of the register. */
+  // The register in [etcd](docs/operations/etcd.md). Below: `Set-ClusterQuorum -Etcd` is refused.
   etcd: 7,
-  /** Racks and sites, and where new mailboxes go. Front ends of an earlier version choose by the address alone. */
+  // [Sites, racks, placement targets and missing copies](docs/operations/placement.md). Below: the settings are
+  // refused, an evicted node's copies are not replaced, and an LDAP user's address decides the storage group.
   placement: 7,
-  /** Copies without a port of their own, behind their host's cluster port. */
+  // New copies [without a port of their own](docs/operations/networks.md#ports-between-hosts). Below: each new copy
+  // takes the next free port.
   sharedPort: 7,
-  /** Hosts of an earlier version would move storage groups and addresses back onto such a node. */
+  // [Node maintenance](docs/operations/node-maintenance.md). Below: `Start-NodeMaintenance` and `Optimize-Cluster` are
+  // refused, and an interrupted `Move-Mailbox` is not finished automatically.
   nodeMaintenance: 7,
 
-  /** Copies compare their logs before they lead, and the register records forks. */
+  // Comparison of logs, unverified starts and forks. Below: a [reverted machine](docs/failures/reverted-machine.md) is
+  // detected only by the hint, and its mail is not merged back.
   rollbacks: 8,
-  /** A loss says that a forced quorum caused it, and holdfast.yaml that a witness was evicted. */
+  // The eviction of a lost witness without a successor; a [forced quorum](docs/failures/forced-quorum.md) as the cause
+  // of a loss. Below: `Remove-ClusterNode` needs another witness, and `Get-LossReport` names
+  // `Restore-StorageGroupCopy`.
   forcedQuorum: 8,
-  /** Rolled-back votes heal. Hosts of an earlier version would drop the branches from the register's value. */
+  // Branches in the register's value, by which [reverted votes heal](docs/operations/quorum.md#reverted-votes). Below:
+  // a vote that was seen going back needs `Restore-ClusterVote`.
   comparedVotes: 8,
-  /** Branches in the archive, and checksums and clock readings in its names. */
+  // [Branches](docs/operations/archive.md#after-a-revert-to-snapshots), checksums and clock readings in the archive.
+  // Below: after a revert of all machines the drill fails until a new history is started. A wrong clock can move
+  // restore points, and shorten the retention.
   archiveBranches: 8,
-  /** Copies tell each other what they have archived, in a frame that an earlier version cannot read. */
+  // Receipts between the archive's senders. Below: each copy lists the bucket every 2 seconds while the log grows.
   archiveReceipts: 8,
-  /** The archive's session token and drill interval, in the register. */
+  // The archive's [session token](docs/operations/archive.md#temporary-credentials) and drill interval. Below: both
+  // settings are refused.
   archiveSettings: 8,
-  /** Hubs ask a sender's storage group by GUID whether the account is locked, and count forwarded recipients there. */
+  // Hubs check a sender's [lock](docs/guide/mailboxes.md#lock-a-compromised-account) and
+  // [limits](docs/guide/outgoing-mail.md#sending-rate-limits) by GUID. Below: only directly addressed recipients count.
+  // A lock holds no queued redirect, and only the mail in the account's own storage group. Mail that a locked mailbox
+  // leaves behind in a move waits for this level.
   senderAccounts: 8,
-  /** The rights of a user on a folder refer to that user's GUID, and move with the folder. */
+  // Schema 16: [folder rights](docs/guide/mailboxes.md#shared-folders) by GUID. Below: `Move-Mailbox` needs `-Force`
+  // for a mailbox that shares folders, and ends the sharing.
   grantedRights: 8,
-  /** Members, forwarding targets and queued mail name their recipients by GUID. */
+  // Schema 17: [members and forwarding targets](docs/guide/distribution-groups.md#members-keep-their-identity) in other
+  // storage groups, queued mail and bounces by GUID. Below: they follow the address to its next owner, and mail for a
+  // removed forwarding or redirect target can bounce.
   recipientGuids: 8,
-  /** Front ends of an earlier version would not ask for the password again. */
-  passwordConfirmation: 8,
-  /** A copy of an earlier version would write none after a failover. */
-  ownerNotices: 8,
-  /** A login reads its account's generation. Front ends of an earlier version would reject that response. */
-  loginGenerations: 8,
-  /** The configured postmaster is a mailbox, whatever its address. */
-  postmasterGuid: 8,
-  /** A move carries sending counts and what scripts remember, and jobs name their mailbox by GUID. */
-  mailboxData: 8,
-  /** Imported mail keeps its UIDVALIDITY, UIDs and POP3 ids. */
+  // Schema 18: imported and exported mail [keeps its UIDs and POP3
+  // ids](docs/guide/import-and-export.md#clients-keep-their-mail). Below: clients download imported mail again, and the
+  // report says so. `-Mirror` is refused.
   importedIds: 8,
-  /** A domain that is added again is another one. */
+  // [Password confirmation](docs/guide/self-service.md#password-confirmation) on the self-service page. Below: the
+  // setting is refused.
+  passwordConfirmation: 8,
+  // [Notices to the owner](docs/guide/self-service.md#notices-to-the-owner) of a new credential or forwarding. Below:
+  // none is written.
+  ownerNotices: 8,
+  // A login records its account's generation. Below: a session that is less than a second old can outlast a lock that
+  // is lifted at once, and needs longer to end after a [revocation](docs/guide/mailbox-access.md#revoking).
+  loginGenerations: 8,
+  // The GUID of the [configured postmaster](docs/guide/addresses-and-logins.md#recipient-lookup). Below: the current
+  // owner of the configured address gets the mail.
+  postmasterGuid: 8,
+  // Imports, exports and restores name their mailbox by GUID, and `Restore-Mailbox` restores scripts. A move carries
+  // sending counts and the state of scripts. A [repeated
+  // import](docs/guide/import-and-export.md#folders-and-subscriptions) remembers the last one. Below: a running job
+  // follows the address, so do not reassign it meanwhile. After a move the sending limits restart, and senders get the
+  // automatic reply once more. A repeated import brings back deleted empty folders and scripts, and updates no script.
+  // While a copy of an earlier release is active, empty folders and subscriptions are not imported.
+  mailboxData: 8,
+  // [Domain ids](docs/guide/hosting-customers.md#when-a-customer-leaves). Below: a domain's next owner sees the
+  // previous one's removed mailboxes and logs.
   domainIds: 8,
-  /** A lock records whether a domain administrator set it. */
+  // [Who set a lock](docs/guide/hosting-customers.md#locks-set-by-the-provider). Below: a domain administrator can
+  // lift any lock.
   lockOwners: 8,
-  /** Password hashes of other servers, which front ends of an earlier version cannot check. */
+  // [Imported password hashes](docs/guide/imported-passwords.md). Below: `New-Mailbox -FromPasswdFile` is refused, and
+  // a user with a hash in a CSV file gets no password.
   importedHashes: 8,
-  /** A send connector's connection limit, IP version and OAuth client. Hubs of an earlier version would reject them. */
+  // A send connector's [connection limit](docs/guide/outgoing-mail.md#connection-limit), IP version and
+  // [OAuth](docs/guide/outgoing-mail.md#oauth-and-microsoft-365). Below: they are refused. Each smarthost gets at most
+  // 20 connections.
   connectorOptions: 8,
-  /** Sieve's enotify and imapflags, and filing into shared folders. On an earlier copy such a script would fail. */
+  // Sieve's [`enotify`](docs/guide/mail-rules.md#notifications-notify) and `imapflags`, and [filing into shared
+  // folders](docs/guide/mail-rules.md#filing-into-shared-folders). Below: scripts with these extensions are refused. A
+  // rule that names a shared folder fails, and the message stays in the inbox.
   sieveExtensions: 8,
-  /** Alert settings in the register. Hosts of an earlier version would not send alerts by them. */
+  // [Alert settings](docs/operations/monitoring.md#built-in-alerts) in the register. Below: `Set-AlertSettings` is
+  // refused. Use `alerts` in `holdfast.yaml`.
   alerts: 8,
 };
 

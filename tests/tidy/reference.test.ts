@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { referencePage, referencePath } from '../../scripts/reference.ts';
+import { referencePage, referencePath, upgradePage, upgradePath } from '../../scripts/reference.ts';
 import { readTexts } from '../../scripts/source-tree.ts';
 import { registry } from '../../src/admin/registry.ts';
+import { neededLevel } from '../../src/base/format-levels.ts';
 
 test('reference: the committed page: says what the registry says', () => {
   const [page] = readTexts(referencePath);
@@ -15,4 +16,10 @@ test('reference: the page: has a section for every command', () => {
     sections,
     registry.commands.map((command) => command.name),
   );
+});
+
+test('reference: the table of format levels: has the current row of every feature', () => {
+  const [page] = readTexts(upgradePath);
+  assert.equal(page?.text, upgradePage(), 'npm run reference rewrites it');
+  assert.equal(upgradePage().match(/^\| \d+ \| /gm)?.length, 1 + Object.keys(neededLevel).length);
 });
