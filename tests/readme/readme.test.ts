@@ -123,6 +123,7 @@ test('documents: every script and group of tests that is named: exists', () => {
   const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
   const named = [
     'README.md',
+    'CONTRIBUTING.md',
     'STYLE.md',
     'docs/internals/testing.md',
     'docs/reference/performance.md',
