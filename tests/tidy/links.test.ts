@@ -60,6 +60,17 @@ test('links: paths that releases print: lead to the page on their topic', () => 
   }
 });
 
+test('links: the index of the manual: lists every page', () => {
+  const linksOf = (from: string) =>
+    [...(pages.get(from) ?? '').matchAll(/\]\(([^)#]+)/g)].map(([, link = '']) => join(dirname(from), link));
+  const forwarding = Object.keys(printedPaths).map((name) => `docs/${name}.md`);
+  const listed = new Set(['docs/README.md', ...linksOf('docs/README.md'), ...forwarding]);
+  assert.deepEqual(
+    [...pages.keys()].filter((path) => path.startsWith('docs/') && !listed.has(path)),
+    [],
+  );
+});
+
 test('links: pages that the source and the packages name: exist', () => {
   const named = readTexts('src/**/*.{ts,tsx}', 'packaging/*.*', 'docs/monitoring/*').flatMap(
     ({ text }) => text.match(/docs\/[\w/-]+\.md/g) ?? [],
