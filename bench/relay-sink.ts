@@ -3,14 +3,13 @@
  * shares the cores with what is measured, so it looks at no byte twice.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { deferred } from '../src/base/deferred.ts';
 
 const END = Buffer.from('\r\n.\r\n');
 
 export class RelaySink {
   messages = 0;
   readonly #sockets = new Set<Socket>();
-  #next = deferred<number>();
+  #next = Promise.withResolvers<number>();
   readonly #server: Server = createServer((socket) => this.#serve(socket));
 
   /** The port, on loopback. */
@@ -32,7 +31,7 @@ export class RelaySink {
   #count(): void {
     this.messages += 1;
     this.#next.resolve(performance.now());
-    this.#next = deferred();
+    this.#next = Promise.withResolvers();
   }
 
   #serve(socket: Socket): void {

@@ -21,8 +21,8 @@ export async function askEach<T>(
 ): Promise<Answers<T>> {
   const answers: T[] = [];
   const silent: { group: StorageGroup; problem: Problem }[] = [];
-  const turns = new Semaphore({ maxInside: adminLimits.groupsAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
-  const asked = await Promise.allSettled(groups.map((group) => turns.pass(0, () => ask(group))));
+  const turns = new Semaphore(adminLimits.groupsAtOnce);
+  const asked = await Promise.allSettled(groups.map((group) => turns.run(() => ask(group))));
   for (const [index, result] of asked.entries()) {
     const group = groups[index];
     if (result.status === 'fulfilled') answers.push(result.value);

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { AssertionError } from './assert.ts';
 import { sleep } from './clock.ts';
-import { deferred } from './deferred.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 
 test('clock: sleep: ends when its time has passed and not before', async () => {
@@ -79,7 +78,7 @@ test('manual clock: the wall clock: passes with time and may jump, the monotonic
 });
 
 test('deferred: a promise: is settled from outside, once', async () => {
-  const response = deferred<number>();
+  const response = Promise.withResolvers<number>();
   response.resolve(1);
   response.resolve(2);
   response.reject(new Error('too late'));

@@ -2,7 +2,9 @@
  * Bytes that are read piece by piece, because they lie in a file or with another process. Whoever works on a large
  * message takes it this way, so his memory is bounded by a piece and not by the message.
  */
+
 import { assert } from './assert.ts';
+import { Mutex } from './async/mutex.ts';
 import { BYTES_PER_TURN, type YieldTurn } from './async/turns.ts';
 import { crc32 } from './checksum.ts';
 
@@ -44,7 +46,7 @@ export function partOf({ read }: Pick<Pieces, 'read'>, start: number, end: numbe
  */
 export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buffer>): Pieces {
   let place: { readonly chunks: AsyncIterator<Buffer>; chunk: Buffer; start: number } | undefined;
-  let last: Promise<unknown> = Promise.resolve();
+  const mutex = new Mutex();
   const fill = async (offset: number, memory: Buffer): Promise<Buffer> => {
     const here = place !== undefined && place.start <= offset ? place : { chunks: begin(), chunk: NOTHING, start: 0 };
     place = undefined;
@@ -64,11 +66,7 @@ export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buff
     sizeBytes,
     read: (offset, length, memory) => {
       const thereBytes = Math.max(0, Math.min(length, sizeBytes - offset));
-      const piece = last.then(() =>
-        fill(offset, memory?.subarray(0, thereBytes) ?? Buffer.allocUnsafeSlow(thereBytes)),
-      );
-      last = piece.catch(() => undefined); // whoever reads it is told
-      return piece;
+      return mutex.run(() => fill(offset, memory?.subarray(0, thereBytes) ?? Buffer.allocUnsafeSlow(thereBytes)));
     },
   };
 }

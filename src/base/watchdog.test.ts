@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from './clock.ts';
-import { deferred } from './deferred.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 import { describeStall, type Effort, Watchdog, type WatchdogOptions } from './watchdog.ts';
 
@@ -101,7 +100,7 @@ test('watchdog: the whole machine stood still: that is no silence of the watched
 
 test('watchdog: pulses come and the probe does not: the disk hangs, gets no second probe, and is well when it answers', async () => {
   const { watchdog, deaths, live } = watch();
-  const synced = deferred<void>();
+  const synced = Promise.withResolvers<void>();
   let probes = 0;
   watchdog.probeWith(() => {
     probes += 1;

@@ -2,6 +2,7 @@
  * Channels to copies for many sessions: all that go to one copy are lanes of one connection (base/wire/lanes.ts).
  * Copies of an earlier version do not know lanes; there each session has a connection of its own.
  */
+import { withTimeout } from '../base/async/timeout.ts';
 import type { Clock } from '../base/clock.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import { Lanes } from '../base/wire/lanes.ts';
@@ -35,13 +36,11 @@ export class CopyLanes {
 
   async #connect(endpoint: string, timeoutMs: number): Promise<Lanes | undefined> {
     const carrier = await this.#network.connect(endpoint, timeoutMs, { lendsFrames: true });
-    const { promise, resolve } = Promise.withResolvers<'known' | 'unknown' | 'silent'>();
+    const { promise, resolve } = Promise.withResolvers<'known' | 'unknown'>();
     carrier.onFrame(() => resolve('known'));
     carrier.onClose(() => resolve('unknown'));
-    const cancel = this.#clock.after(timeoutMs, () => resolve('silent'));
     carrier.send(encodeHello({ service: LANES_SERVICE }));
-    const response = await promise;
-    cancel();
+    const response = await withTimeout(this.#clock, timeoutMs, promise);
     if (response === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
     carrier.close('no answer');
     if (response === 'unknown') return undefined;

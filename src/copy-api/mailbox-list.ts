@@ -3,6 +3,7 @@
  * then tells every change. A copy of an earlier version tells nothing, and is asked again and again.
  */
 
+import { Coalescer } from '../base/async/coalescer.ts';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
@@ -34,9 +35,11 @@ export class MailboxList {
   /** While the list is fetched: what was told meanwhile, which it may lack. */
   #meanwhile: Change[] | undefined;
   #cancelFetch: Cancel = () => undefined;
-  /** Has not begun yet, so its answer is good for all who come until then. */
-  #nextConfirmation: Promise<boolean> | undefined;
-  #confirmed: Promise<unknown> = Promise.resolve();
+  /** Unauthenticated clients trigger this request, so all of them share one. */
+  readonly #confirmation = new Coalescer(async () => {
+    const response = await tryActive(this.#finder, mailMethods.confirmAddresses, undefined);
+    return response?.isWhole === true;
+  });
   readonly #undo: () => void;
   #isClosed = false;
 
@@ -102,7 +105,7 @@ export class MailboxList {
   /** True: the storage group certainly had none of them at the call. False says nothing. */
   async lacks(names: readonly string[]): Promise<boolean> {
     const followed = this.#followed;
-    if (!this.isFollowed || !(await this.#confirm()) || followed !== this.#finder.active()) return false;
+    if (!this.isFollowed || !(await this.#confirmation.run()) || followed !== this.#finder.active()) return false;
     return names.every((name) => this.find(name) === undefined);
   }
 
@@ -137,17 +140,6 @@ export class MailboxList {
     this.#isClosed = true;
     this.#undo();
     this.#cancelFetch();
-  }
-
-  /** Strangers make the front end ask, so one question is under way at most, however many they are. */
-  #confirm(): Promise<boolean> {
-    this.#nextConfirmation ??= this.#confirmed.then(async () => {
-      this.#nextConfirmation = undefined;
-      const response = tryActive(this.#finder, mailMethods.confirmAddresses, undefined);
-      this.#confirmed = Promise.allSettled([response]);
-      return (await response)?.isWhole === true;
-    });
-    return this.#nextConfirmation;
   }
 
   /** Never rejects. */

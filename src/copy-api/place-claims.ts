@@ -5,6 +5,7 @@
  *
  * A claim only has to last until the mailbox is there, so it is kept in memory and not logged.
  */
+import { BoundedMap } from '../base/bounded-map.ts';
 import type { Clock } from '../base/clock.ts';
 import type { RequestOf } from '../base/wire/method.ts';
 import { canonicalAddress } from '../mail/address.ts';
@@ -14,7 +15,9 @@ import type { placementMethods } from './placement-methods.ts';
 export class PlaceClaims {
   readonly #clock: Clock;
   /** By canonical address, the oldest first. */
-  readonly #claims = new Map<string, { readonly storageGroup: string; readonly untilMs: number }>();
+  readonly #claims = new BoundedMap<string, { readonly storageGroup: string; readonly untilMs: number }>(
+    limits.maxPlaceClaims,
+  );
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -24,14 +27,13 @@ export class PlaceClaims {
   claim(wishes: RequestOf<typeof placementMethods.claimPlaces>): string[] {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, { untilMs }] of this.#claims) {
-      if (untilMs > nowMs && this.#claims.size <= limits.maxPlaceClaims) break;
+      if (untilMs > nowMs) break;
       this.#claims.delete(key);
     }
     return wishes.map(({ address, storageGroup, over }) => {
       const key = canonicalAddress(address);
       const earlier = this.#claims.get(key)?.storageGroup;
       if (earlier !== undefined && earlier !== over) return earlier;
-      this.#claims.delete(key);
       this.#claims.set(key, { storageGroup, untilMs: nowMs + limits.placeClaimMs });
       return storageGroup;
     });

@@ -7,7 +7,10 @@
  * remembered as well: it counts them, and a telephone that tries last month's password every second would lock its
  * owner out.
  */
+
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { SingleFlight } from '../base/async/single-flight.ts';
+import { BoundedMap } from '../base/bounded-map.ts';
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -31,8 +34,8 @@ export class CachedUserDirectory implements UserDirectory {
   readonly #clock: Clock;
   readonly #key = randomBytes(32);
   readonly #found: Memory<DirectoryMatch | undefined>;
-  /** A large group takes seconds to read: whoever asks meanwhile waits for the same answer. */
-  readonly #asking = new Map<string, Promise<DirectoryMatch | undefined>>();
+  /** A large group takes seconds to read: concurrent lookups share one request. */
+  readonly #lookups = new SingleFlight<string, DirectoryMatch | undefined>();
   /** By user: the right password, and the wrong one that was tried last. */
   readonly #right: Memory<CheckedPassword>;
   readonly #wrong: Memory<CheckedPassword>;
@@ -52,9 +55,7 @@ export class CachedUserDirectory implements UserDirectory {
     const known = this.#found.get(key);
     if (known !== undefined && this.#isFresh(known)) return known.answer;
     try {
-      const asking = this.#asking.get(key) ?? this.#directory.resolve(address).finally(() => this.#asking.delete(key));
-      this.#asking.set(key, asking);
-      const response = await asking;
+      const response = await this.#lookups.run(key, () => this.#directory.resolve(address));
       this.#found.set(key, response, response?.kind === 'group' ? 1 + response.members.length : 1);
       return response;
     } catch (error) {
@@ -114,8 +115,9 @@ export class CachedUserDirectory implements UserDirectory {
 /** Bounded by people and by time; what was heard longest ago goes first. */
 class Memory<T> {
   readonly #clock: Clock;
-  readonly #entries = new Map<string, Remembered<T>>();
-  #weight = 0;
+  readonly #entries = new BoundedMap<string, Remembered<T>>(directoryLimits.maxPeopleKept, {
+    weightOf: ({ weight }) => weight,
+  });
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -128,17 +130,10 @@ class Memory<T> {
   }
 
   set(key: string, answer: T, weight: number): void {
-    this.delete(key);
     this.#entries.set(key, { answer, weight, atMs: this.#clock.monotonicMs() });
-    this.#weight += weight;
-    for (const oldest of this.#entries.keys()) {
-      if (this.#weight <= directoryLimits.maxPeopleKept) break;
-      this.delete(oldest);
-    }
   }
 
   delete(key: string): void {
-    this.#weight -= this.#entries.get(key)?.weight ?? 0;
     this.#entries.delete(key);
   }
 }

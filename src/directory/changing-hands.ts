@@ -2,6 +2,7 @@
  * An address that the directory has given to somebody else is taken from the mailbox of whoever had it. Only on what
  * the directory says at this moment: two hosts that remember different owners would take it from each other in turn.
  */
+import { withTimeout } from '../base/async/timeout.ts';
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -52,9 +53,7 @@ export class AddressWatch {
   }
 
   #inTime(look: Promise<boolean>): Promise<boolean> {
-    const { promise: late, resolve } = Promise.withResolvers<boolean>();
-    const cancel = this.#clock.after(directoryLimits.lookupWaitMs, () => resolve(false));
-    return Promise.race([look, late]).finally(cancel);
+    return withTimeout(this.#clock, directoryLimits.lookupWaitMs, look, () => false);
   }
 
   async #look({ finder, address }: FoundMailbox): Promise<boolean> {

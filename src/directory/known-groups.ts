@@ -3,6 +3,7 @@
  * than his own storage group. But "there is nobody of that name" is a word about all of them, and a sender gives up on
  * it (RFC 5321 3.3). So it is said only after the front end has made sure that it knew them all.
  */
+import { Coalescer } from '../base/async/coalescer.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem } from '../base/problem.ts';
@@ -56,9 +57,10 @@ export class GroupFinders implements KnownGroups {
   readonly place: KnownGroups['place'];
   readonly #options: GroupFindersOptions;
   readonly #listeners: GroupListener[] = [];
-  /** Has not begun yet, so its answer is good for all who come until then. */
-  #nextLook: Promise<boolean> | undefined;
-  #rested: Promise<unknown> = Promise.resolve();
+  readonly #refresh = new Coalescer(
+    () => this.#look(),
+    () => sleep(this.#options.clock, directoryLimits.catchUpPauseMs),
+  );
   #isClosed = false;
 
   constructor(options: GroupFindersOptions) {
@@ -85,16 +87,8 @@ export class GroupFinders implements KnownGroups {
     }
   }
 
-  /** Strangers make the front end ask, so one question is under way at most, with a pause behind it. */
-  readonly catchUp = (): Promise<boolean> => {
-    this.#nextLook ??= this.#rested.then(() => {
-      this.#nextLook = undefined;
-      const look = this.#look();
-      this.#rested = Promise.allSettled([look]).then(() => sleep(this.#options.clock, directoryLimits.catchUpPauseMs));
-      return look;
-    });
-    return this.#nextLook;
-  };
+  /** Unauthenticated clients trigger this request, so all of them share one, and a pause follows it. */
+  readonly catchUp = (): Promise<boolean> => this.#refresh.run();
 
   close(): void {
     this.#isClosed = true;

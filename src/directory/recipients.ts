@@ -10,6 +10,7 @@
  * What no mailbox takes may be an alias or a group of a directory of people, or somebody there who has no mailbox yet.
  */
 
+import { SingleFlight } from '../base/async/single-flight.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
@@ -91,7 +92,7 @@ export class RecipientDirectory {
   readonly #watch: AddressWatch | undefined;
   readonly #postmaster: ConfiguredPostmaster;
   /** By address. */
-  readonly #makingPostmaster = new Map<string, Promise<boolean>>();
+  readonly #makingPostmaster = new SingleFlight<string, boolean>();
   #openLookups = 0;
   #resting: Promise<void> | undefined;
   #saving: Promise<void> | undefined;
@@ -322,12 +323,9 @@ export class RecipientDirectory {
   async #newPostmaster(address: string): Promise<RecipientLookup> {
     const [finder] = this.#finders;
     if (finder === undefined) return { outcome: 'unknown' };
-    const making =
-      this.#makingPostmaster.get(address) ??
-      makePostmaster(finder, address, this.#options.domainLimits?.()).finally(() =>
-        this.#makingPostmaster.delete(address),
-      );
-    this.#makingPostmaster.set(address, making);
+    const making = this.#makingPostmaster.run(address, () =>
+      makePostmaster(finder, address, this.#options.domainLimits?.()),
+    );
     if (!(await making)) return { outcome: 'undecided' };
     this.#add({ finder, address });
     return known({ finder, address });

@@ -1,7 +1,6 @@
 /** Log files that are written before they have their names. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '../base/deferred.ts';
 import { makeLsn } from '../base/lsn.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import type { Disk } from './disk.ts';
@@ -24,7 +23,7 @@ interface HeldWorld extends LogWorld {
 }
 
 async function heldWorld(disk = new MemoryDisk(), more: Partial<LogOptions> = {}): Promise<HeldWorld> {
-  const gate = deferred<void>();
+  const gate = Promise.withResolvers<void>();
   let isHeld = false;
   let syncs = 0;
   const syncFolder = async (folder: string): Promise<void> => {

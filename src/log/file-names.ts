@@ -8,8 +8,8 @@
  * No rename here ever replaces a file, whatever part of the renames a loss of power keeps: each goes to a name that no
  * file has, and a name is used for another file only when the one before is durably gone from it.
  */
+import { withTimeout } from '../base/async/timeout.ts';
 import type { Clock } from '../base/clock.ts';
-import { type Deferred, deferred } from '../base/deferred.ts';
 import { type Disk, joinName, type LogDevice } from './disk.ts';
 import type { PreparedFile } from './file-supply.ts';
 import { MAX_UNNAMED_FILES, NAMING_PAUSE_MS } from './limits.ts';
@@ -48,7 +48,7 @@ export class FileNames {
   /** Oldest first; the last one is written to. */
   readonly #named: NamedFile[] = [];
   #settling: Promise<void> | undefined;
-  #news: Deferred<void> = deferred();
+  #news = Promise.withResolvers<void>();
   #hasFailed = false;
   #endPause: (() => void) | undefined;
   /** Somebody waits for all names. */
@@ -126,10 +126,8 @@ export class FileNames {
     const { namingClock: clock } = this.#options;
     if (clock === undefined || this.#isHurried || this.#isCrowded) return;
     const over = Promise.withResolvers<void>();
-    const cancel = clock.after(NAMING_PAUSE_MS, over.resolve);
     this.#endPause = over.resolve;
-    await over.promise;
-    cancel();
+    await withTimeout(clock, NAMING_PAUSE_MS, over.promise);
   }
 
   /** Files that another one follows get their numbers; only when there are none, the last one becomes `E00.log`. */
@@ -160,6 +158,6 @@ export class FileNames {
 
   #tell(): void {
     this.#news.resolve();
-    this.#news = deferred();
+    this.#news = Promise.withResolvers();
   }
 }

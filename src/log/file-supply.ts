@@ -8,7 +8,6 @@
  * Behind them stand two reserve files, for the case that the next file cannot be made: they let a log that is full of
  * promises still write what a clean stop needs.
  */
-import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import { type Disk, joinName, type LogDevice } from './disk.ts';
@@ -50,7 +49,7 @@ export class FileSupply {
   #making = 0;
   #filling: Promise<void> | undefined;
   /** Something has changed for those who wait for a file. */
-  #news: Deferred<void> = deferred();
+  #news = Promise.withResolvers<void>();
   /** Which reserve files are there; unknown until the first look. */
   #reserves: Set<number> | undefined;
   /** Why the last file that should have been made was not: there is no room. */
@@ -239,7 +238,7 @@ export class FileSupply {
 
   #tell(): void {
     this.#news.resolve();
-    this.#news = deferred();
+    this.#news = Promise.withResolvers();
   }
 
   #path(name: string): string {

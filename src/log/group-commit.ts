@@ -17,7 +17,6 @@
  */
 import { present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
-import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, temporaryProblem } from '../base/problem.ts';
 import { type Disk, joinName, type LogDevice } from './disk.ts';
@@ -74,8 +73,8 @@ export class GroupCommit {
   #looksForRoom = false;
   #durableLsn: number;
   #failure: Error | undefined;
-  #waiting: { lsn: number; done: Deferred<void> }[] = [];
-  #room: Deferred<void> | undefined;
+  #waiting: { lsn: number; done: PromiseWithResolvers<void> }[] = [];
+  #room: PromiseWithResolvers<void> | undefined;
   #running: Promise<void> | undefined;
 
   /** `files` as recovered: all of it durable. */
@@ -178,7 +177,7 @@ export class GroupCommit {
     if (lsn <= this.#durableLsn) return Promise.resolve();
     const last = this.#waiting.at(-1);
     if (last?.lsn === lsn) return last.done.promise;
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     this.#waiting.push({ lsn, done });
     return done.promise;
   }
@@ -186,7 +185,7 @@ export class GroupCommit {
   room(): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#queuedBytes <= this.#options.roomBelowBytes) return Promise.resolve();
-    this.#room ??= deferred<void>();
+    this.#room ??= Promise.withResolvers<void>();
     return this.#room.promise;
   }
 

@@ -7,6 +7,7 @@
  */
 
 import { assert, present } from '../base/assert.ts';
+import { Mutex } from '../base/async/mutex.ts';
 import { formatLsn } from '../base/lsn.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import type { LogDevice } from '../log/disk.ts';
@@ -86,8 +87,7 @@ export class CopyFiles {
   #appliedGeneration = 0;
   #unreadUpToLsn = 0;
   readonly #checkpoints: DatabaseCheckpoints;
-  /** The last one of those who take turns; it never rejects. */
-  #turn: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(options: CopyFilesOptions) {
     this.#options = options;
@@ -179,9 +179,7 @@ export class CopyFiles {
 
   /** Nobody else works on these files meanwhile: none is deleted, cut off or closed. */
   takeTurn<T>(work: () => T | Promise<T>): Promise<T> {
-    const run = this.#turn.then(work);
-    this.#turn = run.then(() => undefined).catch(() => undefined);
-    return run;
+    return this.#mutex.run(work);
   }
 
   async #close(): Promise<void> {
@@ -472,7 +470,7 @@ export class CopyFiles {
 
   /** The database as it was last committed, replayed from there on: what was applied behind it may be withdrawn. */
   async returnToCommitted(): Promise<void> {
-    await this.#turn;
+    await this.#mutex.idle;
     this.#pending.clear();
     // A first activation that fails leaves a log and no database yet. That would count as damage (`isComplete`).
     if (this.#store === undefined) this.#openStore(this.#log?.signature);

@@ -6,6 +6,7 @@
  *   opening -> passive <-> active
  *      └────────┴──> failed   (says why; repaired by following, or by a seed)
  */
+import { Mutex } from '../base/async/mutex.ts';
 import type { Cancel } from '../base/clock.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import type { Channel } from '../base/wire/network.ts';
@@ -70,7 +71,7 @@ export class Copy implements CopyControl {
   #isSeeding = false;
   #draining = false;
   /** Steps run one after the other: activate, step down, suspend, commit. */
-  #steps: Promise<unknown> = Promise.resolve();
+  readonly #steps = new Mutex();
   #cancelTimer: Cancel | undefined;
   readonly quarantine: Quarantine;
   #purge: DeletedItemPurge | undefined;
@@ -106,7 +107,7 @@ export class Copy implements CopyControl {
       onFork: (fork) => this.history.noteFork(fork),
       replayLagMs: () => this.#settings.standby?.replayLagMs ?? 0,
     });
-    this.parts = new CopyParts(this.#files, options.storage.disk, (step) => this.#inOrder(step));
+    this.parts = new CopyParts(this.#files, options.storage.disk, (step) => this.#steps.run(step));
     this.#seeding = new CopySeeding({
       ...options,
       files: this.#files,
@@ -129,7 +130,7 @@ export class Copy implements CopyControl {
 
   /** Opens what is on the disk. A copy that cannot be opened is `failed` and says why; it never throws for that. */
   async open(options: { suspended: string | null }): Promise<void> {
-    await this.#inOrder(async () => {
+    await this.#steps.run(async () => {
       this.#suspended = options.suspended;
       await this.#openFiles();
       await this.history.load();
@@ -159,7 +160,7 @@ export class Copy implements CopyControl {
     this.#cancelTimer?.();
     this.#seeding.stop();
     await this.quarantine.stop();
-    await this.#inOrder(async () => {
+    await this.#steps.run(async () => {
       await this.#endServing(reason);
       await this.upkeep.archiving.stop();
       await this.#stopFollowing(reason);
@@ -201,7 +202,7 @@ export class Copy implements CopyControl {
   }
 
   compareLogs(request: ComparisonRequest): Promise<Comparison> {
-    return this.#inOrder(async () => {
+    return this.#steps.run(async () => {
       if (this.#state !== 'passive')
         throw new Problem('NotPassive', `Cannot compare logs: this copy is ${this.#state}.`);
       const stopFollowing = (): Promise<void> => this.#stopFollowing('this copy completes its log');
@@ -228,7 +229,7 @@ export class Copy implements CopyControl {
   }
 
   activate(grant: ActivationGrant): Promise<void> {
-    return this.#inOrder(() => this.#activate(grant));
+    return this.#steps.run(() => this.#activate(grant));
   }
 
   leaseHeldUntil(untilMs: number, epoch: number, wallOffsetMs: number, sentMs?: number): void {
@@ -248,7 +249,7 @@ export class Copy implements CopyControl {
   stepDown(epoch: number, reason: string): Promise<void> {
     this.#lease.drop();
     if (this.#active !== undefined && this.#active.epoch <= epoch) this.#active.end(reason);
-    return this.#inOrder(async () => {
+    return this.#steps.run(async () => {
       if (this.#active !== undefined && this.#active.epoch > epoch) return;
       await this.#endServing(reason);
       // Also where it never served: an activation that failed half-way has stopped the follower.
@@ -280,7 +281,7 @@ export class Copy implements CopyControl {
   /** No more I/O on a passive copy until it is resumed with null. */
   setSuspended(comment: string | null): Promise<void> {
     if (comment !== null) this.#stopOwnSeed();
-    return this.#inOrder(async () => {
+    return this.#steps.run(async () => {
       const wasSuspended = this.#suspended !== null;
       this.#suspended = comment;
       if (this.#state !== 'passive' || wasSuspended === (comment !== null)) return;
@@ -301,7 +302,7 @@ export class Copy implements CopyControl {
   }
 
   #replaceFiles(work: () => Promise<void>, isNew = true): Promise<void> {
-    return this.#inOrder(async () => {
+    return this.#steps.run(async () => {
       if (this.#state === 'active') throw new Problem('CannotSeed', 'Cannot seed this copy: it is the active one');
       this.#isSeeding = true;
       try {
@@ -463,7 +464,8 @@ export class Copy implements CopyControl {
 
   #planTimer(): void {
     this.#cancelTimer = this.#options.clock.after(replicationLimits.databaseCommitIntervalMs, () => {
-      this.#inOrder(() => this.#commitDatabase())
+      this.#steps
+        .run(() => this.#commitDatabase())
         .then(() => this.#repair.step())
         .then(() => this.#ownSeed.step())
         .then(() => this.quarantine.step())
@@ -490,11 +492,5 @@ export class Copy implements CopyControl {
   #truncateLog(): Promise<number> {
     const others = othersNeeds(this.#files, this.#active, this.#follower, this.upkeep.archiving.neededLsn);
     return this.#files.truncateLog([...others, ...this.#lag.logNeeds], this.upkeep.room.facts.freeBytes);
-  }
-
-  #inOrder<T>(step: () => Promise<T>): Promise<T> {
-    const run = this.#steps.then(step);
-    this.#steps = run.catch(() => undefined);
-    return run;
   }
 }

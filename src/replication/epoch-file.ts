@@ -3,6 +3,7 @@
  * highest one that it has promised to a takeover. A promise is taken back when the takeover is known to have failed;
  * an epoch in use never is.
  */
+import { Mutex } from '../base/async/mutex.ts';
 import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-json.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import type { Disk } from '../log/disk.ts';
@@ -18,7 +19,7 @@ export class EpochFile {
   readonly #disk: Disk;
   #epochs: Epochs = { inUse: 0, promised: 0 };
   /** Writes one after the other: the file holds what was decided last. */
-  #lastWrite: Promise<void> = Promise.resolve();
+  readonly #writes = new Mutex();
   #failure: string | null = null;
 
   constructor(disk: Disk) {
@@ -79,14 +80,14 @@ export class EpochFile {
 
   /** The takeover under `epoch` is known to have failed. */
   withdraw(epoch: number): Promise<void> {
-    if (this.#epochs.promised !== epoch) return this.#lastWrite;
+    if (this.#epochs.promised !== epoch) return this.#writes.idle;
     return this.#change({ ...this.#epochs, promised: 0 });
   }
 
   /** Resolves when it is durable that `epoch` is in use. */
   use(epoch: number): Promise<void> {
     if (epoch <= this.#epochs.inUse)
-      return this.#lastWrite.then(() => (this.#failure === null ? undefined : this.rewrite()));
+      return this.#writes.idle.then(() => (this.#failure === null ? undefined : this.rewrite()));
     return this.#change({ ...this.#epochs, inUse: epoch });
   }
 
@@ -97,18 +98,15 @@ export class EpochFile {
 
   #change(epochs: Epochs): Promise<void> {
     this.#epochs = epochs;
-    const write = this.#lastWrite.then(() =>
-      this.#disk.writeAtomically(EPOCH_FILE, encodeCheckedJson({ ...this.#epochs })),
-    );
-    this.#lastWrite = write.then(
-      () => {
+    return this.#writes.run(async () => {
+      try {
+        await this.#disk.writeAtomically(EPOCH_FILE, encodeCheckedJson({ ...this.#epochs }));
         this.#failure = null;
-      },
-      (error: unknown) => {
+      } catch (error) {
         this.#failure = messageOf(error);
-      },
-    );
-    return write;
+        throw error;
+      }
+    });
   }
 }
 

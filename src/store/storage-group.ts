@@ -9,7 +9,6 @@
 
 import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import { type Deferred, deferred } from '../base/deferred.ts';
 import { discard } from '../base/discard.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
@@ -115,7 +114,7 @@ export class StorageGroup implements MailStore {
   readonly #contentIndex: Pick<ContentIndex, 'search'> | undefined;
   #committing: Promise<unknown> | undefined;
   /** Changes wait for it while the database commits. */
-  #gate: Deferred<void> | undefined;
+  #gate: PromiseWithResolvers<void> | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
   readonly people: Recipients;
@@ -207,7 +206,7 @@ export class StorageGroup implements MailStore {
     await this.#packs.sync();
     this.#checkActive();
     assert(this.#gate === undefined, 'One commit at a time');
-    this.#gate = deferred();
+    this.#gate = Promise.withResolvers();
     try {
       const lsn = this.#database.appliedLsn;
       await this.#journal.committed(lsn);

@@ -10,15 +10,15 @@ const MAX_AT_ONCE = 4;
 const MAX_WAITING = 1_000;
 
 export class ImportQueue {
-  readonly #turnstile = new KeyedSemaphore<string>(MAX_AT_ONCE);
+  readonly #semaphore = new KeyedSemaphore<string>(MAX_AT_ONCE);
   #waiting = 0;
 
   /** Problem('ImportBusy'), or whatever `task` throws. */
   async take<T>(address: string, task: () => Promise<T>, onProgress: (line: string) => void): Promise<T> {
     if (this.#waiting >= MAX_WAITING) throw busy(address);
-    if (this.#turnstile.has(address)) onProgress('another import into this mailbox is under way; this one comes next');
+    if (this.#semaphore.has(address)) onProgress('another import into this mailbox is under way; this one comes next');
     this.#waiting += 1;
-    return await this.#turnstile.pass(address, () => {
+    return await this.#semaphore.run(address, () => {
       this.#waiting -= 1;
       return task();
     });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
-import { deferred } from '../../src/base/deferred.ts';
 import { Problem } from '../../src/base/problem.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
 import type { ReturnMail } from '../../src/replication/passive/quarantine.ts';
@@ -168,7 +167,7 @@ test('S20: the old active copy takes over itself before its mail is back: it bri
 
 test('S20: two copies have the same tail, and bring it back at the same moment: each message is there once', async () => {
   let arrived = 0;
-  const bothAreHere = deferred<undefined>();
+  const bothAreHere = Promise.withResolvers<undefined>();
   const together: (returnMail: ReturnMail) => ReturnMail = (returnMail) => async (host) => {
     const mail = await returnMail(host);
     return {

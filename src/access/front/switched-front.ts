@@ -3,7 +3,9 @@
  * that a host was set up with, and another program may have one of them. That stops nothing else: it is reported, and
  * tried again until the port is free.
  */
+
 import type net from 'node:net';
+import { Mutex } from '../../base/async/mutex.ts';
 import type { Cancel } from '../../base/clock.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { type Front, type FrontOptions, startFront } from './front.ts';
@@ -26,7 +28,7 @@ export class SwitchedFront {
   /** Both by port. */
   readonly #servers = new Map<number, net.Server>();
   readonly #faults = new Map<number, string>();
-  #lastLook: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #cancelLook: Cancel = () => undefined;
   #isClosed = false;
 
@@ -57,14 +59,15 @@ export class SwitchedFront {
   /** Resolves when the ports are as `isOn` says, or `faults` says why not. After that it looks by itself. */
   follow(): Promise<void> {
     const { clock, logger, protocol, isOn } = this.#options;
-    this.#lastLook = this.#lastLook
-      .then(() => (!this.#isClosed && isOn() ? this.#open() : this.#shut()))
-      .catch((error: unknown) => logger.error({ error: messageOf(error) }, `${protocol.name}: cannot follow settings`))
-      .then(() => {
-        this.#cancelLook();
-        if (!this.#isClosed) this.#cancelLook = clock.after(LOOK_AGAIN_MS, () => void this.follow());
-      });
-    return this.#lastLook;
+    return this.#mutex.run(async () => {
+      try {
+        await (!this.#isClosed && isOn() ? this.#open() : this.#shut());
+      } catch (error) {
+        logger.error({ error: messageOf(error) }, `${protocol.name}: cannot follow settings`);
+      }
+      this.#cancelLook();
+      if (!this.#isClosed) this.#cancelLook = clock.after(LOOK_AGAIN_MS, () => void this.follow());
+    });
   }
 
   close(): Promise<void> {

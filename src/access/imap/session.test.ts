@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { deferred } from '../../base/deferred.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
@@ -239,7 +238,7 @@ test('session: a client that does not read: what waits for it stays small', asyn
   const message = { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
   const inbox = world.store.folderByName(world.mailboxId, 'INBOX')?.id ?? 0;
   for (let index = 0; index < 10; index++) await world.store.append(inbox, [message]);
-  const room = deferred<void>();
+  const room = Promise.withResolvers<void>();
   const client = new Client(world, { send: () => room.promise });
   const saying = client.say('a SELECT INBOX', 'b FETCH 1:* BODY.PEEK[]');
   let waiting = 0;
@@ -256,7 +255,7 @@ test('session: a message is expunged while a slow client takes it: whole or an e
   const message = { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
   const inbox = world.store.folderByName(world.mailboxId, 'INBOX')?.id ?? 0;
   await world.store.append(inbox, [message]);
-  const room = deferred<void>();
+  const room = Promise.withResolvers<void>();
   const client = new Client(world, { send: () => room.promise });
   const saying = client.say('a SELECT INBOX', 'b FETCH 1 BODY.PEEK[]', 'c NOOP');
   await client.settle();

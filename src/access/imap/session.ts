@@ -7,7 +7,9 @@
  * a reason that is the client's becomes NO or BAD; one that fails because this copy no longer serves ends the
  * connection without a word, since any word would be a guess.
  */
+
 import { assert } from '../../base/assert.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -89,7 +91,7 @@ export class ImapSession implements SessionContext {
   readonly #reader: CommandReader;
   #tag = '';
   #selected: SelectedFolder | undefined;
-  #lastTurn: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #openTurns = 0;
   #isClosed = false;
   /** Tag of the IDLE under way. */
@@ -231,7 +233,7 @@ export class ImapSession implements SessionContext {
 
   #turn(work: () => Promise<void>): Promise<void> {
     this.#openTurns++;
-    this.#lastTurn = this.#lastTurn.then(async () => {
+    return this.#mutex.run(async () => {
       try {
         this.slice.begin();
         if (this.slice.isOver()) await this.slice.step();
@@ -243,7 +245,6 @@ export class ImapSession implements SessionContext {
         this.#restSoon();
       }
     });
-    return this.#lastTurn;
   }
 
   /** For who has heard something that did not say it. */

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { deferred } from '../../base/deferred.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 
 const APPEND = `x APPEND INBOX ${literal('Subject: x\r\n\r\nbody\r\n')}`;
@@ -27,7 +26,7 @@ test('session: a client that waits in silence: hears every two minutes that we a
 test('session: a long command: signs of life before its answer, none inside of it', async () => {
   const world = await makeWorld();
   await new Client(world).say(APPEND);
-  const finish = deferred<undefined>();
+  const finish = Promise.withResolvers<undefined>();
   mock.method(world.store, 'searchTexts', () => finish.promise);
   const client = new Client(world);
   await client.say('a SELECT INBOX');

@@ -47,7 +47,7 @@ export class UploadRoom {
   readonly openFile: OpenTempFile;
   readonly #clock: Clock;
   readonly #maxBytes: number;
-  readonly #whole = new Semaphore({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: uploadLimits.maxWholeBytes });
+  readonly #whole = new Semaphore(Number.POSITIVE_INFINITY, uploadLimits.maxWholeBytes);
   readonly #held = new Map<Uploader, Hold>();
   /** By mailbox; the holders oldest first. */
   readonly #shares = new Map<number, { bytes: number; readonly holders: Set<Uploader> }>();
@@ -89,7 +89,7 @@ export class UploadRoom {
 
   /** For work that has so many bytes of a file in memory. */
   inTurn<T>(bytes: number, work: () => Promise<T>): Promise<T> {
-    return this.#whole.pass(bytes, work);
+    return this.#whole.run(work, bytes);
   }
 
   /** The storage group has it, or it will not come any more. */

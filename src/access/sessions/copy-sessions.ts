@@ -4,8 +4,10 @@
  * are led to the copy that serves now: those at rest by their front end, which was told how to go on, and the others by
  * their clients.
  */
+
 import * as v from 'valibot';
 import { present } from '../../base/assert.ts';
+import { Mutex } from '../../base/async/mutex.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -138,7 +140,7 @@ class SessionInput {
   readonly #channel: Channel;
   #waitingBytes = 0;
   #isPaused = false;
-  #last: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(session: Session, channel: Channel) {
     this.#session = session;
@@ -148,8 +150,8 @@ class SessionInput {
   push(bytes: Buffer): void {
     this.#waitingBytes += bytes.length;
     this.#pause(this.#waitingBytes > MAX_WAITING_BYTES);
-    this.#last = this.#last.then(async () => {
-      await this.#session.feed(bytes);
+    const fed = this.#mutex.run(() => this.#session.feed(bytes));
+    void fed.then(() => {
       this.#waitingBytes -= bytes.length;
       // As garbage, the frames of one upload would take up to 40 MB.
       this.#channel.giveBack?.(bytes);

@@ -3,6 +3,7 @@
  * after the other. No byte leaves before the account is settled, and each whole answer takes along the state by which
  * another copy goes on behind it. What the commands are and do is the `CommandInterpreter`'s.
  */
+import { Mutex } from '../../base/async/mutex.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -63,7 +64,7 @@ export class Dialogue<Command> implements Session {
   #heardBytes = 0;
   /** In a row. */
   #badCommands = 0;
-  #lastTurn: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #cancelInactivity: Cancel = () => undefined;
   #isClientGone = false;
   #isOver = false;
@@ -111,7 +112,7 @@ export class Dialogue<Command> implements Session {
   }
 
   #turn(work: () => Promise<void>): Promise<void> {
-    this.#lastTurn = this.#lastTurn.then(async () => {
+    return this.#mutex.run(async () => {
       if (this.#isOver) return;
       this.#cancelInactivity();
       this.#options.link.account.slice.begin();
@@ -123,7 +124,6 @@ export class Dialogue<Command> implements Session {
         this.#end();
       }
     });
-    return this.#lastTurn;
   }
 
   #watchInactivity(): void {

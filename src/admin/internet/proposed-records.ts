@@ -52,9 +52,9 @@ export async function proposalsFor(
     if (response !== undefined) limitMs = LIMIT_MS;
     return response;
   };
-  const turnstile = new Semaphore({ maxInside: DOMAINS_AT_ONCE, maxInsideBytes: 0 });
+  const semaphore = new Semaphore(DOMAINS_AT_ONCE);
   const propose = async (domain: string) => ({ domain, proposed: await proposedRecords(facts, domain, inTime) });
-  return await Promise.all(domains.map((domain) => turnstile.pass(0, () => propose(domain))));
+  return await Promise.all(domains.map((domain) => semaphore.run(() => propose(domain))));
 }
 
 /** In the order of `recordsOf`. Where DNS does not answer, a record is that of a new domain, with a note. */

@@ -24,7 +24,7 @@ export class DirectoryPlaces {
   /** What was logged last: senders and clients come again and again. */
   #fault = '';
   /** Each takes a turn at the register, where renewals of leases must not wait behind hundreds. */
-  readonly #turns = new Semaphore({ maxInside: limits.peopleAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
+  readonly #turns = new Semaphore(limits.peopleAtOnce);
   #shared: { readonly untilMs: number; readonly measured: Promise<{ measures: Measures }> } | undefined;
 
   constructor(options: { readonly context: () => AdminContext; readonly clock: Clock; readonly logger: Logger }) {
@@ -39,7 +39,7 @@ export class DirectoryPlaces {
    */
   async place(address: string): Promise<string | null> {
     try {
-      const storageGroup = await this.#turns.pass(0, () => this.#choose(address));
+      const storageGroup = await this.#turns.run(() => this.#choose(address));
       this.#fault = '';
       return storageGroup;
     } catch (error) {

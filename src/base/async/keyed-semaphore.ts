@@ -1,34 +1,37 @@
 /**
- * A few tasks at a time, and never two of one key. Only one task of a key stands in the common line, so whoever has
- * many keeps another one waiting for one of them.
+ * Runs a bounded number of tasks at a time, and the tasks of one key one after the other. Only one task of each key
+ * competes for the semaphore, so a key with many tasks cannot starve the others.
  */
+import { Mutex } from './mutex.ts';
 import { Semaphore } from './semaphore.ts';
 
 export class KeyedSemaphore<Key> {
-  readonly #turnstile: Semaphore;
-  /** The end of each key's last task. */
-  readonly #last = new Map<Key, Promise<unknown>>();
+  readonly #semaphore: Semaphore;
+  readonly #mutexes = new Map<Key, Mutex>();
 
-  constructor(maxInside: number) {
-    this.#turnstile = new Semaphore({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
+  constructor(maxTasks = Number.POSITIVE_INFINITY) {
+    this.#semaphore = new Semaphore(maxTasks);
   }
 
-  /** A task of that key runs or waits. */
+  /** Whether a task of that key runs or waits. */
   has(key: Key): boolean {
-    return this.#last.has(key);
+    return this.#mutexes.has(key);
   }
 
-  async pass<T>(key: Key, task: () => Promise<T>): Promise<T> {
-    const turn = Promise.resolve(this.#last.get(key)).then(() => this.#turnstile.pass(0, task));
-    const over = turn.then(
-      () => undefined,
-      () => undefined,
-    );
-    this.#last.set(key, over);
+  /** Resolves when the tasks queued so far for these keys have ended. It never rejects. */
+  async idle(keys: readonly Key[] = [...this.#mutexes.keys()]): Promise<void> {
+    await Promise.all(keys.flatMap((key) => this.#mutexes.get(key)?.idle ?? []));
+  }
+
+  async run<T>(key: Key, task: () => Promise<T>): Promise<T> {
+    const mutex = this.#mutexes.get(key) ?? new Mutex();
+    this.#mutexes.set(key, mutex);
+    const result = mutex.run(() => this.#semaphore.run(task));
+    const { idle } = mutex;
     try {
-      return await turn;
+      return await result;
     } finally {
-      if (this.#last.get(key) === over) this.#last.delete(key);
+      if (mutex.idle === idle) this.#mutexes.delete(key);
     }
   }
 }

@@ -1,28 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { type Deferred, deferred } from '../deferred.ts';
 import { settle } from '../testing/manual-clock.ts';
 import { Semaphore } from './semaphore.ts';
 
 /** Tasks that end when they are told to. */
 class Tasks {
   readonly entered: number[] = [];
-  readonly #ends: Deferred<void>[] = [];
-  readonly #turnstile: Semaphore;
+  readonly #ends: PromiseWithResolvers<void>[] = [];
+  readonly #semaphore: Semaphore;
 
-  constructor(turnstile: Semaphore) {
-    this.#turnstile = turnstile;
+  constructor(semaphore: Semaphore) {
+    this.#semaphore = semaphore;
   }
 
-  /** Comes to the turnstile; the first has the number 0. */
+  /** Queues a task; the first has the number 0. */
   come(sizeBytes: number): Promise<void> {
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const number = this.#ends.push(end) - 1;
-    return this.#turnstile.pass(sizeBytes, () => {
+    return this.#semaphore.run(() => {
       this.entered.push(number);
       return end.promise;
-    });
+    }, sizeBytes);
   }
 
   async end(number: number): Promise<void> {
@@ -31,8 +30,8 @@ class Tasks {
   }
 }
 
-test('turnstile: more tasks than places: they enter in the order of their coming', async () => {
-  const tasks = new Tasks(new Semaphore({ maxInside: 2, maxInsideBytes: 100 }));
+test('semaphore: more tasks than places: they enter in the order of their coming', async () => {
+  const tasks = new Tasks(new Semaphore(2, 100));
   const all = [1, 1, 1, 1].map((size) => tasks.come(size));
   await settle();
   assert.deepEqual(tasks.entered, [0, 1]);
@@ -43,8 +42,8 @@ test('turnstile: more tasks than places: they enter in the order of their coming
   assert.deepEqual(tasks.entered, [0, 1, 2, 3]);
 });
 
-test('turnstile: more bytes than fit: a large task waits, and nobody small overtakes it', async () => {
-  const tasks = new Tasks(new Semaphore({ maxInside: 10, maxInsideBytes: 10 }));
+test('semaphore: more bytes than fit: a large task waits, and nobody small overtakes it', async () => {
+  const tasks = new Tasks(new Semaphore(10, 10));
   const all = [6, 500, 1].map((size) => tasks.come(size));
   await settle();
   assert.deepEqual(tasks.entered, [0]);
@@ -56,16 +55,16 @@ test('turnstile: more bytes than fit: a large task waits, and nobody small overt
   assert.deepEqual(tasks.entered, [0, 1, 2]);
 });
 
-test('turnstile: a task that fails: its place is free again', async () => {
-  const turnstile = new Semaphore({ maxInside: 1, maxInsideBytes: 10 });
-  await assert.rejects(turnstile.pass(1, () => Promise.reject(new Error('no'))));
-  assert.equal(await turnstile.pass(1, () => Promise.resolve('next')), 'next');
+test('semaphore: a task that fails: its place is free again', async () => {
+  const semaphore = new Semaphore(1, 10);
+  await assert.rejects(semaphore.run(() => Promise.reject(new Error('no'))));
+  assert.equal(await semaphore.run(() => Promise.resolve('next')), 'next');
 });
 
-test('turnstile: any sizes: all pass, and the bounds hold unless one is alone', async () => {
+test('semaphore: any sizes: all pass, and the bounds hold unless one is alone', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.nat(30), { maxLength: 40 }), async (sizes) => {
-      const turnstile = new Semaphore({ maxInside: 4, maxInsideBytes: 20 });
+      const semaphore = new Semaphore(4, 20);
       let inside = 0;
       let insideBytes = 0;
       let passed = 0;
@@ -78,7 +77,7 @@ test('turnstile: any sizes: all pass, and the bounds hold unless one is alone', 
         insideBytes -= size;
         passed += 1;
       };
-      await Promise.all(sizes.map((size) => turnstile.pass(size, () => task(size))));
+      await Promise.all(sizes.map((size) => semaphore.run(() => task(size), size)));
       assert.equal(passed, sizes.length);
     }),
     { numRuns: 30 },

@@ -1,58 +1,47 @@
 /**
- * Lets a bounded number of tasks with a bounded number of bytes run at a time; the others wait in the order of their
- * coming. A task larger than the bound runs alone.
+ * Bounds the number of tasks that run at a time, and the sum of their sizes. The others wait in the order of their
+ * calls. A task that is larger than the bound runs alone.
  */
-export interface SemaphoreLimits {
-  readonly maxInside: number;
-  readonly maxInsideBytes: number;
-}
-
-interface Waiting {
-  readonly sizeBytes: number;
-  readonly enter: () => void;
-}
-
 export class Semaphore {
-  readonly #limits: SemaphoreLimits;
-  readonly #waiting: Waiting[] = [];
-  #inside = 0;
-  #insideBytes = 0;
+  readonly #maxTasks: number;
+  readonly #maxBytes: number;
+  readonly #waiting: { readonly sizeBytes: number; readonly start: () => void }[] = [];
+  #tasks = 0;
+  #bytes = 0;
 
-  constructor(limits: SemaphoreLimits) {
-    this.#limits = limits;
+  constructor(maxTasks: number, maxBytes = Number.POSITIVE_INFINITY) {
+    this.#maxTasks = maxTasks;
+    this.#maxBytes = maxBytes;
   }
 
-  async pass<T>(sizeBytes: number, task: () => Promise<T>): Promise<T> {
-    if (this.#waiting.length > 0 || !this.#hasRoom(sizeBytes)) {
-      await new Promise<void>((enter) => this.#waiting.push({ sizeBytes, enter }));
-    } else {
-      this.#count(sizeBytes);
-    }
+  /** `task` starts synchronously if there is capacity. */
+  async run<T>(task: () => Promise<T>, sizeBytes = 0): Promise<T> {
+    if (this.#waiting.length === 0 && this.#fits(sizeBytes)) this.#acquire(sizeBytes);
+    else await new Promise<void>((start) => this.#waiting.push({ sizeBytes, start }));
     try {
       return await task();
     } finally {
-      this.#leave(sizeBytes);
+      this.#release(sizeBytes);
     }
   }
 
-  /** The place goes straight to the next in line: nobody who comes now may slip in between. */
-  #leave(sizeBytes: number): void {
-    this.#inside -= 1;
-    this.#insideBytes -= sizeBytes;
-    for (let next = this.#waiting[0]; next !== undefined && this.#hasRoom(next.sizeBytes); next = this.#waiting[0]) {
+  /** The capacity goes directly to the waiting tasks, so that a new caller cannot overtake them. */
+  #release(sizeBytes: number): void {
+    this.#tasks -= 1;
+    this.#bytes -= sizeBytes;
+    for (let next = this.#waiting[0]; next !== undefined && this.#fits(next.sizeBytes); next = this.#waiting[0]) {
       this.#waiting.shift();
-      this.#count(next.sizeBytes);
-      next.enter();
+      this.#acquire(next.sizeBytes);
+      next.start();
     }
   }
 
-  #count(sizeBytes: number): void {
-    this.#inside += 1;
-    this.#insideBytes += sizeBytes;
+  #acquire(sizeBytes: number): void {
+    this.#tasks += 1;
+    this.#bytes += sizeBytes;
   }
 
-  #hasRoom(sizeBytes: number): boolean {
-    const { maxInside, maxInsideBytes } = this.#limits;
-    return this.#inside === 0 || (this.#inside < maxInside && this.#insideBytes + sizeBytes <= maxInsideBytes);
+  #fits(sizeBytes: number): boolean {
+    return this.#tasks === 0 || (this.#tasks < this.#maxTasks && this.#bytes + sizeBytes <= this.#maxBytes);
   }
 }

@@ -7,7 +7,6 @@
 import { assert } from '../assert.ts';
 import { ByteReader, ByteWriter } from '../bytes.ts';
 import type { Cancel, Clock } from '../clock.ts';
-import { type Deferred, deferred } from '../deferred.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../problem.ts';
 import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
 
@@ -37,7 +36,7 @@ export interface RpcOptions {
 
 interface OpenRequest {
   readonly method: string;
-  readonly answer: Deferred<Buffer>;
+  readonly answer: PromiseWithResolvers<Buffer>;
   readonly cancelTimeout: Cancel;
   /** Bytes that had been sent when it was. */
   readonly sentBytes: number;
@@ -75,7 +74,7 @@ export class Rpc {
       return Promise.reject(this.#cannotAsk('Busy', method, 'too many questions are open'));
     const id = this.#nextId;
     this.#nextId = id >= 0xffff_ffff ? 1 : id + 1;
-    const answer = deferred<Buffer>();
+    const answer = Promise.withResolvers<Buffer>();
     const frame = encodeFrame(KIND_REQUEST, id, method, body);
     const cancelTimeout = this.#options.clock.after(timeoutMs, () => {
       this.#open.delete(id);

@@ -6,8 +6,8 @@
  * decided. Two hosts may hold an address for a moment all the same, and no harm comes of it: both lead to the one copy
  * that serves.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
-import { deferred } from '../../base/deferred.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
+import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -181,7 +181,7 @@ export class AddressKeeper {
   async stop(): Promise<void> {
     const { session, host, clock } = this.#options;
     if (this.isHolding) {
-      const taken = deferred<void>();
+      const taken = Promise.withResolvers<void>();
       this.#onTaken = () => undefined;
       // Its front ends close soon, and nobody need leave the addresses to it.
       await session.change((document) =>
@@ -191,7 +191,7 @@ export class AddressKeeper {
         ]),
       );
       this.#onTaken = () => taken.resolve();
-      await Promise.race([taken.promise, sleep(clock, HANDOVER_LIMIT_MS)]);
+      await withTimeout(clock, HANDOVER_LIMIT_MS, taken.promise);
     }
     this.end();
   }

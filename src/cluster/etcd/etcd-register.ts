@@ -14,8 +14,10 @@
  * and compares the one before. The next read shows whether it has happened; the next write makes sure that it never
  * will.
  */
+
 import { assert } from '../../base/assert.ts';
 import { Mutex } from '../../base/async/mutex.ts';
+import { backoffMs } from '../../base/async/retry.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -77,8 +79,8 @@ export class EtcdRegister implements Register {
   readonly #run: string;
   readonly #writerKey: string;
   /** Changes go one after the other. A renewal goes between two attempts of them. */
-  readonly #changes = new Mutex('etcd', Number.POSITIVE_INFINITY);
-  readonly #attempts = new Mutex('etcd', Number.POSITIVE_INFINITY);
+  readonly #changes = new Mutex();
+  readonly #attempts = new Mutex();
   readonly #calls = new Set<Call>();
   #writeCounter = 0;
   /** What the writer key holds, and whether a write that expects that may still be on its way. */
@@ -139,7 +141,7 @@ export class EtcdRegister implements Register {
       const outcome = await this.#attempts.run(() => this.#attempt(call));
       if (typeof outcome === 'object') return outcome;
       if (outcome === 'failed' && !call.isRenewal && clock.monotonicMs() >= call.retryUntilMs) break;
-      const boundMs = Math.min(CONFLICT_BACKOFF_FIRST_MS * 2 ** Math.min(call.attempts, 10), CONFLICT_BACKOFF_MAX_MS);
+      const boundMs = backoffMs(call.attempts, CONFLICT_BACKOFF_FIRST_MS, CONFLICT_BACKOFF_MAX_MS);
       const pauseMs = outcome === 'failed' ? RETRY_PAUSE_MS : random.below(boundMs);
       if (call.attempts++ > 0)
         await sleep(clock, Math.max(0, Math.min(pauseMs, call.deadlineMs - clock.monotonicMs())));

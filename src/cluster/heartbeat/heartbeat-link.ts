@@ -9,6 +9,7 @@
  * After it was down, a network is up again only after several heartbeats in a row: one that flaps is not worth the
  * change, and while it flaps the others carry everything.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { HeartbeatSettings } from '../networks/cluster-network.ts';
 import { NOBODY_HEARD } from './datagram.ts';
 
@@ -40,7 +41,7 @@ export class HeartbeatLink {
   /** A run that speaks and has not proved yet that it hears us. */
   #greetingRun = NOBODY_HEARD;
   #greetedAtMs = Number.NEGATIVE_INFINITY;
-  readonly #retiredRuns = new Set<string>();
+  readonly #retiredRuns = new BoundedMap<string, true>(MAX_RETIRED_RUNS);
   #heardAtMs: number;
   #beatsInRow = 0;
   #state: LinkState = 'starting';
@@ -88,9 +89,7 @@ export class HeartbeatLink {
 
   #adopt(run: string): void {
     if (run === this.#peerRun) return;
-    if (this.#peerRun !== NOBODY_HEARD) this.#retiredRuns.add(this.#peerRun);
-    const [oldest] = this.#retiredRuns;
-    if (this.#retiredRuns.size > MAX_RETIRED_RUNS && oldest !== undefined) this.#retiredRuns.delete(oldest);
+    if (this.#peerRun !== NOBODY_HEARD) this.#retiredRuns.set(this.#peerRun, true);
     this.#peerRun = run;
   }
 

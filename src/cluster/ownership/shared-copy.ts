@@ -6,6 +6,7 @@
  *
  * To the cluster service it is a copy like any other, and the process behind it is one: it knows of no other copies.
  */
+import { Mutex } from '../../base/async/mutex.ts';
 import { type ActivationGrant, type Comparison, type CopyControl, type CopyView, STOPPED } from '../copy-control.ts';
 
 /** The process that has the files. */
@@ -35,7 +36,7 @@ export class SharedCopy implements CopyControl {
   /** As it was told last: it comes before the process is there. */
   #lease: Lease | undefined;
   /** Opening and closing, one after the other. */
-  #steps: Promise<unknown> = Promise.resolve();
+  readonly #steps = new Mutex();
 
   constructor(options: SharedCopyOptions) {
     this.#options = options;
@@ -62,7 +63,7 @@ export class SharedCopy implements CopyControl {
 
   activate(grant: ActivationGrant): Promise<void> {
     const own = [this.#options.copy];
-    return this.#inOrder(async () => {
+    return this.#steps.run(async () => {
       const { control } = await this.#opened();
       if (this.#lease !== undefined) control.leaseHeldUntil(...this.#lease);
       await control.activate({ ...grant, copies: own, inSync: own, reserve: [], standby: [] });
@@ -96,11 +97,11 @@ export class SharedCopy implements CopyControl {
   /** The lease goes at once; the process ends by itself, or is ended. */
   stepDown(epoch: number, reason: string): Promise<void> {
     this.#files?.control.stepDown(epoch, reason).catch(() => undefined); // its end is awaited below
-    return this.#inOrder(() => this.#close());
+    return this.#steps.run(() => this.#close());
   }
 
   drain(_target: string, timeoutMs: number): Promise<boolean> {
-    return this.#inOrder(async () => {
+    return this.#steps.run(async () => {
       if (this.#files?.control === undefined) return false;
       if (!(await this.#files.control.drain(this.#options.copy, timeoutMs))) return false;
       await this.#close();
@@ -115,17 +116,11 @@ export class SharedCopy implements CopyControl {
 
   /** For good, when the host stops or has the storage group no more. */
   end(): Promise<void> {
-    return this.#inOrder(() => this.#close());
+    return this.#steps.run(() => this.#close());
   }
 
   async #close(): Promise<void> {
     await this.#files?.close();
     this.#files = undefined;
-  }
-
-  #inOrder<T>(step: () => Promise<T>): Promise<T> {
-    const run = this.#steps.then(step);
-    this.#steps = run.catch(() => undefined);
-    return run;
   }
 }

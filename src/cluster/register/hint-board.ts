@@ -2,7 +2,6 @@
  * Hints on their way into the register. They ride on the renewals, which go out anyway: only the newest of a storage
  * group is kept, and everybody who asked learns what became of it.
  */
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { RequestResult } from '../copy-control.ts';
 import { isOn } from '../copy-name.ts';
 import { publishHint } from './changes.ts';
@@ -12,7 +11,7 @@ interface PendingHint {
   readonly storageGroup: string;
   readonly epoch: number;
   readonly hint: LogPosition;
-  readonly answer: Deferred<RequestResult>;
+  readonly answer: PromiseWithResolvers<RequestResult>;
 }
 
 export class HintBoard {
@@ -25,7 +24,7 @@ export class HintBoard {
 
   post(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
     const before = this.#pending.get(storageGroup);
-    const answer = before?.epoch === epoch ? before.answer : deferred<RequestResult>();
+    const answer = before?.epoch === epoch ? before.answer : Promise.withResolvers<RequestResult>();
     if (before !== undefined && before.epoch !== epoch) before.answer.resolve('refused');
     const isNewer = before?.epoch !== epoch || hint.lsn > before.hint.lsn;
     this.#pending.set(storageGroup, { storageGroup, epoch, hint: isNewer ? hint : before.hint, answer });

@@ -20,7 +20,10 @@
  *
  * Paxos assumes that no vote is rolled back. Between prepare and decide, rollback-guard.ts checks that assumption.
  */
+
 import { assert } from '../../base/assert.ts';
+import { Mutex } from '../../base/async/mutex.ts';
+import { backoffMs } from '../../base/async/retry.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
@@ -97,7 +100,7 @@ export class CasPaxosRegister implements Register {
   #writeCounter = 0;
   #waiting = 0;
   #lastParsed: { readonly text: string; readonly value: RegisterValue } | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #changes = new Mutex();
 
   constructor(options: CasPaxosOptions) {
     const names = new Set(options.acceptors.map((acceptor) => acceptor.name));
@@ -130,10 +133,8 @@ export class CasPaxosRegister implements Register {
     this.#waiting++;
     const patienceMs = Math.min(options.timeoutMs / 2, MAX_VOTE_WAIT_MS);
     const call = { decide, deadlineMs, patienceMs, writes: new Set<string>(), conflicts: 0 };
-    const turn = this.#last.then(() => this.#change(call));
-    this.#last = turn.catch(() => undefined);
     try {
-      return await turn;
+      return await this.#changes.run(() => this.#change(call));
     } finally {
       this.#waiting--;
     }
@@ -293,7 +294,7 @@ export class CasPaxosRegister implements Register {
   }
 
   async #backOff(call: Call): Promise<void> {
-    const boundMs = Math.min(CONFLICT_BACKOFF_FIRST_MS * 2 ** Math.min(call.conflicts, 10), CONFLICT_BACKOFF_MAX_MS);
+    const boundMs = backoffMs(call.conflicts, CONFLICT_BACKOFF_FIRST_MS, CONFLICT_BACKOFF_MAX_MS);
     call.conflicts++;
     await sleep(this.#clock, this.#random.below(boundMs + this.#roundMs));
   }

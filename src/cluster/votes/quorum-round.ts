@@ -5,7 +5,6 @@
  * that one at every conflict would lose his lease over it.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
-import { deferred } from '../../base/deferred.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { majorityOf } from '../register/vote-set.ts';
 
@@ -35,7 +34,7 @@ export function quorumRound<A extends { readonly name: string }, Y, N = never>(
   const yes: Y[] = [];
   const no: N[] = [];
   const failures: string[] = [];
-  const done = deferred<RoundResult<Y, N>>();
+  const done = Promise.withResolvers<RoundResult<Y, N>>();
   let cancel: Cancel = () => undefined;
   let isContested = false;
   const end = () => {

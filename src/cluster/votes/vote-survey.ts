@@ -2,6 +2,7 @@
  * The responses to one prepare or one peek. A round ends with the first majority; the survey keeps collecting, because
  * a proposer in doubt needs the remaining votes too (rollback-guard.ts).
  */
+import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Accepted, PeekReply, PrepareReply } from './acceptor.ts';
@@ -63,9 +64,7 @@ export class VoteSurvey {
   async next(waitMs: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#wake = resolve;
-    const cancel = this.#clock.after(waitMs, resolve);
-    await promise;
-    cancel();
+    await withTimeout(this.#clock, waitMs, promise);
   }
 
   #add(response: SurveyResponse): void {

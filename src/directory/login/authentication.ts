@@ -13,6 +13,7 @@
  */
 
 import { present } from '../../base/assert.ts';
+import { SingleFlight } from '../../base/async/single-flight.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -141,7 +142,7 @@ export class Authenticator {
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
   /** Of one person's programs that come at the same time, one has the password checked. */
-  readonly #underWay = new Map<string, Promise<Checked>>();
+  readonly #checks = new SingleFlight<string, Checked>();
   readonly #passwords: PasswordCheck;
   readonly #imported: ImportedLogins;
   readonly #watch: AccountWatch;
@@ -405,18 +406,12 @@ export class Authenticator {
     if (credential === undefined) return (await this.#passwords.isRight(password, undefined, remoteAddress)) && false;
     const proof = this.#known.proofOf(password, credential);
     if (this.#known.recognises(proof, credential)) return credential.phc;
-    const name = proof.toString('hex');
-    let check = this.#underWay.get(name);
-    if (check === undefined) {
-      check = this.#hash(password, credential, remoteAddress).finally(() => {
-        this.#underWay.delete(name);
-      });
-      this.#underWay.set(name, check);
-      const phc = await check;
+    return await this.#checks.run(proof.toString('hex'), async () => {
+      const phc = await this.#hash(password, credential, remoteAddress);
       // An imported hash is never remembered, so each login rehashes it until the new one is stored.
       if (phc) this.#known.seen(this.#known.proofOf(password, { ...credential, phc }), credential);
-    }
-    return await check;
+      return phc;
+    });
   }
 
   async #hash(password: string, credential: Credential, remoteAddress: string): Promise<Checked> {

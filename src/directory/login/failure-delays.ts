@@ -2,6 +2,8 @@
  * Wrong logins make their address wait: 100 ms, doubled each time, to a bound. Addresses of IPv6 count by their /64,
  * which one person has to himself. The memory is bounded; the oldest are forgotten first.
  */
+import { backoffMs } from '../../base/async/retry.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 
 export const failureDelayLimits = {
@@ -20,7 +22,7 @@ interface Failures {
 export class FailureDelays {
   readonly #clock: Clock;
   /** Longest without a failure first. */
-  readonly #failures = new Map<string, Failures>();
+  readonly #failures = new BoundedMap<string, Failures>(failureDelayLimits.maxAddresses);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -37,14 +39,9 @@ export class FailureDelays {
     const known = this.#failures.get(key);
     const isFresh = known === undefined || nowMs - known.lastMs > failureDelayLimits.forgetMs;
     const count = isFresh ? 1 : known.count + 1;
-    this.#failures.delete(key);
     this.#failures.set(key, { count, lastMs: nowMs });
-    for (const oldest of this.#failures.keys()) {
-      if (this.#failures.size <= failureDelayLimits.maxAddresses) break;
-      this.#failures.delete(oldest);
-    }
     const { firstDelayMs, maxDelayMs } = failureDelayLimits;
-    return Math.min(maxDelayMs, firstDelayMs * 2 ** Math.min(count - 1, 10));
+    return backoffMs(count - 1, firstDelayMs, maxDelayMs);
   }
 }
 

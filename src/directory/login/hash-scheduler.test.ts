@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { deferred } from '../../base/deferred.ts';
 import { HashScheduler } from './hash-scheduler.ts';
 
 const limits = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 40, maxWaitingPerAddress: 30 };
 
 test('hash turns: one address guesses passwords: a login from another one is next but one', async () => {
   const turns = new HashScheduler(limits);
-  const first = deferred<void>();
+  const first = Promise.withResolvers<void>();
   const order: string[] = [];
   const ask = (address: string, name: string): Promise<unknown> =>
     turns.run(address, async () => {
@@ -26,7 +25,7 @@ test('hash turns: one address guesses passwords: a login from another one is nex
 
 test('hash turns: more than may wait, of one address and of all: told at once, and the others are served', async () => {
   const turns = new HashScheduler(limits);
-  const first = deferred<void>();
+  const first = Promise.withResolvers<void>();
   const running = turns.run('192.0.2.1', () => first.promise);
   const asked = Array.from({ length: 60 }, (_, index) =>
     turns.run(index < 35 ? '192.0.2.1' : `198.51.100.${index}`, async () => 'checked'),

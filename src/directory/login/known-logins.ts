@@ -5,7 +5,9 @@
  * and stored hash together: a changed password makes it worthless at once, and only the cluster's own hosts have the
  * key. It is kept in memory alone.
  */
+
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { decodeBody, encodeBody } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -33,7 +35,7 @@ export class KnownLogins {
   readonly #clock: Clock;
   readonly #finders: readonly CopyFinder[];
   /** By storage group and mailbox, the one that was seen last at the end. */
-  readonly #known = new Map<string, KnownLogin>();
+  readonly #known = new BoundedMap<string, KnownLogin>(knownLoginLimits.maxEntries);
 
   constructor(options: { readonly key: Buffer; readonly clock: Clock; readonly finders: readonly CopyFinder[] }) {
     this.#key = options.key;
@@ -74,10 +76,7 @@ export class KnownLogins {
   }
 
   #keep(name: string, proof: Buffer): void {
-    this.#known.delete(name);
     this.#known.set(name, { proof, untilMs: this.#clock.monotonicMs() + knownLoginLimits.lifeMs });
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > knownLoginLimits.maxEntries && oldest !== undefined) this.#known.delete(oldest);
   }
 }
 

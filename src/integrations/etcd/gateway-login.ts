@@ -2,6 +2,9 @@
  * The token of a user of etcd. A login costs the member a bcrypt hash, so one token serves all calls and all members
  * until one of them refuses it. A login has a timeout of its own and outlives the call that began it.
  */
+import { SingleFlight } from '../../base/async/single-flight.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import type { CredentialFiles } from './credential-files.ts';
 import type { GatewayMember } from './gateway-member.ts';
 import { loginCall } from './gateway-messages.ts';
@@ -16,7 +19,7 @@ export class GatewayLogin {
   #tokenAtMs = 0;
   #isDoubted = false;
   /** For each member, so that one that hangs does not hold up the login at the next. */
-  readonly #running = new Map<GatewayMember, Promise<string | MemberFailure>>();
+  readonly #running = new SingleFlight<GatewayMember, string | MemberFailure>();
   #refusal: { readonly password: string; readonly atMs: number; readonly failure: MemberFailure } | undefined;
 
   constructor(user: string, files: CredentialFiles) {
@@ -30,19 +33,9 @@ export class GatewayLogin {
       if (this.#isDoubted) void this.#loginAt(member);
       return this.#token;
     }
-    const { promise: late, resolve } = Promise.withResolvers<MemberFailure>();
-    const timer = setTimeout(
-      () =>
-        resolve(
-          new MemberFailure(
-            'late',
-            'the login has not finished in time. If this persists, check the load of that member',
-          ),
-        ),
-      timeoutMs,
-    );
-    const outcome = await Promise.race([this.#loginAt(member), late]);
-    clearTimeout(timer);
+    const late = () =>
+      new MemberFailure('late', 'the login has not finished in time. If this persists, check the load of that member');
+    const outcome = await withTimeout(machineClock, timeoutMs, this.#loginAt(member), late);
     if (outcome instanceof MemberFailure) throw outcome;
     return outcome;
   }
@@ -60,13 +53,7 @@ export class GatewayLogin {
   }
 
   #loginAt(member: GatewayMember): Promise<string | MemberFailure> {
-    const running =
-      this.#running.get(member) ??
-      this.#login(member)
-        .catch(notAsked)
-        .finally(() => this.#running.delete(member));
-    this.#running.set(member, running);
-    return running;
+    return this.#running.run(member, () => this.#login(member).catch(notAsked));
   }
 
   async #login(member: GatewayMember): Promise<string> {

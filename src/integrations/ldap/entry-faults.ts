@@ -1,4 +1,5 @@
 /** Errors of single entries that a host has met lately. The directory answers, so nothing else would show them. */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -8,7 +9,9 @@ export class EntryFaults {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By the name that was asked for; the oldest first. */
-  readonly #faults = new Map<string, { readonly fault: string; readonly atMs: number }>();
+  readonly #faults = new BoundedMap<string, { readonly fault: string; readonly atMs: number }>(
+    ldapLimits.maxEntryFaults,
+  );
 
   constructor(clock: Clock, logger: Logger) {
     this.#clock = clock;
@@ -32,7 +35,5 @@ export class EntryFaults {
     if (fault === undefined) return;
     if (fault !== before?.fault) this.#logger.warn({ name, problem: fault }, 'directory of people: an entry');
     this.#faults.set(key, { fault, atMs: this.#clock.monotonicMs() });
-    const [oldest = key] = this.#faults.keys();
-    if (this.#faults.size > ldapLimits.maxEntryFaults) this.#faults.delete(oldest);
   }
 }

@@ -8,9 +8,12 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import { Client, type Entry, type Filter, ResultCodeError, type SearchOptions } from 'ldapts';
+import { Mutex } from '../../base/async/mutex.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
 import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import { GUID_ATTRIBUTE } from './ldap-entries.ts';
 import type { LdapLimits } from './limits.ts';
 
@@ -41,7 +44,7 @@ export class LdapConnection {
   readonly #url: URL;
   readonly #limits: LdapLimits;
   /** OpenLDAP remembers the place of one paged search for each connection. */
-  #paging: Promise<unknown> = Promise.resolve();
+  readonly #paging = new Mutex();
   #receivedBytes = 0;
   #state: 'new' | 'begun' | 'ended' = 'new';
 
@@ -124,9 +127,7 @@ export class LdapConnection {
   }
 
   #inPages(request: LdapQuery): Promise<readonly Entry[]> {
-    const all = this.#paging.then(() => this.#readPages(request));
-    this.#paging = all.catch(() => undefined);
-    return all;
+    return this.#paging.run(() => this.#readPages(request));
   }
 
   /** A server may forbid pages: then it says all, or an error. */
@@ -180,19 +181,13 @@ export class LdapConnection {
   }
 
   /** The library's own bound ends a silence, not a server that says a little now and then. */
-  async #answered<T>(response: Promise<T>): Promise<T> {
+  #answered<T>(response: Promise<T>): Promise<T> {
     this.#receivedBytes = 0;
     const limitMs = this.#limits.connectTimeoutMs + this.#limits.answerTimeoutMs;
-    const { promise: late, reject } = Promise.withResolvers<never>();
-    const timer = setTimeout(() => {
-      reject(new Error(`no answer within ${limitMs} ms`));
+    return withTimeout(machineClock, limitMs, response, () => {
       this.close();
-    }, limitMs);
-    try {
-      return await Promise.race([response, late]);
-    } finally {
-      clearTimeout(timer);
-    }
+      throw new Error(`no answer within ${limitMs} ms`);
+    });
   }
 
   #bounded<S extends net.Socket>(socket: S): S {

@@ -3,7 +3,6 @@
  * processor busy for as long; so it is loaded there, and with the first question.
  */
 import type { Worker } from 'node:worker_threads';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { piecesOf, streamOfPieces } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -24,7 +23,7 @@ const HEAP = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 256 };
 const BUSY = { questions: 100, bytes: 128 * 1024 * 1024 };
 
 interface OpenRequest {
-  readonly answer: Deferred<readonly string[]>;
+  readonly answer: PromiseWithResolvers<readonly string[]>;
   readonly sizeBytes: number;
 }
 
@@ -48,7 +47,7 @@ export class AuthenticationWorker {
 
   /** Nothing when it could not be done; the log has why. */
   ask(job: AuthenticationJob, message?: HeldMessage): Promise<readonly string[]> {
-    const answer = deferred<readonly string[]>();
+    const answer = Promise.withResolvers<readonly string[]>();
     const id = ++this.#lastId;
     const pieces = message && piecesOf(message.bytes, message.rest);
     this.#open.set(id, { answer, sizeBytes: pieces?.sizeBytes ?? 0 });

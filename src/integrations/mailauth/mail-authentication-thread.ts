@@ -6,10 +6,12 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { authenticate, dkimSign, spf as evaluateSpf } from 'mailauth';
 import { getPolicy } from 'mailauth/lib/mta-sts.js';
 import { present } from '../../base/assert.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 import { signedFields } from '../../mail/transit/signed-fields.ts';
 import { trustAuthoritiesByDefault } from '../../platform/certificates/trusted-authorities.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import { isNear } from '../../transport/reception/near-address.ts';
 import { messagePieces } from './message-pieces.ts';
 
@@ -128,16 +130,10 @@ async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
 
 /** A question that is open at that moment, and every later one, ends as if the server had been silent. */
 function resolverUntil(deadlineMs: number): (name: string, type: string) => Promise<string[]> {
-  return async (name, type) => {
-    const late = Promise.withResolvers<never>();
-    const fail = () => late.reject(Object.assign(new Error('DNS does not answer in time'), { code: 'ETIMEOUT' }));
-    const timer = setTimeout(fail, Math.max(0, deadlineMs - performance.now()));
-    try {
-      return (await Promise.race([dns.resolve(name, type), late.promise])) as string[];
-    } finally {
-      clearTimeout(timer);
-    }
-  };
+  return (name, type) =>
+    withTimeout(machineClock, deadlineMs - performance.now(), dns.resolve(name, type) as Promise<string[]>, () => {
+      throw Object.assign(new Error('DNS does not answer in time'), { code: 'ETIMEOUT' });
+    });
 }
 
 /** Its server is named by strangers: no machine inside is asked for it. */

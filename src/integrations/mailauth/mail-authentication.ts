@@ -1,5 +1,6 @@
 /** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
 
+import { withTimeout } from '../../base/async/timeout.ts';
 import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -60,7 +61,8 @@ export class MailAuthentication implements MailSigner, SenderChecks {
       return Buffer.alloc(0);
     };
     if (!hasOrdinaryHeader(message)) return unsigned('its header is too large');
-    const fields = await this.#within(
+    const fields = await withTimeout(
+      this.#options.clock,
       MESSAGE_WORK_MS,
       worker.ask({ kind: 'sign', keys: signers }, { bytes: message, rest }),
     );
@@ -80,18 +82,10 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const startedMs = clock.monotonicMs();
     const dnsMs = startedMs < this.#impatientUntilMs ? IMPATIENT_DNS_MS : DNS_MS;
     const job = { kind: 'check', server, dnsMs, ...from } as const;
-    const findings = worker.isBusy ? undefined : await this.#within(CHECK_MS, worker.ask(job, { bytes, rest }));
+    const findings = worker.isBusy
+      ? undefined
+      : await withTimeout(this.#options.clock, CHECK_MS, worker.ask(job, { bytes, rest }));
     if (clock.monotonicMs() - startedMs >= DNS_MS) this.#impatientUntilMs = clock.monotonicMs() + IMPATIENCE_MS;
     return { bytes, results: printResults(server, findings ?? TOO_LATE) };
-  }
-
-  async #within<T>(limitMs: number, response: Promise<T>): Promise<T | undefined> {
-    const { promise: isLate, resolve } = Promise.withResolvers<undefined>();
-    const cancel = this.#options.clock.after(limitMs, () => resolve(undefined));
-    try {
-      return await Promise.race([response, isLate]);
-    } finally {
-      cancel();
-    }
   }
 }

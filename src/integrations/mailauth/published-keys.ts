@@ -2,6 +2,7 @@
  * Which DKIM keys others can see. Asked with every message that leaves, so an answer is remembered for a while; and as
  * long as DNS does not answer, what was seen last is true.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type DkimKey, dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
 
@@ -20,7 +21,7 @@ export type TextLookup = (name: string) => Promise<readonly string[] | undefined
 export class PublishedKeys {
   readonly #lookUp: TextLookup;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new BoundedMap<string, Seen>(MAX_KEYS);
 
   constructor(lookUp: TextLookup, clock: Pick<Clock, 'monotonicMs'>) {
     this.#lookUp = lookUp;
@@ -34,7 +35,6 @@ export class PublishedKeys {
     const texts = await this.#lookUp(dkimName(key));
     const isThere = texts === undefined ? known?.isThere === true : isPublished(key, texts);
     const isSure = isThere && texts !== undefined;
-    if (this.#seen.size >= MAX_KEYS) this.#seen.clear();
     this.#seen.set(name, { isThere, untilMs: this.#clock.monotonicMs() + (isSure ? SEEN_MS : UNSEEN_MS) });
     return isThere;
   }

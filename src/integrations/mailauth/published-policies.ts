@@ -3,6 +3,7 @@
  * was seen once holds for as long as it says, also when nobody can read it any more, because that is what an attacker
  * would see to.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MailServerPolicy } from '../../mail/transit/mail-server-policy.ts';
 import type { MailServerPolicies } from '../../transport/sending/mail-exchangers.ts';
@@ -26,7 +27,7 @@ export class PublishedPolicies implements MailServerPolicies {
   readonly #worker: Pick<AuthenticationWorker, 'ask'>;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** The one that was asked for last comes last. */
-  readonly #known = new Map<string, Known>();
+  readonly #known = new BoundedMap<string, Known>(MAX_DOMAINS);
 
   constructor(worker: Pick<AuthenticationWorker, 'ask'>, clock: Pick<Clock, 'monotonicMs'>) {
     this.#worker = worker;
@@ -43,10 +44,7 @@ export class PublishedPolicies implements MailServerPolicies {
     if (known !== undefined && known.untilMs > this.#clock.monotonicMs()) return known.policy;
     const [text] = await this.#worker.ask({ kind: 'policy', domain, known: known?.policy });
     const policy = text === undefined ? known?.policy : (JSON.parse(text) as KnownPolicy);
-    this.#known.delete(domain);
     this.#known.set(domain, { policy, untilMs: this.#clock.monotonicMs() + FRESH_MS });
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > MAX_DOMAINS && oldest !== undefined) this.#known.delete(oldest);
     return policy;
   }
 }

@@ -35,7 +35,7 @@ export class TimeSlice {
    * after the other. Other people do not wait for them.
    */
   throughAlone<T>(folderId: number, steps: Steps<T>): Promise<T> {
-    return this.#turns.alone.pass(`${this.#mailboxId} ${folderId}`, () => this.through(steps));
+    return this.#turns.alone.run(`${this.#mailboxId} ${folderId}`, () => this.through(steps));
   }
 
   /** For hot loops, which then call `step` only when it is worth a promise. */

@@ -3,7 +3,7 @@
  * that two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its
  * own: one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
  */
-import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMutex } from '../../base/async/mutex.ts';
 import {
   type DomainCapacity,
   type DomainUse,
@@ -42,11 +42,11 @@ function spaceOf({ settings }: CopyStore, mailboxId: number): number {
   return storageBytes === UNLIMITED ? usedBytes : Math.max(storageBytes, usedBytes);
 }
 
-const turns = new WeakMap<CopyStore, Mutex>();
+const turns = new WeakMap<CopyStore, BoundedMutex>();
 
 /** `change` is given what the domain has in all storage groups. */
 function inTurn<T>(store: CopyStore, room: DomainCapacity, change: (use: DomainUse) => Promise<T>): Promise<T> {
-  const turn = turns.get(store) ?? new Mutex('the limits of domains', directoryLimits.maxWaitingForRoom);
+  const turn = turns.get(store) ?? new BoundedMutex('the limits of domains', directoryLimits.maxWaitingForRoom);
   turns.set(store, turn);
   return turn.run(async () => change(totalUse([room.elsewhere, ...(await useOf(store, [room.domain]))])));
 }

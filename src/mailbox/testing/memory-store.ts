@@ -2,7 +2,6 @@
  * The mail side of a storage group in memory: mailboxes, deliveries, and the store's rule for duplicates. `hold` keeps
  * answers back, as a commit that waits for a slow copy does; `fail` makes it stop serving in the middle.
  */
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import type { Envelope } from '../../mail/message/envelope.ts';
@@ -156,7 +155,7 @@ export class MemoryStore implements CopyStore {
   readonly #served = new Map<string, number>();
   readonly #limits = new Map<string, { messages?: number; storageBytes?: number }>();
   #onAddresses: Parameters<Recipients['onAddresses']>[0] | undefined;
-  #held: Deferred<void> | undefined;
+  #held: PromiseWithResolvers<void> | undefined;
   #failure: Problem | undefined;
   /** As from format level 4 on. */
   takesPieces = true;
@@ -202,7 +201,7 @@ export class MemoryStore implements CopyStore {
   }
 
   hold(): void {
-    this.#held = deferred();
+    this.#held = Promise.withResolvers();
   }
 
   release(): void {

@@ -3,7 +3,6 @@
  * with the syncs of packs. The thread ends when it has had no work for a while.
  */
 import type { Worker } from 'node:worker_threads';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
 import { keyedHash, type Sealer, seal } from '../../replication/archive/sealing.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
@@ -19,7 +18,7 @@ export type SealingOrder =
 export class ThreadSealer implements Sealer {
   #worker: Worker | undefined;
   /** In the order of the answers. */
-  readonly #waiting: Deferred<Uint8Array>[] = [];
+  readonly #waiting: PromiseWithResolvers<Uint8Array>[] = [];
   #linger: NodeJS.Timeout | undefined;
 
   seal(...args: Parameters<Sealer['seal']>): Uint8Array | Promise<Uint8Array> {
@@ -31,7 +30,7 @@ export class ThreadSealer implements Sealer {
   }
 
   #order(order: SealingOrder): Promise<Uint8Array> {
-    const response = deferred<Uint8Array>();
+    const response = Promise.withResolvers<Uint8Array>();
     clearTimeout(this.#linger);
     this.#waiting.push(response);
     this.#worker ??= this.#start();

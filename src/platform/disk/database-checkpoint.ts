@@ -4,7 +4,6 @@
  */
 import { basename } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { WalRestart } from '../../store/commit.ts';
@@ -39,7 +38,7 @@ const NEXT_STEPS: Readonly<Record<number, string>> = {
 export class DatabaseCheckpoint {
   readonly #path: string;
   #worker: Worker | undefined;
-  #current: Deferred<boolean> | undefined;
+  #current: PromiseWithResolvers<boolean> | undefined;
   #linger: NodeJS.Timeout | undefined;
 
   /** `path`: of a database in WAL mode; it need not exist before the first `run`. */
@@ -50,7 +49,7 @@ export class DatabaseCheckpoint {
   /** One at a time. `restart`: as `CopyStorage` has it. Problem('CheckpointFailed') */
   run(restart?: WalRestart): Promise<boolean> {
     if (this.#current !== undefined) return this.#current.promise;
-    const current = deferred<boolean>();
+    const current = Promise.withResolvers<boolean>();
     this.#current = current;
     clearTimeout(this.#linger);
     this.#worker ??= this.#start();

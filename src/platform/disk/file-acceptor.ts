@@ -10,8 +10,7 @@
  */
 import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { tooManyWait } from '../../base/async/mutex.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
+import { queueFull } from '../../base/async/mutex.ts';
 import { isMissing, Problem } from '../../base/problem.ts';
 import {
   type AcceptorIdentity,
@@ -38,7 +37,7 @@ export interface AcceptorFolder {
 
 interface Waiting {
   readonly request: AcceptorRequest;
-  readonly answer: Deferred<AcceptorReply>;
+  readonly answer: PromiseWithResolvers<AcceptorReply>;
 }
 
 export class FileAcceptor extends AskedAcceptor {
@@ -54,8 +53,8 @@ export class FileAcceptor extends AskedAcceptor {
   }
 
   async ask(request: AcceptorRequest): Promise<AcceptorReply> {
-    if (this.#waiting.length >= MAX_WAITING_REQUESTS) throw tooManyWait(this.#path);
-    const answer = deferred<AcceptorReply>();
+    if (this.#waiting.length >= MAX_WAITING_REQUESTS) throw queueFull(this.#path);
+    const answer = Promise.withResolvers<AcceptorReply>();
     this.#waiting.push({ request, answer });
     if (!this.#isAnswering) void this.#answerAll();
     return answer.promise.catch(inOurWords(`use the vote in ${this.#path}`));

@@ -12,7 +12,6 @@
 import type { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
 import { asBuffer } from '../../base/bytes.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../../base/file-blocks.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { LogDevice } from '../../log/disk.ts';
@@ -37,7 +36,7 @@ interface Operation {
   action: string;
   request: LogWriterRequest;
   chunks: readonly Uint8Array[];
-  done: Deferred<void>;
+  done: PromiseWithResolvers<void>;
   /** It has a place in the staging area. */
   isStaged: boolean;
 }
@@ -47,7 +46,7 @@ export class ThreadLogDevice implements LogDevice {
   readonly #worker: Worker;
   readonly #staging = Buffer.from(alignedMemory(STAGING_BYTES), 0, STAGING_BYTES);
   readonly #ring = new StagingRing(STAGING_BYTES);
-  readonly #ended = deferred<void>();
+  readonly #ended = Promise.withResolvers<void>();
   #waiting: Operation[] = [];
   /** Oldest first: what the thread was told and has not answered. */
   #underWay: Operation[] = [];
@@ -109,7 +108,7 @@ export class ThreadLogDevice implements LogDevice {
   async close(): Promise<void> {
     if (!this.#closing) {
       this.#closing = true;
-      const done = deferred<void>();
+      const done = Promise.withResolvers<void>();
       done.promise.catch(() => this.#worker.terminate());
       this.#waiting.push({ action: 'close', request: { type: 'close' }, chunks: [], done, isStaged: false });
       this.#startNext();
@@ -120,7 +119,7 @@ export class ThreadLogDevice implements LogDevice {
   #enqueue(action: string, request: LogWriterRequest, chunks: readonly Uint8Array[] = []): Promise<void> {
     assert(!this.#closing, 'This log device is closed');
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     this.#waiting.push({ action, request, chunks, done, isStaged: false });
     this.#startNext();
     return done.promise;

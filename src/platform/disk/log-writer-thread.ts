@@ -7,10 +7,12 @@
  * It writes whole blocks (direct-file.ts). Before the new bytes stand those that the block has already, behind them
  * zeros.
  */
+
 import { closeSync, fsyncSync, openSync, readSync, renameSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present, unreachable } from '../../base/assert.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../../base/file-blocks.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { DirectFile } from './direct-file.ts';
@@ -40,7 +42,7 @@ const MAX_OPEN_FILES = 8;
 
 const port = present(parentPort, 'This file is started as a worker');
 const { root, staging } = workerData as LogWriterSettings;
-const files = new Map<string, DirectFile>();
+const files = new BoundedMap<string, DirectFile>(MAX_OPEN_FILES, { onEvict: (_name, file) => file.close() });
 const folders = new Map<string, number>();
 let failure: LogWriterReply | undefined;
 /** The block in which the last write ended: the next one begins there. */
@@ -126,11 +128,8 @@ function syncFolder(folder: string): void {
   fsyncSync(handle);
 }
 
-/** Closes the file that was used least lately, if there are too many. */
 function remember(name: string, file: DirectFile): DirectFile {
   files.set(name, file);
-  const [oldest] = files.keys();
-  if (files.size > MAX_OPEN_FILES && oldest !== undefined) forget(oldest);
   return file;
 }
 

@@ -7,6 +7,7 @@
  *
  * After an error of a write or a sync nobody knows what is on the disk, so the first one is final.
  */
+
 import {
   closeSync,
   fdatasync,
@@ -21,6 +22,7 @@ import {
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { present } from '../../base/assert.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { bytesInBlockBefore } from '../../base/file-blocks.ts';
 import { errorCode } from '../../base/problem.ts';
 import type { PackDevice } from '../../store/bodies/packs.ts';
@@ -52,7 +54,9 @@ export class FilePackDevice implements PackDevice {
   readonly #folder: string;
   readonly #onBodyDamaged: (bodyId: number) => void;
   /** Oldest use first. */
-  readonly #open = new Map<number, number>();
+  readonly #open = new BoundedMap<number, number>(MAX_OPEN_PACKS, {
+    onEvict: (_pack, descriptor) => this.#release(descriptor),
+  });
   #dirty = new Set<number>();
   /** Syncs under way: until the last one ends, no descriptor is closed. */
   #syncs = 0;
@@ -309,7 +313,6 @@ export class FilePackDevice implements PackDevice {
   #existing(pack: number): number | undefined {
     const open = this.#open.get(pack);
     if (open !== undefined) {
-      this.#open.delete(pack);
       this.#open.set(pack, open);
       return open;
     }
@@ -325,17 +328,16 @@ export class FilePackDevice implements PackDevice {
     const descriptor = openSync(this.#path(pack), flags, 0o600);
     if (flags !== 'r+') this.#isNameNew = true;
     this.#open.set(pack, descriptor);
-    for (const oldest of this.#open.keys()) {
-      if (this.#open.size <= MAX_OPEN_PACKS) break;
-      this.#close(oldest);
-    }
     return descriptor;
   }
 
   #close(pack: number): void {
     const descriptor = this.#open.get(pack);
     this.#open.delete(pack);
-    if (descriptor === undefined) return;
+    if (descriptor !== undefined) this.#release(descriptor);
+  }
+
+  #release(descriptor: number): void {
     this.#leaving.push(descriptor);
     if (this.#syncs === 0) this.#closeLeaving();
   }

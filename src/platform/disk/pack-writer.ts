@@ -7,7 +7,6 @@
  * any more, and only a thread can be waited for. For the same reason nobody else writes while this one `isBusy`.
  */
 import { MessageChannel, receiveMessageOnPort, type Worker } from 'node:worker_threads';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { bytesInBlockBefore, wholeBlocks } from '../../base/file-blocks.ts';
 import { messageOf } from '../../base/problem.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
@@ -24,7 +23,7 @@ const WAIT_LIMIT_MS = 60_000;
 interface RunUnderWay extends RunToWrite {
   /** For a message. */
   readonly action: string;
-  done?: Deferred<void>;
+  done?: PromiseWithResolvers<void>;
 }
 
 export class PackWriter {
@@ -87,7 +86,7 @@ export class PackWriter {
   written(): Promise<void> {
     const newest = this.#underWay.at(-1);
     if (newest === undefined) return Promise.resolve();
-    newest.done ??= deferred();
+    newest.done ??= Promise.withResolvers();
     return newest.done.promise;
   }
 

@@ -20,7 +20,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, readdir, readFile, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMutex } from '../../base/async/mutex.ts';
 import { isMissing, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type AcceptorReply, type AcceptorRequest, AskedAcceptor, asksToWrite } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
@@ -53,7 +53,7 @@ interface Found {
 
 export class ShareAcceptor extends AskedAcceptor {
   readonly #folder: string;
-  readonly #turns: Mutex;
+  readonly #turns: BoundedMutex;
 
   readonly #atStep: AtStep;
 
@@ -62,7 +62,7 @@ export class ShareAcceptor extends AskedAcceptor {
     super(options.name, options.identity);
     this.#folder = options.folder;
     this.#atStep = atStep;
-    this.#turns = new Mutex(options.folder, MAX_WAITING_REQUESTS);
+    this.#turns = new BoundedMutex(options.folder, MAX_WAITING_REQUESTS);
   }
 
   /**

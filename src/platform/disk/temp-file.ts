@@ -6,9 +6,11 @@
  * All files of a process take turns to be written. Otherwise the four threads of Node's pool would all be busy with
  * them, and the thread that serves would have a fifth of the processors' time.
  */
+
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Mutex } from '../../base/async/mutex.ts';
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { OpenTempFile, TempFile } from '../../base/temp-file.ts';
 import { diskProblem } from './disk-problem.ts';
@@ -31,7 +33,7 @@ interface AllFiles {
  * earlier: a process must start on a full disk, too.
  */
 export function namelessFiles(folder: string): OpenTempFile {
-  const lineFor = (maxInside: number) => new Semaphore({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
+  const lineFor = (maxTasks: number) => new Semaphore(maxTasks);
   const all: AllFiles = { unsyncedBytes: 0, writes: lineFor(1), syncs: lineFor(2) };
   let isMade = false;
   return async () => {
@@ -41,7 +43,7 @@ export function namelessFiles(folder: string): OpenTempFile {
         makeFolder(folder);
         isMade = true;
       }
-      return fileOf(await all.writes.pass(0, () => openWithoutName(join(folder, randomUUID()))), all);
+      return fileOf(await all.writes.run(() => openWithoutName(join(folder, randomUUID()))), all);
     } catch (error) {
       throw diskProblem(error, ACTION);
     }
@@ -61,24 +63,21 @@ function fileOf(handle: FileHandle, all: AllFiles): TempFile {
     all.unsyncedBytes -= sizeBytes - syncedBytes;
     syncedBytes = sizeBytes;
   };
-  let last: Promise<unknown> = Promise.resolve();
-  const inOrder = <T>(work: () => Promise<T>): Promise<T> => {
-    const result = last.then(work).catch((error: unknown) => {
+  const mutex = new Mutex();
+  const inOrder = <T>(work: () => Promise<T>): Promise<T> =>
+    mutex.run(work).catch((error: unknown) => {
       throw diskProblem(error, ACTION);
     });
-    last = result.catch(() => undefined);
-    return result;
-  };
   return {
     append: (chunks) =>
       inOrder(async () => {
         const position = sizeBytes;
         sizeBytes += chunks.reduce((sum, { length }) => sum + length, 0);
         all.unsyncedBytes += sizeBytes - position;
-        if (sizeBytes > position) await all.writes.pass(0, () => writeAll(handle, chunks, position));
+        if (sizeBytes > position) await all.writes.run(() => writeAll(handle, chunks, position));
         if (all.unsyncedBytes <= MAX_UNSYNCED_BYTES || sizeBytes - syncedBytes < LEAST_SYNCED_BYTES) return;
         countAsSynced();
-        await all.syncs.pass(0, () => handle.datasync());
+        await all.syncs.run(() => handle.datasync());
       }),
     read: (offset, length, memory) =>
       inOrder(() => {

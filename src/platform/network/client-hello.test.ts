@@ -4,12 +4,11 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { connect as tlsConnect } from 'node:tls';
 import fc from 'fast-check';
-import { deferred } from '../../base/deferred.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { createHelloReader, serverNameIn } from './client-hello.ts';
 
 async function reader(t: TestContext, limitMs = HANG_LIMIT_MS) {
-  const [hello, fault] = [deferred<{ socket: Socket; bytes: Buffer }>(), deferred<string>()];
+  const [hello, fault] = [Promise.withResolvers<{ socket: Socket; bytes: Buffer }>(), Promise.withResolvers<string>()];
   const server = createHelloReader({
     limitMs,
     onHello: (socket, bytes) => hello.resolve({ socket, bytes }),

@@ -2,10 +2,13 @@
  * The forward-confirmed name of a client (RFC 8601 3): one that its address points to, and that points back. Whoever
  * owns an address may have it point to any name, so the first step alone proves nothing.
  */
+
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { withTimeout } from '../../base/async/timeout.ts';
 import { AddressSet, plainAddress, reverseName } from '../../base/wire/address-set.ts';
 import type { ClientName, ClientNames } from '../../transport/reception/spam-filter.ts';
+import { machineClock } from '../process/machine.ts';
 
 /** For both steps. A sender waits for his answer meanwhile. */
 const LIMIT_MS = 3_000;
@@ -19,13 +22,8 @@ type Questions = Pick<Resolver, 'resolvePtr' | 'resolve4' | 'resolve6'>;
 export function clientNames(dns: Questions = new Resolver({ timeout: 1_000, tries: 2 })): ClientNames {
   return async (address) => {
     if (LOOPBACK.has(address)) return { kind: 'confirmed', name: 'localhost' };
-    const { promise: late, resolve } = Promise.withResolvers<ClientName>();
-    const timer = setTimeout(() => resolve({ kind: 'undecided' }), LIMIT_MS);
-    try {
-      return await Promise.race([lookUp(dns, plainAddress(address)), late]);
-    } finally {
-      clearTimeout(timer);
-    }
+    const undecided = (): ClientName => ({ kind: 'undecided' });
+    return await withTimeout(machineClock, LIMIT_MS, lookUp(dns, plainAddress(address)), undecided);
   };
 }
 

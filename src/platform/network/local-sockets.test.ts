@@ -3,7 +3,6 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deferred } from '../../base/deferred.ts';
 import { discard } from '../../base/discard.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { Channel, Network } from '../../base/wire/network.ts';
@@ -31,7 +30,7 @@ function processOf(host: string, folder: string) {
 }
 
 async function listening(context: TestContext, folder: string): Promise<{ accepted: Promise<Channel> }> {
-  const accepted = deferred<Channel>();
+  const accepted = Promise.withResolvers<Channel>();
   context.after(processOf('one', folder).ways.listen(ENDPOINT, (channel) => accepted.resolve(channel)));
   while (readdirSync(folder).length === 0) await new Promise((resolve) => setImmediate(resolve));
   return { accepted: accepted.promise };
@@ -46,7 +45,7 @@ test('local sockets: two processes of one host: frames of all sizes arrive whole
   assert.deepEqual([channel.remoteHost, there.remoteHost, far], ['one', 'one', []]);
   const sizes = [1, 70_000, 3, 900_000, 20_000];
   const arrived: Buffer[] = [];
-  const all = deferred<void>();
+  const all = Promise.withResolvers<void>();
   there.onFrame((frame) => {
     arrived.push(Buffer.from(frame));
     if (arrived.length === sizes.length) all.resolve();
@@ -58,7 +57,7 @@ test('local sockets: two processes of one host: frames of all sizes arrive whole
     arrived.map((frame) => [frame.length, frame.at(-1)]),
     sizes.map((size, index) => [size, index + 100]),
   );
-  const closed = deferred<string>();
+  const closed = Promise.withResolvers<string>();
   there.onClose((reason) => closed.resolve(reason));
   channel.close('done');
   await closed.promise;
@@ -68,7 +67,7 @@ test('local sockets: bytes are discarded before the socket has taken them: they 
   const folder = makeFolder(context);
   const { accepted } = await listening(context, folder);
   const channel = await processOf('one', folder).ways.connect(ENDPOINT, 1_000);
-  const [arrived, taken] = [deferred<Buffer>(), deferred<void>()];
+  const [arrived, taken] = [Promise.withResolvers<Buffer>(), Promise.withResolvers<void>()];
   (await accepted).onFrame((frame) => arrived.resolve(frame));
   const bytes = Buffer.alloc(3_000_000, 'a');
   channel.send(bytes, () => taken.resolve());
@@ -86,7 +85,7 @@ test('local sockets: frames are lent: those that are held stay as they came, and
   const channel = await processOf('one', folder).ways.connect(ENDPOINT, 1_000, { lendsFrames: true });
   const there = await accepted;
   const held: Buffer[] = [];
-  const all = deferred<void>();
+  const all = Promise.withResolvers<void>();
   const count = 200;
   let seen = 0;
   channel.onFrame((frame) => {
@@ -95,7 +94,7 @@ test('local sockets: frames are lent: those that are held stay as they came, and
     else channel.giveBack?.(frame);
     if (seen === count) all.resolve();
   });
-  const closed = deferred<string>();
+  const closed = Promise.withResolvers<string>();
   channel.onClose((reason) => closed.resolve(reason));
   const taken: number[] = [];
   for (let index = 0; index < count; index++)

@@ -2,6 +2,7 @@
  * Connections that were refused, in the log: a peer that tries again ten times a second (a wrong certificate, a
  * scanner) gets one line a minute, and the next line says how many there were meanwhile.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Logger } from '../../base/logger.ts';
 
 const INTERVAL_MS = 60_000;
@@ -16,7 +17,7 @@ interface Refused {
 export class RefusalLog {
   readonly #logger: Logger;
   readonly #monotonicMs: () => number;
-  readonly #byAddress = new Map<string, Refused>();
+  readonly #byAddress = new BoundedMap<string, Refused>(MAX_ADDRESSES);
 
   constructor(logger: Logger, monotonicMs: () => number = () => performance.now()) {
     this.#logger = logger;
@@ -30,9 +31,6 @@ export class RefusalLog {
       before.sinceThen++;
       return;
     }
-    this.#byAddress.delete(address);
-    const oldest = this.#byAddress.keys().next();
-    if (this.#byAddress.size >= MAX_ADDRESSES && oldest.done !== true) this.#byAddress.delete(oldest.value);
     this.#byAddress.set(address, { loggedAtMs: nowMs, sinceThen: 0 });
     const count = 1 + (before?.sinceThen ?? 0);
     this.#logger.warn({ endpoint, from: address, count, reason }, 'connection refused');

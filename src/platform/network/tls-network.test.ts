@@ -4,7 +4,6 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { after, mock, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { deferred } from '../../base/deferred.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { type Channel, networkLimits } from '../../base/wire/network.ts';
@@ -60,7 +59,7 @@ async function twoNetworks() {
   const far = network(farIdentity, places);
   const accepted: Channel[] = [];
   const guests: Channel[] = [];
-  const firstGuest = deferred<Channel>();
+  const firstGuest = Promise.withResolvers<Channel>();
   const onGuest = (channel: Channel): void => {
     guests.push(channel);
     firstGuest.resolve(channel);
@@ -73,7 +72,7 @@ test('network of TLS: two ways: the preferred one is taken', async () => {
   const { places } = await twoNetworks();
   const near = network(nearIdentity, places);
   const channel = await near.connect('far/cluster', HANG_LIMIT_MS);
-  const closed = deferred<string>();
+  const closed = Promise.withResolvers<string>();
   channel.onClose((reason) => closed.resolve(reason));
   near.closeOver('far', 'Public', 'another network');
   near.closeOver('far', 'Private', 'Private is lost');
@@ -143,7 +142,7 @@ test('network of TLS: networks change: a new address is listened on, one that is
   const third = { address: '127.0.2.9', port, network: 'Replication' };
   const [own, ways] = [[third], places.slice(1)];
   const far = network(farIdentity, own);
-  const accepted = deferred<void>();
+  const accepted = Promise.withResolvers<void>();
   undo.push(far.listen('far/copy/g', () => accepted.resolve()));
   const near = network(nearIdentity, ways);
   const closed: string[] = [];
@@ -159,7 +158,7 @@ test('network of TLS: networks change: a new address is listened on, one that is
   await turn();
   assert.deepEqual(closed, ['the networks have changed']);
   const again = await near.connect('far/cluster', HANG_LIMIT_MS);
-  const ended = deferred<string>();
+  const ended = Promise.withResolvers<string>();
   again.onClose((reason) => ended.resolve(reason));
   await accepted.promise;
   own.pop();
@@ -174,7 +173,7 @@ test('network of TLS: a large frame, small ones behind it, and a close: all of i
   const port = await freePort('127.0.0.9');
   const places = [{ address: '127.0.0.9', port, network: 'Public' }];
   const lengths: number[] = [];
-  const closed = deferred<string>();
+  const closed = Promise.withResolvers<string>();
   const response = (channel: Channel): void => {
     channel.onFrame((frame) => lengths.push(frame.length));
     channel.onClose((reason) => closed.resolve(reason));
@@ -195,7 +194,7 @@ test('network of TLS: a large frame, small ones behind it, and a close: all of i
 test('network of TLS: something is sent and the channel closed in one turn: it is with the socket before the turn ends', async () => {
   const port = await freePort('127.0.0.9');
   const places = [{ address: '127.0.0.9', port, network: 'Public' }];
-  const heard = deferred<string>();
+  const heard = Promise.withResolvers<string>();
   undo.push(
     network(farIdentity, places).listen('far/cluster', (channel) =>
       channel.onFrame((frame) => heard.resolve(frame.toString())),

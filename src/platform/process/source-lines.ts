@@ -4,10 +4,12 @@
  * Rejected: Node's `--enable-source-maps`. It reads every map at the start, and takes them apart for the first error
  * that comes, also for one that is caught. That held a serving process up, and cost it 50 MB for good.
  */
+
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { errorCode } from '../../base/problem.ts';
 
 /** Where the program lies. What a stranger has said may stand in a trace, and must not name a file to be read. */
@@ -19,7 +21,7 @@ const MAX_KEPT_MAPS = 16;
 export class SourceLines {
   readonly #folder: URL;
   /** An error that comes once comes again. Undefined: that file has none. */
-  readonly #maps = new Map<string, SourceMap | undefined>();
+  readonly #maps = new BoundedMap<string, SourceMap | undefined>(MAX_KEPT_MAPS);
 
   constructor(folder = PROGRAM) {
     this.#folder = folder;
@@ -37,10 +39,7 @@ export class SourceLines {
   }
 
   #mapOf(path: string): SourceMap | undefined {
-    if (!this.#maps.has(path)) {
-      if (this.#maps.size >= MAX_KEPT_MAPS) this.#maps.clear();
-      this.#maps.set(path, readMap(`${path}.map`));
-    }
+    if (!this.#maps.has(path)) this.#maps.set(path, readMap(`${path}.map`));
     return this.#maps.get(path);
   }
 }

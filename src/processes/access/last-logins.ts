@@ -2,8 +2,11 @@
  * The last logins of each account at this front end. A login changes nothing in a storage group: it would then wait
  * for a commit, and fail where none is possible. The list is saved every minute, and a crash loses what came since.
  */
+
 import { readFileSync } from 'node:fs';
 import { type LastLogin, type LoginAccount, recentLogins } from '../../admin/recipients/login-methods.ts';
+import { Coalescer } from '../../base/async/coalescer.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
@@ -25,12 +28,14 @@ type NotedLogin = LastLogin & { readonly address: string };
 export class LastLogins {
   readonly #options: LastLoginsOptions;
   /** By GUID, or by address for logins without one. The oldest account is first, and in each list the newest login. */
-  readonly #logins = new Map<string, readonly NotedLogin[]>();
+  readonly #logins = new BoundedMap<string, readonly NotedLogin[]>(MAX_LOGINS, {
+    weightOf: (logins) => logins.length,
+    onEvict: (key, logins) => this.#unindex(key, logins),
+  });
   /** The key of the account that logged in last under each primary address. */
   readonly #keys = new Map<string, string>();
-  #count = 0;
   #isSaveDue = false;
-  #saved = Promise.resolve();
+  readonly #saver = new Coalescer(() => this.#write());
 
   constructor(options: LastLoginsOptions) {
     this.#options = options;
@@ -46,19 +51,14 @@ export class LastLogins {
 
   #add(address: string, login: LastLogin): void {
     const key = login.guid ?? address;
-    const logins = recentLogins([{ ...login, address }, ...this.#forget(key)]);
-    this.#logins.set(key, logins);
+    const earlier = this.#logins.get(key) ?? [];
+    this.#unindex(key, earlier);
     this.#keys.set(address, key);
-    this.#count += logins.length;
-    while (this.#count > MAX_LOGINS) this.#forget(this.#logins.keys().next().value ?? '');
+    this.#logins.set(key, recentLogins([{ ...login, address }, ...earlier]));
   }
 
-  #forget(key: string): readonly NotedLogin[] {
-    const logins = this.#logins.get(key) ?? [];
-    this.#logins.delete(key);
+  #unindex(key: string, logins: readonly NotedLogin[]): void {
     for (const { address } of logins) if (this.#keys.get(address) === key) this.#keys.delete(address);
-    this.#count -= logins.length;
-    return logins;
   }
 
   recent({ guid }: LoginAccount): readonly LastLogin[] {
@@ -72,18 +72,18 @@ export class LastLogins {
 
   /** Never rejects. */
   save(): Promise<void> {
+    return this.#isSaveDue ? this.#saver.run() : this.#saver.idle;
+  }
+
+  async #write(): Promise<void> {
     const { path, logger } = this.#options;
-    if (!this.#isSaveDue) return this.#saved;
-    this.#saved = this.#saved
-      .then(() => {
-        this.#isSaveDue = false;
-        const pairs = [...this.#logins.values()].flatMap((all) =>
-          all.toReversed().map(({ address, ...login }) => [address, login]),
-        );
-        return replaceFileOnPool(path, JSON.stringify(pairs));
-      })
-      .catch((error: unknown) => logger.warn({ reason: messageOf(error) }, 'the last logins cannot be saved'));
-    return this.#saved;
+    this.#isSaveDue = false;
+    const pairs = [...this.#logins.values()].flatMap((all) =>
+      all.toReversed().map(({ address, ...login }) => [address, login]),
+    );
+    await replaceFileOnPool(path, JSON.stringify(pairs)).catch((error: unknown) =>
+      logger.warn({ reason: messageOf(error) }, 'the last logins cannot be saved'),
+    );
   }
 }
 

@@ -5,6 +5,8 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs';
+import { present } from '../../base/assert.ts';
+import { Coalescer } from '../../base/async/coalescer.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -29,8 +31,11 @@ export class LocalSettingsWriter {
     readonly logger: Logger;
   };
   #latest: { readonly document: RegisterDocument; readonly seenMs: number } | undefined;
-  #written = Promise.resolve();
-  #isWaiting = false;
+  readonly #writer = new Coalescer(() =>
+    this.#write(present(this.#latest, 'A document was seen').document).catch((error: unknown) =>
+      this.#options.logger.warn({ reason: messageOf(error) }, 'settings cannot be noted on this host'),
+    ),
+  );
 
   constructor(dataFolder: string, clock: Pick<Clock, 'monotonicMs'>, logger: Logger) {
     this.#options = { dataFolder, clock, logger };
@@ -38,23 +43,18 @@ export class LocalSettingsWriter {
 
   /** Resolves when what was seen so far is noted, or the log says why not. */
   get written(): Promise<void> {
-    return this.#written;
+    return this.#writer.idle;
   }
 
   seen(document: RegisterDocument): void {
-    const { clock, logger } = this.#options;
+    const { clock } = this.#options;
     const [latest, seenMs] = [this.#latest, clock.monotonicMs()];
     if (latest !== undefined && document.version < latest.document.version && seenMs - latest.seenMs < LOOK_MS) return;
     this.#latest = { document, seenMs };
-    if (this.#isWaiting) return;
-    this.#isWaiting = true;
-    this.#written = this.#written
-      .then(() => this.#write(this.#latest?.document ?? document))
-      .catch((error: unknown) => logger.warn({ reason: messageOf(error) }, 'settings cannot be noted on this host'));
+    void this.#writer.run();
   }
 
   async #write(document: RegisterDocument): Promise<void> {
-    this.#isWaiting = false;
     const { dataFolder } = this.#options;
     const { address = '', guid } = configuredPostmaster(document) ?? {};
     const [postmaster, lines] = [hostFiles.postmaster(dataFolder), `${address}\n${guid ? `${guid}\n` : ''}`];

@@ -1,4 +1,5 @@
 /** The archive as a copy's process knows it: from the note that its host's service keeps of the register. */
+import { Mutex } from '../../base/async/mutex.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
@@ -19,7 +20,7 @@ export function notedArchive(dataFolder: string, root: string): () => ArchiveSet
   const noted = localSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
   const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
-  let lastDrill: Promise<unknown> = Promise.resolve();
+  const drills = new Mutex();
   const setupOf = ({ history, keepMs, drillIntervalMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
     history,
     keepMs,
@@ -34,11 +35,8 @@ export function notedArchive(dataFolder: string, root: string): () => ArchiveSet
       return gatherFromArchive(openForRestore(access(), onProgress).below(history), seed);
     },
     // One that began before a takeover or a change of settings may still have the folder.
-    drill: (subject, onProgress) => {
-      const drill = lastDrill.then(() => runDrill({ ...subject, access: access(), history, root }, onProgress));
-      lastDrill = drill.catch(() => undefined);
-      return drill;
-    },
+    drill: (subject, onProgress) =>
+      drills.run(() => runDrill({ ...subject, access: access(), history, root }, onProgress)),
   });
   return () => {
     const settings = noted();

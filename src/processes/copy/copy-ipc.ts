@@ -6,7 +6,6 @@ import type { TrainingCounts } from '../../access/spam-trainer.ts';
 import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
 import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
@@ -222,7 +221,7 @@ export class RemoteCopy implements CopyControl {
 
 /** What the copy's end works on. */
 interface CopyEnd {
-  readonly opened: Deferred<ControlledCopy>;
+  readonly opened: PromiseWithResolvers<ControlledCopy>;
   /** Absent while it is opening. */
   open?: { readonly copy: ControlledCopy; readonly maintenance: ControlledMaintenance };
   /** As last told; a copy that is still opening is told when it is open. */
@@ -299,7 +298,7 @@ export class ServiceLink implements CopyRequests {
   lessons: () => TrainingCounts | null = () => null;
   readonly #rpc: Rpc;
   readonly #clock: Clock;
-  readonly #end: CopyEnd = { opened: deferred() };
+  readonly #end: CopyEnd = { opened: Promise.withResolvers() };
   readonly #service = callsOver<Requests & Notices>(() => this.#rpc);
   readonly #turns = new TurnWatch();
   #lastView = '';

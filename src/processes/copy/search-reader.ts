@@ -7,7 +7,6 @@ import type { Worker } from 'node:worker_threads';
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { filled } from '../../base/pieces.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -27,14 +26,14 @@ const HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 192 };
 
 interface OpenRequest {
   readonly read: ReaderRequest['message']['read'];
-  readonly answer: Deferred<readonly boolean[]>;
+  readonly answer: PromiseWithResolvers<readonly boolean[]>;
 }
 
 export class ThreadSearchReader {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By mailbox. */
-  readonly #turnstile = new KeyedSemaphore<number>(1);
+  readonly #semaphore = new KeyedSemaphore<number>(1);
   #worker: Worker | undefined;
   #open: OpenRequest | undefined;
   #cancelEnd: Cancel = () => undefined;
@@ -44,11 +43,11 @@ export class ThreadSearchReader {
     this.#logger = logger;
   }
 
-  readonly search: SearchReader = (request) => this.#turnstile.pass(request.mailboxId, () => this.#ask(request));
+  readonly search: SearchReader = (request) => this.#semaphore.run(request.mailboxId, () => this.#ask(request));
 
   #ask({ keys, internalDateMs, message: { sizeBytes, read } }: ReaderRequest): Promise<readonly boolean[]> {
     this.#worker ??= this.#start();
-    this.#open = { read, answer: deferred() };
+    this.#open = { read, answer: Promise.withResolvers() };
     this.#endAfter(searchReaderLimits.answerMs);
     this.#worker.ref();
     this.#worker.postMessage({ keys, internalDateMs, sizeBytes } satisfies ToSearchReader);

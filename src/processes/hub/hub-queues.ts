@@ -3,6 +3,7 @@
  * line of its own: one that is slow to close keeps no other from opening, and one that comes back under the same name
  * finds its folder free.
  */
+import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -36,8 +37,8 @@ export class HubQueues {
   readonly #options: HubQueuesOptions;
   /** Those that the hub has. */
   readonly #open = new Map<CopyFinder, QueueLog>();
-  /** By storage group: the last step in its line. None rejects. */
-  readonly #lines = new Map<string, Promise<void>>();
+  /** Opening and closing, in order for each storage group. */
+  readonly #steps = new KeyedSemaphore<string>();
   readonly #retries = new Map<CopyFinder, Cancel>();
   #isStopped = false;
 
@@ -63,9 +64,9 @@ export class HubQueues {
   /** Tells `hub` of what has changed since it began, and from now on. */
   follow(hub: GroupRecipient): void {
     const { groups } = this.#options;
-    const onRemoved = (finder: CopyFinder): void => this.#inLine(finder, () => this.#remove(hub, finder));
+    const onRemoved = (finder: CopyFinder): void => this.#enqueue(finder, () => this.#remove(hub, finder));
     for (const finder of this.#open.keys()) if (!groups.finders.includes(finder)) onRemoved(finder);
-    groups.follow({ onAdded: (finder) => this.#inLine(finder, () => this.#add(hub, finder)), onRemoved });
+    groups.follow({ onAdded: (finder) => this.#enqueue(finder, () => this.#add(hub, finder)), onRemoved });
   }
 
   /** True when the hub has every storage group that the cluster had at the call. */
@@ -73,7 +74,7 @@ export class HubQueues {
     const { groups } = this.#options;
     if (!(await groups.catchUp())) return false;
     const missing = (): readonly CopyFinder[] => groups.finders.filter((finder) => !this.#open.has(finder));
-    await Promise.all(missing().flatMap(({ storageGroup }) => this.#lines.get(storageGroup) ?? []));
+    await this.#steps.idle(missing().map(({ storageGroup }) => storageGroup));
     return missing().length === 0;
   }
 
@@ -86,7 +87,7 @@ export class HubQueues {
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const cancel of this.#retries.values()) cancel();
-    await Promise.all(this.#lines.values());
+    await this.#steps.idle();
   }
 
   /** After the hub. */
@@ -94,14 +95,12 @@ export class HubQueues {
     for (const queue of this.logs) await queue.close();
   }
 
-  #inLine({ storageGroup }: CopyFinder, step: () => Promise<void>): void {
-    const before = this.#lines.get(storageGroup) ?? Promise.resolve();
-    const done = before
-      .then(() => (this.#isStopped ? undefined : step()))
+  #enqueue({ storageGroup }: CopyFinder, step: () => Promise<void>): void {
+    this.#steps
+      .run(storageGroup, async () => (this.#isStopped ? undefined : step()))
       .catch((error: unknown) =>
         this.#options.logger.error({ storageGroup, reason: messageOf(error) }, 'a queue cannot be opened or closed'),
       );
-    this.#lines.set(storageGroup, done);
   }
 
   async #add(hub: GroupRecipient, finder: CopyFinder): Promise<void> {
@@ -115,7 +114,7 @@ export class HubQueues {
       this.#open.set(finder, queue);
       logger.info({ storageGroup: finder.storageGroup }, 'the hub takes mail for one more storage group');
     } catch (error) {
-      const again = (): void => this.#inLine(finder, () => this.#add(hub, finder));
+      const again = (): void => this.#enqueue(finder, () => this.#add(hub, finder));
       this.#retries.set(finder, clock.after(OPEN_AGAIN_MS, again));
       await queue?.close();
       throw error;

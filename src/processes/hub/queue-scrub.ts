@@ -4,7 +4,6 @@
  * opened again, which keeps what can be read (transport/queue/queue-log.ts).
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
-import { deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
@@ -68,7 +67,7 @@ export class QueueScrub {
   }
 
   async #rest(bytes: number): Promise<void> {
-    const rested = deferred<void>();
+    const rested = Promise.withResolvers<void>();
     this.#cancel = this.#options.clock.after((bytes / this.#limits.scrubBytesPerSecond) * 1_000, () =>
       rested.resolve(),
     );

@@ -4,7 +4,6 @@
  * epoch, and then nobody else served meanwhile.
  */
 import type { Clock } from '../../base/clock.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import { replicationLimits } from '../limits.ts';
 import { notActive } from './journal-problems.ts';
@@ -12,7 +11,7 @@ import { notActive } from './journal-problems.ts';
 interface CommitWaiter {
   readonly lsn: number;
   readonly sinceMs: number;
-  readonly done: Deferred<void>;
+  readonly done: PromiseWithResolvers<void>;
 }
 
 export interface CommitWaitersOptions {
@@ -41,7 +40,7 @@ export class CommitWaiters {
   }
 
   add(lsn: number, committedLsn: number): Promise<void> {
-    const waiter = { lsn, sinceMs: this.#options.clock.monotonicMs(), done: deferred<void>() };
+    const waiter = { lsn, sinceMs: this.#options.clock.monotonicMs(), done: Promise.withResolvers<void>() };
     if (lsn <= committedLsn) this.#answer(waiter);
     else this.#forCommit.push(waiter);
     return waiter.done.promise;

@@ -5,6 +5,7 @@
  */
 
 import { present } from '../../base/assert.ts';
+import { backoffMs } from '../../base/async/retry.ts';
 import { Semaphore } from '../../base/async/semaphore.ts';
 import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
@@ -49,7 +50,7 @@ export class ArchiveKeeper {
   /** The result of a drill, until the store has taken it. */
   #unsavedDrill: DrillRecord | undefined;
   readonly #ages = new BaseAges();
-  readonly #turns = new Semaphore({ maxInside: 1, maxInsideBytes: 0 });
+  readonly #turns = new Semaphore(1);
 
   constructor(sending: Sending, setup: ArchiveSetup, sender: LogSender, epoch: number) {
     this.#sending = sending;
@@ -74,7 +75,7 @@ export class ArchiveKeeper {
     // Only a record of this epoch tells which branch the cluster has gone on with.
     if (epochOf(this.#sender.archivedLsn ?? 0) !== this.epoch || clock.monotonicMs() < this.#dueMs) return false;
     this.#dueMs = Number.POSITIVE_INFINITY;
-    let pauseMs = Math.min(limits.upkeepMs, limits.upkeepRetryMs * 2 ** this.#failures++);
+    let pauseMs = backoffMs(this.#failures++, limits.upkeepRetryMs, limits.upkeepMs);
     try {
       await this.#inTurn(() => this.#doWhatIsDue());
       [pauseMs, this.#failures] = [limits.upkeepMs, 0];
@@ -238,7 +239,7 @@ export class ArchiveKeeper {
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    return this.#turns.pass(0, () => {
+    return this.#turns.run(() => {
       this.#checkActive();
       return work();
     });

@@ -1,5 +1,6 @@
 /** Long work waits for a store that is unreachable, and then continues with the request that failed. */
-import { type Clock, sleep } from '../../base/clock.ts';
+import { backoffMs, retry } from '../../base/async/retry.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import { archiveLimits } from './limits.ts';
 
@@ -12,18 +13,15 @@ export interface Patience {
 }
 
 /** `call` must be safe to repeat, also if it took effect. Throws its last error. */
-export async function patiently<T>(patience: Patience, call: () => Promise<T>): Promise<T> {
+export function patiently<T>(patience: Patience, call: () => Promise<T>): Promise<T> {
   const { firstPauseMs, longestPauseMs } = archiveLimits;
   let failedMs: number | undefined;
-  for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
-    try {
-      return await call();
-    } catch (error) {
-      const nowMs = patience.clock.monotonicMs();
-      failedMs ??= nowMs;
-      if (!isProblem(error, 'archive-unreachable') || nowMs + pauseMs > failedMs + patience.limitMs) throw error;
-      patience.onWait?.(`waiting for the store. ${error.message}`);
-      await sleep(patience.clock, pauseMs);
-    }
-  }
+  return retry(patience.clock, call, (error, retries) => {
+    const pauseMs = backoffMs(retries, firstPauseMs, longestPauseMs);
+    const nowMs = patience.clock.monotonicMs();
+    failedMs ??= nowMs;
+    if (!isProblem(error, 'archive-unreachable') || nowMs + pauseMs > failedMs + patience.limitMs) return undefined;
+    patience.onWait?.(`waiting for the store. ${error.message}`);
+    return pauseMs;
+  });
 }

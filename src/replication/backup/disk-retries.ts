@@ -2,8 +2,10 @@
  * Repeats one step of a backup or a restore after a disk error. Backups often lie on a network share, which may be
  * away for a minute, and hours of finished work must not be lost to that.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
+import { retry } from '../../base/async/retry.ts';
+import type { Clock } from '../../base/clock.ts';
 import { errorCode, isProblem, type Problem } from '../../base/problem.ts';
+import { SECOND_MS } from '../../base/units.ts';
 
 const RETRY_PAUSES_S: readonly number[] = [1, 2, 4, 8, 15, 30, 30, 30];
 
@@ -13,21 +15,17 @@ export interface DiskRetries {
 }
 
 /** `step` must start from its beginning: after a failed sync, nothing that it wrote can be trusted. */
-export async function retryDiskErrors<T>(
+export function retryDiskErrors<T>(
   options: DiskRetries,
   step: () => Promise<T>,
   mayRetry: () => boolean = () => true,
 ): Promise<T> {
-  for (const pauseS of RETRY_PAUSES_S) {
-    try {
-      return await step();
-    } catch (error) {
-      if (!isProblem(error) || !mayPass(error) || !mayRetry()) throw error;
-      options.onProgress(`${error.message} Retrying in ${pauseS} s.`);
-      await sleep(options.clock, pauseS * 1_000);
-    }
-  }
-  return await step();
+  return retry(options.clock, step, (error, retries) => {
+    const pauseS = RETRY_PAUSES_S[retries];
+    if (pauseS === undefined || !isProblem(error) || !mayPass(error) || !mayRetry()) return undefined;
+    options.onProgress(`${error.message} Retrying in ${pauseS} s.`);
+    return pauseS * SECOND_MS;
+  });
 }
 
 /** A full disk or a missing permission needs an administrator. */

@@ -9,7 +9,6 @@
  * disk that goes on failing is for people.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import { deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';
@@ -144,7 +143,7 @@ export class CopyRepair {
 
   async #isActive(host: string): Promise<boolean> {
     const { network, storageGroup, clock, hello } = this.#options;
-    const response = deferred<boolean>();
+    const response = Promise.withResolvers<boolean>();
     try {
       const channel = await network.connect(`${host}/copy/${storageGroup}`, replicationLimits.connectTimeoutMs);
       channel.onClose(() => response.resolve(false));

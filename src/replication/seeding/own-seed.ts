@@ -6,6 +6,7 @@
  * The seed is slower than one that somebody waits for. Each further attempt comes later than the one before it, until
  * the copy follows again: a disk without room, or a log that is cut again meanwhile, must not be a seed without end.
  */
+import { backoffMs } from '../../base/async/retry.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -82,5 +83,5 @@ export class OwnSeed {
 
 function pauseMs(attempts: number): number {
   const { ownSeedPauseMs, ownSeedLongestPauseMs } = replicationLimits;
-  return Math.min(ownSeedLongestPauseMs, ownSeedPauseMs * 2 ** Math.min(attempts, 16));
+  return backoffMs(attempts, ownSeedPauseMs, ownSeedLongestPauseMs);
 }

@@ -12,7 +12,7 @@ import {
   type AuditRecord,
   auditRecordSchema,
 } from '../../admin/security/audit-methods.ts';
-import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMutex } from '../../base/async/mutex.ts';
 import { isMissing, isProblem } from '../../base/problem.ts';
 import { decodeBody } from '../../base/wire/method.ts';
 import { syncPathOnPool, writeSyncedOnPool } from '../../platform/disk/synced-files.ts';
@@ -37,7 +37,7 @@ interface OpenDay {
 
 export class AuditFiles {
   readonly #folder: string;
-  readonly #turns = new Mutex('the audit log', MAX_WAITING);
+  readonly #turns = new BoundedMutex('the audit log', MAX_WAITING);
   readonly #digests = new Map<string, string>();
   /** The one that was used last. */
   #open: OpenDay | undefined;

@@ -5,9 +5,11 @@
  * A record is sent to all hosts at once. One that has missed records gets them when two hosts compare their digests:
  * after a start, after a failed send, and every hour. A command is never refused for its record.
  */
+
 import { AUDIT_RECORDS_AT_ONCE, type AuditRecord, auditMethods } from '../../admin/security/audit-methods.ts';
 import { AgeLedger } from '../../base/age-ledger.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -89,10 +91,7 @@ export class AuditLog {
       sent.catch(() => this.#missed(host));
       return this.#silent.has(host) ? [] : [sent];
     });
-    const late = Promise.withResolvers<void>();
-    const cancel = clock.after(auditLimits.waitMs, late.resolve);
-    await Promise.race([Promise.allSettled([here, Promise.any(awaited)]), late.promise]);
-    cancel();
+    await withTimeout(clock, auditLimits.waitMs, Promise.allSettled([here, Promise.any(awaited)]));
     return isKept;
   }
 

@@ -25,7 +25,7 @@ import { type AdminResponse, execute, isAllowed } from '../../admin/registry.ts'
 import { withWarnings } from '../../admin/warnings.ts';
 import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
-import { sleep } from '../../base/clock.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { Gate } from '../../base/wire/callers.ts';
@@ -400,7 +400,7 @@ export class AdminService {
   async #changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean> {
     const { register, onChanged, notes, clock } = this.#options;
     const isChanged = await changeRegister(register, change, onChanged);
-    await Promise.race([notes.written, sleep(clock, REGISTER_TIMEOUT_MS)]);
+    await withTimeout(clock, REGISTER_TIMEOUT_MS, notes.written);
     return isChanged;
   }
 

@@ -3,10 +3,13 @@
  * time. Each does one thing after the other, as fast as the server answers, and tries again as mail programs do. In the
  * end every message that was accepted must be there, once.
  */
+
 import { ImapFlow } from 'imapflow';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
+import { withTimeout } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 
 export interface DrillAccount {
   /** Mail to it is accepted without a login. */
@@ -181,12 +184,8 @@ function notServed({ host, smtpPort, imapsPort }: DrillAccount): Problem {
   return new Problem('DrillFailed', `Cannot test a failover: clients get no answer at ${frontEnds}. Fix that first.`);
 }
 
-async function withinLimit<T>(response: Promise<T>): Promise<T> {
-  const late = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
-  return await Promise.race([
-    response,
-    new Promise<never>((_resolve, reject) => {
-      late.addEventListener('abort', () => reject(new Error('no answer in time')), { once: true });
-    }),
-  ]);
+function withinLimit<T>(response: Promise<T>): Promise<T> {
+  return withTimeout(machineClock, RESPONSE_TIMEOUT_MS, response, () => {
+    throw new Error('no answer in time');
+  });
 }

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { DomainChange } from '../../admin/domains/accepted-domains.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import type { StorageGroupList } from '../../admin/storage/storage-group-list.ts';
-import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMutex } from '../../base/async/mutex.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
@@ -80,7 +80,7 @@ export function refuseEvicted(dataFolder: string, host: string): void {
 export class HostList {
   readonly #options: HostListOptions;
   /** The files are synced on libuv's pool: a slow disk must not cost a lease. */
-  readonly #turns = new Mutex('holdfast.yaml', MAX_WAITING_CHANGES);
+  readonly #turns = new BoundedMutex('holdfast.yaml', MAX_WAITING_CHANGES);
   readonly #addedOver = new Map<string, number>();
   readonly #pastPlaces = new Map<string, string>();
   /** Perhaps: the note knows it, and is looked at until it says no. */

@@ -8,7 +8,7 @@ import { asciiDomain, internetOf } from '../../admin/internet/internet-facts.ts'
 import type { CertificateState, internetMethods } from '../../admin/internet/internet-methods.ts';
 import { askOrganisation, changeOrganisation } from '../../admin/organisation.ts';
 import { untilSettingsHold } from '../../admin/until-obeyed.ts';
-import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMutex } from '../../base/async/mutex.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -25,7 +25,7 @@ const MAX_WAITING_ORDERS = 4;
 
 export class CertificateRenewal {
   readonly #clock: Clock;
-  readonly #turns = new Mutex('the certificate authority', MAX_WAITING_ORDERS);
+  readonly #turns = new BoundedMutex('the certificate authority', MAX_WAITING_ORDERS);
   readonly #orders: CertificateOrders;
 
   constructor(options: { readonly dataFolder: string; readonly clock: Clock; readonly logger: Logger }) {

@@ -9,7 +9,7 @@ import { nodesOf } from '../../admin/cluster/quorum.ts';
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
 import type { AcceptorReport, AdminContext } from '../../admin/context.ts';
 import { joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
-import { Mutex } from '../../base/async/mutex.ts';
+import { BoundedMutex } from '../../base/async/mutex.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -66,8 +66,8 @@ const FAULTS_OF_VOTES: ReadonlySet<string> = new Set([
 export class JoinListener {
   readonly #options: JoinListenerOptions;
   /** Who guesses secrets guesses slowly. */
-  readonly #questions = new Mutex('the listener for new machines', joinLimits.guests);
-  readonly #changes = new Mutex('the listener for new machines', joinLimits.guests);
+  readonly #questions = new BoundedMutex('the listener for new machines', joinLimits.guests);
+  readonly #changes = new BoundedMutex('the listener for new machines', joinLimits.guests);
   #guests = 0;
 
   constructor(options: JoinListenerOptions) {

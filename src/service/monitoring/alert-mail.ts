@@ -30,7 +30,7 @@ const relayTurns = new KeyedSemaphore<string>(Number.POSITIVE_INFINITY);
 export async function sendAlertMail(mail: AlertMail, text: AlertText): Promise<string | undefined> {
   const { relay, clock } = mail;
   if (relay === undefined) return await send(mail, text);
-  const { result } = await relayTurns.pass(relay, async () => {
+  const { result } = await relayTurns.run(relay, async () => {
     const sending = send(mail, text);
     await Promise.allSettled([withDeadline(clock, clock.monotonicMs() + TURN_MS, 'send an alert', sending)]);
     // Wrapped, since returning the promise itself would keep the turn until it settles.

@@ -2,7 +2,9 @@
  * The newest document that this host has read in etcd (cluster/etcd/register-memory.ts has the reason) or on a quorum
  * disk, in a file.
  */
+
 import { readFileSync } from 'node:fs';
+import { Coalescer } from '../../base/async/coalescer.ts';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
@@ -19,8 +21,7 @@ interface Options {
 export class KeptRegister implements RegisterMemory {
   readonly #options: Options;
   #document: RegisterDocument | undefined;
-  #written = Promise.resolve();
-  #isWaiting = false;
+  readonly #writer = new Coalescer(() => this.#write());
 
   constructor(options: Options) {
     this.#options = options;
@@ -35,16 +36,11 @@ export class KeptRegister implements RegisterMemory {
   keep(document: RegisterDocument): Promise<void> {
     const version = this.#document?.version ?? 0;
     if (document.version >= version) this.#document = document;
-    if (document.version > version && !this.#isWaiting) {
-      this.#isWaiting = true;
-      this.#written = this.#written.then(() => this.#write());
-    }
-    return this.#written;
+    return document.version > version ? this.#writer.run() : this.#writer.idle;
   }
 
   async #write(): Promise<void> {
     const { path, logger } = this.#options;
-    this.#isWaiting = false;
     try {
       await replaceFileOnPool(path, encodeCheckedJson({ format: 1, document: this.#document }));
     } catch (error) {

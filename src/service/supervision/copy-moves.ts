@@ -36,7 +36,7 @@ export interface CopyMovesOptions extends CopyMoveParts, Pick<AdminContext, 'cha
 type OwnCopy = Pick<CopyMove, 'storageGroup' | 'copy'>;
 
 interface Watched extends OwnCopy {
-  readonly turnstile: Semaphore;
+  readonly semaphore: Semaphore;
   /** Steps that are under way or wait for their turn. */
   steps: number;
   /** Since when it has been unfinished without a step. */
@@ -140,7 +140,7 @@ export class CopyMoves {
   async #inTurn<T>(watched: Watched, work: () => Promise<T>): Promise<T> {
     watched.steps += 1;
     try {
-      return await watched.turnstile.pass(0, work);
+      return await watched.semaphore.run(work);
     } finally {
       watched.steps -= 1;
       watched.idleSinceMs = undefined;
@@ -149,8 +149,8 @@ export class CopyMoves {
 
   #watch({ storageGroup, copy }: OwnCopy): Watched {
     const key = `${copy}\n${storageGroup}`;
-    const turnstile = new Semaphore({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
-    const fresh = { storageGroup, copy, turnstile, steps: 0, idleSinceMs: undefined, noted: undefined };
+    const semaphore = new Semaphore(1);
+    const fresh = { storageGroup, copy, semaphore, steps: 0, idleSinceMs: undefined, noted: undefined };
     const watched = this.#watched.get(key) ?? fresh;
     this.#watched.set(key, watched);
     return watched;

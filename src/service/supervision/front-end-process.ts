@@ -4,9 +4,11 @@
  * service knows for how long people have not been served here, whatever the process remembers and however often it was
  * started.
  */
+
 import type { FrontEndProbe, FrontEndReport } from '../../admin/context.ts';
 import type { LoginAccount } from '../../admin/recipients/login-methods.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { describeStall, PROBE_TIMEOUT_MS, type Stall, type Watchdog } from '../../base/watchdog.ts';
@@ -120,7 +122,7 @@ export class FrontEndProcess {
 
   async #diskFault(limitMs: number): Promise<string | null> {
     const probed = this.#running?.watchdog.probe().then(() => true);
-    const hasEnded = await Promise.race([probed, sleep(this.#options.clock, limitMs)]);
+    const hasEnded = await withTimeout(this.#options.clock, limitMs, probed);
     return this.fault ?? (hasEnded === true ? null : `the disk of its queue has not synced within ${limitMs} ms`);
   }
 

@@ -3,10 +3,12 @@
  * the cluster service while it lives. What kills it twice within the period moves its storage group to another host
  * (case 18); this process is started again in any case, as a passive copy.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
@@ -332,7 +334,11 @@ export class HostCopies {
     const entries = [...this.#entries.values()].filter((entry) => entry.storageGroup === storageGroup);
     const remote = entries.find((entry) => entry.remote?.view().state === 'active')?.remote;
     if (remote === undefined) return undefined;
-    const hasEnded = await Promise.race([remote.probe().then(() => true), sleep(clock, limitMs)]);
+    const hasEnded = await withTimeout(
+      clock,
+      limitMs,
+      remote.probe().then(() => true),
+    );
     return remote.view().stall?.reason ?? (hasEnded === true ? undefined : `it has not synced within ${limitMs} ms`);
   }
 

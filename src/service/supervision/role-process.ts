@@ -2,7 +2,9 @@
  * A role process of a host, as its cluster service keeps it: started, watched, ended when it hangs, started again when
  * it has ended. It ends with the service: the pipe between them is its lifeline.
  */
+
 import { type ChildProcess, fork } from 'node:child_process';
+import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -146,17 +148,11 @@ export class RoleProcess {
     this.#isStopping = true;
     const child = this.#child;
     if (child === undefined) return;
-    await new Promise<void>((resolve) => {
-      const { clock } = this.#options;
-      const cancels = [
-        clock.after(STOP_LIMIT_MS, () => child.kill('SIGKILL')),
-        clock.after(STOP_LIMIT_MS + KILLED_LIMIT_MS, resolve),
-      ];
-      child.once('close', () => {
-        for (const cancel of cancels) cancel();
-        resolve();
-      });
-      child.kill('SIGTERM');
-    });
+    const { clock } = this.#options;
+    const closed = new Promise((resolve) => child.once('close', resolve));
+    child.kill('SIGTERM');
+    const cancelKill = clock.after(STOP_LIMIT_MS, () => child.kill('SIGKILL'));
+    await withTimeout(clock, STOP_LIMIT_MS + KILLED_LIMIT_MS, closed);
+    cancelKill();
   }
 }

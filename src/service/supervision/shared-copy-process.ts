@@ -4,7 +4,6 @@
  * another one.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import { deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
@@ -33,7 +32,7 @@ export interface SharedCopyProcessOptions {
 /** Resolves when it has opened the files. Problem('CopyNotRunning') */
 export async function openSharedCopy(options: SharedCopyProcessOptions): Promise<OpenFiles> {
   const { storageGroup, clock, logger, hangMs } = options;
-  const ended = deferred<void>();
+  const ended = Promise.withResolvers<void>();
   const life = { hasEnded: false };
   let remote: RemoteCopy | undefined;
   const process: RoleProcess = new RoleProcess({

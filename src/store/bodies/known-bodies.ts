@@ -3,6 +3,7 @@
  * more than all that is printed of it, so from the fifth question about neighbours on they are read together. An id is
  * never given out twice, and nothing of a body ever changes but its place, when live bodies are moved together.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Queries } from '../queries.ts';
 import type { BodyBlock } from './body-block.ts';
 import type { Contents, StoredBody } from './contents.ts';
@@ -18,7 +19,7 @@ const SINGLE_QUESTIONS = 4;
 export class KnownBodies {
   readonly #queries: Queries;
   /** The one that was read first comes first. */
-  readonly #blocks = new Map<number, BodyBlock>();
+  readonly #blocks = new BoundedMap<number, BodyBlock>(MAX_BLOCKS);
   #asked = { block: -1, times: 0 };
   /** How far packs had come when these were read: every move goes on in one, or begins another one. */
   #moved = { pack: 0, movePack: 0, moveEnd: 0 };
@@ -49,8 +50,6 @@ export class KnownBodies {
     // Whoever has gone through the one before goes on.
     if (times <= SINGLE_QUESTIONS && !this.#blocks.has(number - 1)) return undefined;
     const block = this.#queries.storedBodies(number * IDS_A_BLOCK, IDS_A_BLOCK, MAX_STRUCTURE_BYTES);
-    const [oldest] = this.#blocks.keys();
-    if (this.#blocks.size >= MAX_BLOCKS && oldest !== undefined) this.#blocks.delete(oldest);
     this.#blocks.set(number, block);
     return block;
   }

@@ -7,6 +7,7 @@
  * piece has to say which message it is of. So a large message gets an id that leaves room for those that come in
  * before it.
  */
+import { Mutex } from '../../base/async/mutex.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { piecesOf } from '../../base/pieces.ts';
@@ -55,7 +56,7 @@ interface Transfer {
 export class LargeMessages {
   readonly #port: Port;
   readonly #sizes: PieceSizes;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(port: Port, sizes: PieceSizes) {
     this.#port = port;
@@ -72,9 +73,7 @@ export class LargeMessages {
     if (isToCome && !isAllowed) throw levelTooLow();
     if (!isAllowed || !messages.some((message) => this.#isLarge(message)))
       return this.#port.change((present) => this.#take(plan(present)));
-    const result = this.#last.then(() => this.#inPieces(messages, plan));
-    this.#last = result.catch(() => undefined);
-    return result;
+    return this.#mutex.run(() => this.#inPieces(messages, plan));
   }
 
   /** Of a short one that is still to come only the beginning is here, too. */

@@ -8,7 +8,9 @@
  * Nothing is given out before its checksum was found right. A body is checked whole once; short ones are then kept in
  * memory for a while, of long ones the checksums of their pieces, so that a range costs the pieces it touches.
  */
+
 import { present } from '../../base/assert.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { crc32, joinedCrc32 } from '../../base/checksum.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Tally } from '../database/database.ts';
@@ -71,9 +73,11 @@ const LONGEST_KEPT_BYTES = BODY_CACHE_BYTES / 4;
 export class Packs {
   readonly #device: PackDevice;
   /** Oldest use first. */
-  readonly #kept = new Map<number, Buffer>();
-  #keptBytes = 0;
-  readonly #pieceChecksums = new Map<number, number[]>();
+  readonly #kept = new BoundedMap<number, Buffer>(BODY_CACHE_BYTES, {
+    weightOf: (bytes) => bytes.length,
+    onEvict: (bodyId) => this.#pieceChecksums.delete(bodyId),
+  });
+  readonly #pieceChecksums = new BoundedMap<number, number[]>(LONG_BODIES_REMEMBERED);
   readonly packBytes: number;
   #cuts = 0;
 
@@ -107,7 +111,7 @@ export class Packs {
       whole = joinedCrc32(whole, checksum, piece.length);
       checksums.push(checksum);
     }
-    this.#rememberPieces(bodyId, checksums);
+    this.#pieceChecksums.set(bodyId, checksums);
     return whole;
   }
 
@@ -118,7 +122,7 @@ export class Packs {
     if (offset === 0) this.#device.append(place.pack, place.position, headOf(place));
     this.#device.append(place.pack, place.position + HEAD_BYTES + offset, bytes);
     if (place.sizeBytes <= LONGEST_KEPT_BYTES) return;
-    if (offset === 0) this.#rememberPieces(place.bodyId, []);
+    if (offset === 0) this.#pieceChecksums.set(place.bodyId, []);
     const checksums = this.#pieceChecksums.get(place.bodyId);
     const piece = Math.floor(offset / BODY_PIECE_BYTES);
     if (checksums !== undefined) checksums[piece] = crc32(bytes, checksums[piece] ?? 0);
@@ -127,14 +131,6 @@ export class Packs {
   /** Undefined when no entry begins there. */
   headAt(pack: number, position: number): PackHead | undefined {
     return decodeHead(this.#device.read(pack, position, HEAD_BYTES));
-  }
-
-  #rememberPieces(bodyId: number, checksums: number[]): void {
-    this.#pieceChecksums.set(bodyId, checksums);
-    for (const oldest of this.#pieceChecksums.keys()) {
-      if (this.#pieceChecksums.size <= LONG_BODIES_REMEMBERED) break;
-      this.#pieceChecksums.delete(oldest);
-    }
   }
 
   /** The bytes [start, end) of a body, cut to its length. Not to be changed by the caller. Problem('BodyDamaged') */
@@ -223,7 +219,6 @@ export class Packs {
   returnTo(tally: Tally): void {
     this.#cuts += 1;
     this.#kept.clear();
-    this.#keptBytes = 0;
     this.#pieceChecksums.clear();
     for (const { pack } of this.#device.list()) if (pack > tally.pack) this.#device.remove(pack);
     this.#device.truncate(tally.pack, tally.packEnd);
@@ -260,15 +255,9 @@ export class Packs {
   #keep(bodyId: number, bytes: Buffer): void {
     this.#forget(bodyId);
     this.#kept.set(bodyId, bytes);
-    this.#keptBytes += bytes.length;
-    for (const oldest of this.#kept.keys()) {
-      if (this.#keptBytes <= BODY_CACHE_BYTES) return;
-      this.#forget(oldest);
-    }
   }
 
   #forget(bodyId: number): void {
-    this.#keptBytes -= this.#kept.get(bodyId)?.length ?? 0;
     this.#kept.delete(bodyId);
     this.#pieceChecksums.delete(bodyId);
   }
@@ -302,7 +291,7 @@ export class Packs {
     check.whole = joinedCrc32(check.whole, checksum, bytes.length);
     if (checksums.length * BODY_PIECE_BYTES < place.sizeBytes) return true;
     if (check.whole !== place.crc32) throw damaged(place);
-    this.#rememberPieces(place.bodyId, checksums);
+    this.#pieceChecksums.set(place.bodyId, checksums);
     return false;
   }
 

@@ -6,6 +6,7 @@
  * (FolderEvent). Then the block is forgotten or, for the flags of a few, these rows are read again: nothing but the
  * database says what a change has made.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { FolderEvent, MessageRow } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
@@ -42,7 +43,7 @@ interface Block {
 export class MessageBlocks {
   readonly #queries: Pick<Queries, 'messages'>;
   /** The one that was asked for last comes last. */
-  readonly #blocks = new Map<number, Block>();
+  readonly #blocks = new BoundedMap<number, Block>(MAX_BLOCKS);
 
   constructor(queries: Pick<Queries, 'messages'>) {
     this.#queries = queries;
@@ -125,7 +126,6 @@ export class MessageBlocks {
     for (const uid of block.stale.splice(0))
       for (const row of this.#queries.messages(folderId, uid, uid, 1)) put(block, firstPlace(block.columns, uid), row);
     this.#blocks.set(key, block);
-    if (this.#blocks.size > MAX_BLOCKS) this.#blocks.delete(this.#blocks.keys().next().value ?? key);
     return block;
   }
 }

@@ -3,6 +3,7 @@
  * each page that it shows. What a UID stands for never changes, so no change of a folder makes a column wrong. It only
  * lacks messages, or has some too many.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { EMPTY_COLUMN, type KeyColumn, memoryBytesOf } from '../../mail/order/key-column.ts';
 import type { KeyName } from '../../mail/search/sort-keys.ts';
 import { KEPT_COLUMN_BYTES } from '../limits.ts';
@@ -15,12 +16,11 @@ type KnownFolder = Pick<Folder, 'id' | 'uidValidity'>;
 
 export class SortKeyCache {
   readonly #maxBytes: number;
-  /** The one that was asked for last comes last. */
-  readonly #columns = new Map<string, KeyColumn>();
-  #bytes = 0;
+  readonly #columns: BoundedMap<string, KeyColumn>;
 
   constructor(maxBytes = KEPT_COLUMN_BYTES) {
     this.#maxBytes = maxBytes;
+    this.#columns = new BoundedMap(maxBytes, { weightOf: bytesOf });
   }
 
   of(folder: KnownFolder, name: KeyName): KeyColumn {
@@ -29,23 +29,9 @@ export class SortKeyCache {
     return column ?? EMPTY_COLUMN;
   }
 
-  /** One that is larger than all the room is not kept, and drives no other out. */
+  /** A column that exceeds the whole capacity is not cached, so that it evicts no other. */
   keep(folder: KnownFolder, name: KeyName, column: KeyColumn): void {
-    if (bytesOf(column) > this.#maxBytes) return;
-    const key = keyOf(folder, name);
-    this.#forget(key);
-    this.#columns.set(key, column);
-    this.#bytes += bytesOf(column);
-    for (const oldest of this.#columns.keys()) {
-      if (this.#bytes <= this.#maxBytes) break;
-      this.#forget(oldest);
-    }
-  }
-
-  #forget(key: string): void {
-    const column = this.#columns.get(key);
-    if (column !== undefined) this.#bytes -= bytesOf(column);
-    this.#columns.delete(key);
+    if (bytesOf(column) <= this.#maxBytes) this.#columns.set(keyOf(folder, name), column);
   }
 }
 

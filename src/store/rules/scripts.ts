@@ -3,6 +3,7 @@
  * settings and so are the same in all storage groups. Every delivery asks for some, so they are cached as parsed.
  */
 
+import { Mutex } from '../../base/async/mutex.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseScript } from '../../mail/sieve/parse.ts';
@@ -52,7 +53,7 @@ export class StoredScripts implements Scripts {
   readonly #cache = new Map<number, Cached>();
   #cachedCharacters = 0;
   #knownOrganisation: Organisation | undefined;
-  #lastTurn: Promise<void> = Promise.resolve();
+  readonly #turns = new Mutex();
 
   constructor(port: ChangePort) {
     this.#port = port;
@@ -60,8 +61,7 @@ export class StoredScripts implements Scripts {
 
   /** Slow scripts get one turn of the event loop each, in a queue: many at once delay other work no more than one. */
   nextTurn(): Promise<void> {
-    this.#lastTurn = this.#lastTurn.then(() => this.#port.yieldTurn());
-    return this.#lastTurn;
+    return this.#turns.run(() => this.#port.yieldTurn());
   }
 
   of(ownerId: number): ScriptSet {

@@ -1,5 +1,4 @@
 /** A journal in memory: it keeps every record, and commits at once, or only when told to. */
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { StoredRecord } from '../apply.ts';
@@ -14,7 +13,7 @@ export class MemoryJournal implements Journal {
   #next: number;
   #committed = 0;
   #isActive = true;
-  #waiting: { lsn: number; done: Deferred<void> }[] = [];
+  #waiting: { lsn: number; done: PromiseWithResolvers<void> }[] = [];
 
   constructor({
     epoch = 1,
@@ -50,7 +49,7 @@ export class MemoryJournal implements Journal {
   async committed(lsn: number): Promise<void> {
     this.#check();
     if (lsn <= this.#committed) return;
-    const done = deferred<void>();
+    const done = Promise.withResolvers<void>();
     this.#waiting.push({ lsn, done });
     await done.promise;
   }

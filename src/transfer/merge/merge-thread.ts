@@ -3,10 +3,11 @@
  * The service beside it renews leases and must not wait for files; the thread has no network, and
  * asks the active copy through the service.
  */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
-import { deferred } from '../../base/deferred.ts';
+import { backoffMs } from '../../base/async/retry.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { MergePort } from './merge-mailbox.ts';
 
@@ -38,7 +39,7 @@ const LONGEST_PAUSE_MS = 60_000;
  * gives up loses what it has prepared, so its 30 attempts last a quarter of an hour: long enough for a node to restart.
  */
 export function pauseAfter(failures: number): number {
-  return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * PAUSE_GROWTH ** Math.max(0, failures - 1));
+  return backoffMs(Math.max(0, failures - 1), FIRST_PAUSE_MS, LONGEST_PAUSE_MS, PAUSE_GROWTH);
 }
 
 /** To be called once, as what the thread is for. */
@@ -50,7 +51,7 @@ export async function runThread(
   let failures = 0;
   /** One question at a time. */
   const ask = async (method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer> => {
-    const answered = deferred<ToThread>();
+    const answered = Promise.withResolvers<ToThread>();
     port.once('message', (message: ToThread) => answered.resolve(message));
     tell({ method, body, timeoutMs });
     const response = await answered.promise;

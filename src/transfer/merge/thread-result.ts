@@ -1,6 +1,5 @@
 /** What a thread that runs `runThread` (transfer/merge/merge-thread.ts) comes to, and what it says and asks before. */
 import type { Worker } from 'node:worker_threads';
-import { deferred } from '../../base/deferred.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { FromThread, ThreadRequest, ToThread } from './merge-thread.ts';
 
@@ -14,7 +13,7 @@ interface ThreadTalk {
 
 /** The thread is ended afterwards, whatever it waits for. Problem: the thread's, or that of `failed` */
 export async function resultOf(worker: Worker, { onProgress, answer, failed }: ThreadTalk): Promise<unknown> {
-  const done = deferred<unknown>();
+  const done = Promise.withResolvers<unknown>();
   const carryOut = async (message: FromThread): Promise<void> => {
     if ('progress' in message) return onProgress(message.progress);
     if ('method' in message) return worker.postMessage(await answer?.(message));

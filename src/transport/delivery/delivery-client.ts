@@ -27,21 +27,21 @@ export interface DeliveryClientOptions {
 
 export class DeliveryClient {
   readonly #options: DeliveryClientOptions;
-  readonly #turnstile: Semaphore;
-  /** A message of 50 MB is alone in its turnstile, and everybody's small ones would wait until it is through. */
-  readonly #turnstileOfLarge: Semaphore;
+  readonly #semaphore: Semaphore;
+  /** A message of 50 MB is alone in its semaphore, and everybody's small ones would wait until it is through. */
+  readonly #semaphoreOfLarge: Semaphore;
 
   constructor(options: DeliveryClientOptions) {
     this.#options = options;
-    const { maxConcurrent: maxInside, maxConcurrentBytes: maxInsideBytes } = options.limits;
-    this.#turnstile = new Semaphore({ maxInside, maxInsideBytes });
-    this.#turnstileOfLarge = new Semaphore({ maxInside, maxInsideBytes });
+    const { maxConcurrent, maxConcurrentBytes } = options.limits;
+    this.#semaphore = new Semaphore(maxConcurrent, maxConcurrentBytes);
+    this.#semaphoreOfLarge = new Semaphore(maxConcurrent, maxConcurrentBytes);
   }
 
   deliver(parcel: Parcel): Promise<DeliveryOutcome> {
     const length = parcelBytes(parcel);
-    const turnstile = length < this.#options.limits.largeMessageBytes ? this.#turnstile : this.#turnstileOfLarge;
-    return turnstile.pass(length, () => this.#deliver(parcel));
+    const semaphore = length < this.#options.limits.largeMessageBytes ? this.#semaphore : this.#semaphoreOfLarge;
+    return semaphore.run(() => this.#deliver(parcel), length);
   }
 
   async #deliver(parcel: Parcel): Promise<DeliveryOutcome> {

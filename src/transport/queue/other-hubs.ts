@@ -35,12 +35,9 @@ export class OtherHubs {
   readonly #options: OtherHubsOptions;
   #queues: ShadowedQueue[] = [];
   readonly #links = new Map<string, HubLink>();
-  readonly #turnstile = new Semaphore({
-    maxInside: shadowLimits.maxConcurrent,
-    maxInsideBytes: shadowLimits.maxConcurrentBytes,
-  });
+  readonly #semaphore = new Semaphore(shadowLimits.maxConcurrent, shadowLimits.maxConcurrentBytes);
   /** A line of their own: short messages pass between their pieces. */
-  readonly #large = new Semaphore({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  readonly #large = new Semaphore(1);
   #cancelLook: Cancel = () => undefined;
   /** Those whose version can keep the dumpster, as of their last greeting. */
   readonly #dumpsterKeepers = new WeakSet<HubLink>();
@@ -97,7 +94,7 @@ export class OtherHubs {
     // A copy may take it while it stands in line here, and then its file is gone.
     const keep = async (): Promise<boolean> =>
       !shadowed.queue.has(deliveryId) || (!isLate() && this.#keepAtFirst(shadowed, message));
-    return Buffer.isBuffer(encoded) ? this.#turnstile.pass(encoded.length, keep) : this.#large.pass(0, keep);
+    return Buffer.isBuffer(encoded) ? this.#semaphore.run(keep, encoded.length) : this.#large.run(keep);
   }
 
   close(): void {

@@ -5,7 +5,6 @@
 
 import { decode } from '../../base/binary.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { Deferred } from '../../base/deferred.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { deliveryHeadOf } from '../../mail/transit/delivery.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
@@ -31,7 +30,7 @@ export interface Entry {
   /** Hubs on whose disks the message lies, first the one that delivers it; none: on this one alone. */
   hosts: readonly string[];
   /** While a reply waits for a second disk: resolved when a copy has the message, or nobody is to. */
-  ended: Deferred<void> | undefined;
+  ended: PromiseWithResolvers<void> | undefined;
   /** Once it has been in the dumpster. */
   arrival?: Arrival;
 }

@@ -68,7 +68,7 @@ export class QueueJournal {
   readonly #options: QueueJournalOptions;
   readonly #placeNow: (deliveryId: Buffer) => Place | undefined;
   /** One large message after the other: other mail would wait for a piece of each. */
-  readonly #large = new Semaphore({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  readonly #large = new Semaphore(1);
   #coming: Omit<MessageInPieces, 'head'> | undefined;
   /** Since when somebody waits for the log to get beyond this record. */
   #awaited = { durableLsn: -1, sinceMs: 0 };
@@ -99,7 +99,7 @@ export class QueueJournal {
     const sizeBytes = sizeOfEncoded(encoded);
     const isHere = Buffer.isBuffer(encoded);
     if (sizeBytes > limits.wholeBytes && (formatLevel?.() ?? 1) >= neededLevel.queuePieces)
-      return this.#large.pass(0, () => this.#inPieces(isHere ? piecesOf(encoded) : encoded, enter));
+      return this.#large.run(() => this.#inPieces(isHere ? piecesOf(encoded) : encoded, enter));
     const enterWhole = (whole: Buffer): T =>
       enter(() => ({ head: whole, place: { ...this.#place(queueRecordKinds.messageQueued, whole), sizeBytes } }));
     return isHere ? enterWhole(encoded) : wholeOf(encoded, () => sleep(clock, 0)).then(enterWhole);

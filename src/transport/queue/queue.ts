@@ -14,7 +14,6 @@
  * are read back from the log, in its order.
  */
 import { assert } from '../../base/assert.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
 import { DEFAULT_FILE_SIZE_BYTES } from '../../log/limits.ts';
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
@@ -75,7 +74,7 @@ export class DeliveryQueue {
   #knownEpoch = 0;
   /** A confirmation of an earlier epoch may have been lost. */
   #cleanSinceEpoch = 0;
-  #waiting: Deferred<void> = deferred();
+  #waiting = Promise.withResolvers<void>();
   #tidying: Promise<void> | undefined;
 
   /** Rebuilds the queue from the log. Problem('LogDamaged') */
@@ -312,7 +311,7 @@ export class DeliveryQueue {
   /** Resolves when there is something for the loop to do. It reads only what is durable, which may come later. */
   async whenWaiting(): Promise<void> {
     while (this.#firstWaiting() === undefined) {
-      const waiting = deferred<void>();
+      const waiting = Promise.withResolvers<void>();
       this.#waiting = waiting;
       const unwritten = this.#contents.all().find(({ phase }) => phase === 'waiting');
       // A log that fails tells its owner.

@@ -6,7 +6,6 @@
 
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, type Problem } from '../../base/problem.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -35,11 +34,8 @@ export class Redelivery {
   readonly #room: RoomForOwed;
   readonly #undo: () => void;
   readonly #running: Promise<void>;
-  readonly #stop: Deferred<undefined> = deferred();
-  readonly #turnstile = new Semaphore({
-    maxInside: redeliveryLimits.maxConcurrent,
-    maxInsideBytes: redeliveryLimits.maxConcurrentBytes,
-  });
+  readonly #stop = Promise.withResolvers<undefined>();
+  readonly #semaphore = new Semaphore(redeliveryLimits.maxConcurrent, redeliveryLimits.maxConcurrentBytes);
   #cancelUnpark: Cancel | undefined;
   #closed = false;
 
@@ -92,7 +88,7 @@ export class Redelivery {
     while (!this.#closed) {
       const copy = finder.active();
       if (copy !== undefined) return copy;
-      const changed = deferred<undefined>();
+      const changed = Promise.withResolvers<undefined>();
       const undo = finder.onChange(() => changed.resolve(undefined));
       await Promise.race([changed.promise, this.#stop.promise]);
       undo();
@@ -107,11 +103,11 @@ export class Redelivery {
     try {
       for await (const message of this.#options.queue.waiting()) {
         if (this.#closed || interrupted) break;
-        const begun = deferred<void>();
-        const delivered = this.#turnstile.pass(sizeOf(message.delivery), () => {
+        const begun = Promise.withResolvers<void>();
+        const delivered = this.#semaphore.run(() => {
           begun.resolve();
           return this.#deliver(copy, message);
-        });
+        }, sizeOf(message.delivery));
         const task = delivered.then((wasHeard) => {
           interrupted ||= !wasHeard;
           underWay.delete(task);

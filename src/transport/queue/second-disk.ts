@@ -7,6 +7,7 @@
  * In async mode a copy's word is not enough, and speed comes first: the reply waits for another hub, and for a second
  * at most. What it has not got by then is brought to it later (other-hubs.ts).
  */
+import { withTimeout } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -59,14 +60,15 @@ export class SecondDisk {
     const { queue, hasOthers, clock } = this.#options;
     if (!hasOthers()) return;
     let isLate = false;
-    const late = Promise.withResolvers<void>();
-    const cancel = clock.after(shadowLimits.maxDumpsterWaitMs, late.resolve);
     queue.shadows.awaited(message.deliveryId);
     try {
-      await Promise.race([this.#keepInTime(message, () => isLate), late.promise]);
+      await withTimeout(
+        clock,
+        shadowLimits.maxDumpsterWaitMs,
+        this.#keepInTime(message, () => isLate),
+      );
     } finally {
       isLate = true;
-      cancel();
       queue.shadows.answered(message.deliveryId);
     }
   }
@@ -103,14 +105,7 @@ export class SecondDisk {
         logger.warn({ deliveryId }, 'queue: answered for, although the message is on this disk alone');
         return;
       }
-      await this.#pause(Math.min(leftMs, shadowLimits.retryMs), ended);
+      await withTimeout(clock, Math.min(leftMs, shadowLimits.retryMs), ended);
     }
-  }
-
-  async #pause(delayMs: number, ended: Promise<void>): Promise<void> {
-    const over = Promise.withResolvers<void>();
-    const cancel = this.#options.clock.after(delayMs, over.resolve);
-    await Promise.race([over.promise, ended]);
-    cancel();
   }
 }

@@ -7,6 +7,7 @@
  * certain end, though: what comes some hours after it is another delivery, with a time of its own and an id that
  * follows from it. So an id is never older than the time within which copies know it.
  */
+import { backoffMs } from '../../base/async/retry.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
@@ -91,7 +92,7 @@ function renewed(acceptedMs: number, nowMs: number): number {
 
 export function pauseAfter(refusals: number): number {
   const { parkedRetryMs, maxParkedRetryMs } = redeliveryLimits;
-  return Math.min(maxParkedRetryMs, parkedRetryMs * 2 ** Math.min(20, refusals - 1));
+  return backoffMs(refusals - 1, parkedRetryMs, maxParkedRetryMs);
 }
 
 /** A takeover to `epoch` may have lost what earlier epochs had. */

@@ -8,6 +8,7 @@
  * Rejected: to guess from what the client does whether it has read the reply. Who hangs up right behind the 250 proves
  * nothing, and who hangs up before it may be a device that never waits for replies.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { sha256 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -29,7 +30,9 @@ export class DeliveryIds {
   readonly #clock: Clock;
   readonly #random: Random;
   /** By fingerprint and recipient, oldest first. */
-  readonly #unanswered = new Map<string, { readonly deliveryId: Buffer; readonly sinceMs: number }>();
+  readonly #unanswered = new BoundedMap<string, { readonly deliveryId: Buffer; readonly sinceMs: number }>(
+    unansweredLimits.maxEntries,
+  );
 
   constructor(clock: Clock, random: Random) {
     this.#clock = clock;
@@ -51,10 +54,7 @@ export class DeliveryIds {
 
   /** Its client was told nothing, and will be told nothing; or a retry of it was put off, and there will be another. */
   onUnanswered(sending: Sending, deliveryId: Buffer): void {
-    for (const key of keysOf(sending)) {
-      this.#unanswered.delete(key);
-      this.#unanswered.set(key, { deliveryId, sinceMs: this.#clock.monotonicMs() });
-    }
+    for (const key of keysOf(sending)) this.#unanswered.set(key, { deliveryId, sinceMs: this.#clock.monotonicMs() });
     this.#forget();
   }
 
@@ -71,7 +71,7 @@ export class DeliveryIds {
   #forget(): void {
     const oldestMs = this.#clock.monotonicMs() - unansweredLimits.maxAgeMs;
     for (const [key, { sinceMs }] of this.#unanswered) {
-      if (this.#unanswered.size <= unansweredLimits.maxEntries && sinceMs >= oldestMs) return;
+      if (sinceMs >= oldestMs) return;
       this.#unanswered.delete(key);
     }
   }

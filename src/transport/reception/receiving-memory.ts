@@ -43,7 +43,7 @@ export class ReceivingMemory {
     this.commands = new ReadScheduler(clock);
     this.#clock = clock;
     this.#limits = limits;
-    this.#whole = new Semaphore({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });
+    this.#whole = new Semaphore(Number.POSITIVE_INFINITY, limits.maxWholeBytes);
   }
 
   /** What comes now belongs into a file. */
@@ -58,10 +58,10 @@ export class ReceivingMemory {
   turnFor(sizeBytes: number): Promise<() => void> {
     const begun = Promise.withResolvers<() => void>();
     const over = Promise.withResolvers<void>();
-    void this.#whole.pass(sizeBytes, () => {
+    void this.#whole.run(() => {
       begun.resolve(over.resolve);
       return over.promise;
-    });
+    }, sizeBytes);
     return begun.promise;
   }
 

@@ -6,8 +6,8 @@
  * How a message travels is the transport's business. This part runs unchanged in a simulated world.
  */
 
+import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
-import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
@@ -109,7 +109,7 @@ export class OutgoingSender {
   readonly #batches = new Set<ResultBatches>();
   readonly #slow = new SlowDomains();
   readonly #running: Promise<void>;
-  #woken: Deferred<void> = deferred();
+  #woken = Promise.withResolvers<void>();
   /** As the copy has told it last. */
   #retries = 0;
   #isClosed = false;
@@ -133,17 +133,14 @@ export class OutgoingSender {
     // A transaction may outlast the wait below. What earlier ones have settled must be stored all the same.
     for (const batches of this.#batches) batches.stopCollecting();
     await this.#running;
-    const { promise: isLate, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#options.clock.after(outgoingSenderLimits.closeMs, resolve);
-    await Promise.race([Promise.all(this.#underWay), isLate]);
-    cancel();
+    await withTimeout(this.#options.clock, outgoingSenderLimits.closeMs, Promise.all(this.#underWay));
     this.#isOver = true;
   }
 
   async #run(): Promise<void> {
     const { finder, clock, logger } = this.#options;
     while (!this.#isClosed) {
-      this.#woken = deferred();
+      this.#woken = Promise.withResolvers();
       const copy = finder.active();
       try {
         if (copy !== undefined) await this.#take(copy);

@@ -1,4 +1,5 @@
 /** Domains whose servers could not be reached last time, so that they get a part of the places only. */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 
@@ -7,18 +8,15 @@ const UNREACHED = /^4\.4\./;
 
 export class SlowDomains {
   /** The one that failed last comes last. */
-  readonly #domains = new Set<string>();
+  readonly #domains = new BoundedMap<string, true>(outgoingSenderLimits.maxSlowDomains);
 
   get all(): readonly string[] {
-    return [...this.#domains];
+    return [...this.#domains.keys()];
   }
 
   note(domain: string, results: readonly AttemptResult[]): void {
     if (results.length === 0) return;
-    this.#domains.delete(domain);
-    if (!results.some(({ reply }) => UNREACHED.test(reply))) return;
-    this.#domains.add(domain);
-    const [oldest] = this.#domains;
-    if (this.#domains.size > outgoingSenderLimits.maxSlowDomains && oldest !== undefined) this.#domains.delete(oldest);
+    if (results.some(({ reply }) => UNREACHED.test(reply))) this.#domains.set(domain, true);
+    else this.#domains.delete(domain);
   }
 }

@@ -3,6 +3,7 @@
  * wait for such a server: those that come next hear at once what the ones before have found out, and wait for their
  * next attempt. One failure alone says little: there are bad moments.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { smtpSenderLimits } from '../limits.ts';
 
@@ -15,7 +16,7 @@ interface Failures {
 export class UnreachedServers {
   readonly #clock: Clock;
   /** The one that failed last comes last. */
-  readonly #failures = new Map<string, Failures>();
+  readonly #failures = new BoundedMap<string, Failures>(smtpSenderLimits.maxUnreached);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -30,10 +31,7 @@ export class UnreachedServers {
 
   failed(server: string, reason: string): void {
     const count = (this.#failures.get(server)?.count ?? 0) + 1;
-    this.#failures.delete(server);
     this.#failures.set(server, { count, reason, untilMs: this.#clock.monotonicMs() + smtpSenderLimits.believedMs });
-    const [oldest] = this.#failures.keys();
-    if (this.#failures.size > smtpSenderLimits.maxUnreached && oldest !== undefined) this.#failures.delete(oldest);
   }
 
   reached(server: string): void {

@@ -11,9 +11,11 @@
  * The counter that some keys have is not kept. To write it down would take a majority of the votes with every login,
  * and an administrator who comes because they are missing must get in.
  */
+
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import type { AuthenticationResponseJSON, RegistrationResponseJSON } from '@simplewebauthn/server';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
@@ -61,7 +63,7 @@ export interface SecurityKeysOptions {
 
 export class SecurityKeys {
   readonly #options: SecurityKeysOptions;
-  readonly #questions = new Map<string, Question>();
+  readonly #questions = new BoundedMap<string, Question>(limits.questions);
 
   constructor(options: SecurityKeysOptions) {
     this.#options = options;
@@ -180,10 +182,6 @@ export class SecurityKeys {
     this.#questions.set(ticket, { kind, name, credential, site, challenge: options.challenge, standsAlone, untilMs });
     const own = [...this.#questions].filter(([, request]) => request.name === name);
     for (const [oldest] of own.slice(0, -limits.questionsOfName)) this.#questions.delete(oldest);
-    for (const oldest of this.#questions.keys()) {
-      if (this.#questions.size <= limits.questions) break;
-      this.#questions.delete(oldest);
-    }
     return { ticket, options };
   }
 

@@ -5,10 +5,12 @@
  *
  * They are in the memory of one process. At another host, and after a restart, people log in again.
  */
+
 import { createHash } from 'node:crypto';
 import type { Permission } from '../../admin/command.ts';
 import type { CommandCaller } from '../../admin/context.ts';
 import { permissionOf } from '../../admin/security/administrators.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { AdministratorRecord } from '../../cluster/register/administrators.ts';
@@ -55,7 +57,7 @@ export interface SessionsOptions {
 export class Sessions {
   readonly #options: SessionsOptions;
   /** Oldest first. */
-  readonly #sessions = new Map<string, Session>();
+  readonly #sessions = new BoundedMap<string, Session>(sessionLimits.count);
 
   constructor(options: SessionsOptions) {
     this.#options = options;
@@ -70,10 +72,6 @@ export class Sessions {
       credential,
       endsMs: clock.monotonicMs() + sessionLimits.lengthMs,
     });
-    for (const oldest of this.#sessions.keys()) {
-      if (this.#sessions.size <= sessionLimits.count) break;
-      this.#sessions.delete(oldest);
-    }
     return { session, name, permission: permissionOf[role], lengthMs: sessionLimits.lengthMs };
   }
 
