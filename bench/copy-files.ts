@@ -1,8 +1,9 @@
 /** The files of a copy as the system has them: for what a figure is compared with, and to read them from the disk. */
+
 import { execFileSync } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, readdirSync, readSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MIB } from './table.ts';
+import { MIB } from '../src/base/units.ts';
 
 const PIECE_BYTES = 4 * MIB;
 

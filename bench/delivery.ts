@@ -6,6 +6,7 @@
  * With --peer Dovecot is given the same, with its one copy on the same disk. The two take several short turns: a
  * shared machine changes its speed by a half within a minute.
  */
+import { MIB } from '../src/base/units.ts';
 import { startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { Load } from './load.ts';
@@ -23,7 +24,7 @@ import {
   watchStolen,
 } from './processes.ts';
 import { benchRules, PIGEONHOLE } from './rules.ts';
-import { type Cell, MIB, milliseconds, oneDecimal, printTable, sizeName, twoDecimals, whole } from './table.ts';
+import { type Cell, milliseconds, oneDecimal, printTable, sizeName, twoDecimals, whole } from './table.ts';
 
 interface Setting {
   readonly messageBytes: number;

@@ -4,9 +4,11 @@
  * a sequential write, which leaves it to the system when the bytes are durable; and a plain loop that writes batches as
  * large as the log's were and waits for each, as a log must.
  */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger } from '../src/base/logger.ts';
+import { KIB, MIB } from '../src/base/units.ts';
 import { TransactionLog } from '../src/log/transaction-log.ts';
 import { FileSystemDisk } from '../src/platform/disk/disk.ts';
 import { ThreadLogDevice } from '../src/platform/disk/log-device.ts';
@@ -14,7 +16,7 @@ import { machineClock, machineRandom } from '../src/platform/process/machine.ts'
 import { type DiskFigures, diskLine, measureBatches, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
 import { PERCENTILES, percentiles } from './percentiles.ts';
-import { type Cell, KIB, MIB, milliseconds, oneDecimal, printTable, sizeName, twoDecimals, whole } from './table.ts';
+import { type Cell, milliseconds, oneDecimal, printTable, sizeName, twoDecimals, whole } from './table.ts';
 import { atLeast, printTargets } from './targets.ts';
 
 interface Setting {

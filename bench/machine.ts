@@ -2,11 +2,13 @@
  * What a figure has to be compared with: the machine, and what the same disk does in the same minute with nothing of
  * ours in between. Disks of hired machines change their speed within minutes, so every part measures them again.
  */
+
 import { closeSync, fdatasyncSync, fsyncSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { MIB } from '../src/base/units.ts';
 import { PERCENTILES, percentiles } from './percentiles.ts';
-import { MIB, milliseconds, oneDecimal, whole } from './table.ts';
+import { milliseconds, oneDecimal, whole } from './table.ts';
 
 export interface DiskFigures {
   /** 4 KiB written into a file that has its length already, then fdatasync; one after the other. */

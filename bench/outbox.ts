@@ -3,9 +3,11 @@
  * the way of a message to a domain that answers, from its first byte to the next server, and the longest waits of
  * another mailbox, first without and then with the queue. The half that answers leaves meanwhile.
  */
+
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { silentLogger } from '../src/base/logger.ts';
+import { MIB } from '../src/base/units.ts';
 import { CopyFinder } from '../src/copy-api/copy-finder.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure-codec.ts';
@@ -28,7 +30,7 @@ import type { PartOptions } from './part.ts';
 import { percentiles } from './percentiles.ts';
 import { residentBytes } from './processes.ts';
 import { RelaySink } from './relay-sink.ts';
-import { type Cell, MIB, milliseconds, printTable, whole } from './table.ts';
+import { type Cell, milliseconds, printTable, whole } from './table.ts';
 
 const MESSAGES = 100_000;
 const QUICK_MESSAGES = 2_000;

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { KIB } from './table.ts';
+import { KIB } from '../src/base/units.ts';
 
 export interface ProcessFacts {
   readonly host: string;

@@ -3,11 +3,13 @@
  * its log, and the content index is made beside that without rests: by SMTP it would take an hour. The passive copy is
  * given the same files.
  */
+
 import { linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../src/base/assert.ts';
 import { HIGHEST_LEVEL } from '../src/base/format-levels.ts';
 import { silentLogger } from '../src/base/logger.ts';
+import { MIB } from '../src/base/units.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure-codec.ts';
 import { DATABASE_NAME } from '../src/platform/disk/seed-files.ts';
@@ -19,7 +21,6 @@ import { pause } from './demo-cluster.ts';
 import { openLog } from './log.ts';
 import { MEAN_MESSAGE_BYTES, type MixedMail } from './size-mail.ts';
 import { carryOver, closeParts, openParts, replayLog, storeOf } from './store-parts.ts';
-import { MIB } from './table.ts';
 
 export interface GroupSize {
   readonly mailBytes: number;

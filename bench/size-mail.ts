@@ -3,10 +3,11 @@
  * Each has words that no other has, in its header and its text, so that the vocabulary of the content index grows with
  * the mail. Attachments are random bytes in base64, which compress as little as pictures do.
  */
+
 import { randomBytes } from 'node:crypto';
 import { SeededRandom } from '../src/base/random.ts';
+import { KIB, MIB } from '../src/base/units.ts';
 import { Prose, wordOf } from './prose.ts';
-import { KIB, MIB } from './table.ts';
 
 /** Sizes vary evenly from half of these to one and a half. */
 const KINDS = [

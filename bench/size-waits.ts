@@ -1,4 +1,5 @@
 /** What people wait for in a cluster that is filled (size-group.ts). None of it should grow with what is stored. */
+import { MIB } from '../src/base/units.ts';
 import { type DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';
 import { untilIndexesAre } from './indexed.ts';
@@ -7,7 +8,6 @@ import { residentBytes } from './processes.ts';
 import { wordOf } from './prose.ts';
 import { type ImapServer, QuickImap } from './quick-imap.ts';
 import { SEARCHERS } from './size-group.ts';
-import { MIB } from './table.ts';
 
 export interface Wait {
   readonly what: string;

@@ -2,8 +2,10 @@
  * The same measurements on two storage groups, of which one has ten times the mail and the mailboxes. What people wait
  * for must stay as it is (size-waits.ts), and work on all bytes must keep its speed (size-bulk.ts).
  */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { MIB } from '../src/base/units.ts';
 import { DemoCluster } from './demo-cluster.ts';
 import { diskLine, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
@@ -20,7 +22,7 @@ import {
 import { fillCopy, type GroupSize } from './size-group.ts';
 import { MixedMail } from './size-mail.ts';
 import { measureWaits, type Wait } from './size-waits.ts';
-import { MIB, milliseconds, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
+import { milliseconds, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
 import { atLeast, atMost, printTargets, type Target } from './targets.ts';
 
 const GB = 1e9;

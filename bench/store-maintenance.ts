@@ -6,6 +6,7 @@
 
 import { closeSync, mkdirSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { KIB, MIB } from '../src/base/units.ts';
 import { FLAG_DELETED } from '../src/mail/flags.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { UidSet } from '../src/mail/uid-set.ts';
@@ -21,7 +22,7 @@ import { Progress } from '../src/tools/eseutil/progress.ts';
 import { bytesOf, dropFromMemory, filesOf, readInPieces } from './copy-files.ts';
 import { openLog } from './log.ts';
 import { carryOver, closeParts, inboxOf, newStore, openParts, type Parts, storeOf } from './store-parts.ts';
-import { type Cell, KIB, MIB, milliseconds, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
+import { type Cell, milliseconds, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
 import { atLeast, type Target } from './targets.ts';
 
 const MESSAGE_BYTES = 20 * KIB;

@@ -4,7 +4,9 @@
  * does. Then the maintenance of a copy (store-maintenance.ts), search in real messages (store-search.ts), and folders
  * of 100,000 and a million messages: opened, listed, flagged.
  */
+
 import { join } from 'node:path';
+import { KIB, MIB } from '../src/base/units.ts';
 import { MAX_UID } from '../src/mail/limits.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure-codec.ts';
@@ -17,7 +19,7 @@ import type { PartOptions } from './part.ts';
 import { benchMaintenance } from './store-maintenance.ts';
 import { carryOver, closeParts, inboxOf, newStore, openParts, replayLog, storeOf } from './store-parts.ts';
 import { BenchClient, benchSearch, row } from './store-search.ts';
-import { type Cell, KIB, MIB, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
+import { type Cell, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
 import { atLeast, atMost, printTargets } from './targets.ts';
 
 const MAILBOXES = 64;

@@ -1,9 +1,6 @@
 /** Figures as aligned text. The unit stands in the head of a column, so that a cell is a number alone. */
 import { columns } from '../scripts/columns.ts';
 
-export const KIB = 1024;
-export const MIB = 1024 * KIB;
-
 export type Cell = string | number;
 
 export function printTable(title: string, head: readonly string[], rows: readonly (readonly Cell[])[]): void {

@@ -1,13 +1,15 @@
 /** A search in a host's tracking log of a million events, beside the time in which the same files are merely read. */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoggedEvent, TrackingQuery } from '../src/admin/mailflow/tracking-methods.ts';
 import { SeededRandom } from '../src/base/random.ts';
+import { DAY_MS, MIB } from '../src/base/units.ts';
 import { searchInThread } from '../src/service/tracking/host-tracking.ts';
-import { DAY_MS, fileName, printEvent } from '../src/service/tracking/tracking-files.ts';
+import { fileName, printEvent } from '../src/service/tracking/tracking-files.ts';
 import type { PartOptions } from './part.ts';
 import { wordOf } from './prose.ts';
-import { MIB, oneDecimal, printTable, whole } from './table.ts';
+import { oneDecimal, printTable, whole } from './table.ts';
 
 const DAYS = 30;
 const FILES_OF_DAY = 2;

@@ -2,17 +2,18 @@
  * `node scripts/console-pictures.ts`: makes the pictures of the console in docs/images again. A cluster of facts stands
  * behind the page, so that they show the same story each time; the browser is the system's own.
  */
+
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { noHistory, withReading } from '../src/admin/monitoring/history.ts';
 import { FakeCluster, GROUP, NOW_MS } from '../src/admin/testing/fake-cluster.ts';
 import { HANG_LIMIT_MS } from '../src/base/testing/hang-limit.ts';
+import { GIB, MINUTE_MS } from '../src/base/units.ts';
 import { openBrowser, serveConsole, TOKEN } from '../tests/support/console-page.ts';
 import { projectRoot } from './source-tree.ts';
 
 const [A, B] = ['mbx01-node1', 'mbx01-node2'];
-const MINUTE_MS = 60_000;
 const SIZE = { width: 1_100, height: 640 };
 /** Readers wait for them, and so does every clone. */
 const MOST_BYTES = 100_000;
@@ -67,8 +68,6 @@ async function keep(page: Page, name: string, clip = BESIDE_MENU): Promise<void>
   if (size > MOST_BYTES)
     throw new Error(`${path} is too large for a page of the manual. Show less, or a smaller part.`);
 }
-
-const GIB = 1_024 ** 3;
 
 function addUsers(cluster: FakeCluster): void {
   const names = ['Anna Berg', 'Bo Lindqvist', 'Carla Diaz', 'Dmitri Orlov', 'Emeka Obi'];

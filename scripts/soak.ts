@@ -5,7 +5,9 @@
  *
  *   --minutes N   how long (240)        --from N   the first seed (by the clock; printed)
  */
+
 import { parseArgs } from 'node:util';
+import { MINUTE_MS } from '../src/base/units.ts';
 import { runChild } from './child.ts';
 import { columns } from './columns.ts';
 import { WITH_PEERS } from './peers.ts';
@@ -18,7 +20,6 @@ interface Step {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-const MINUTE_MS = 60_000;
 /** A step hangs when it takes so many times its usual time. */
 const HANG_FACTOR = 6;
 /** Of the simulation, before each other step. */

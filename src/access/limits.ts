@@ -2,6 +2,7 @@
  * Every bound of the access role, with its unit. Before a login a stranger speaks, so what he may make us hold is
  * small; after it the bounds are what mail clients need, and still finite.
  */
+import { KIB, MIB, MINUTE_MS } from '../base/units.ts';
 import { sieveLimits } from '../mail/sieve/limits.ts';
 
 /** What a reader of commands holds for one command at most. */
@@ -21,9 +22,6 @@ export interface CommandLimits {
   /** A tag comes back in every answer. */
   readonly tagBytes: number;
 }
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
 
 /** Announced as APPENDLIMIT (RFC 7889). */
 export const appendLimitBytes = 50 * MIB;
@@ -116,8 +114,8 @@ export const sessionLimits: SessionLimits = {
   bodyPieceBytes: 256 * KIB,
   idleLineBytes: KIB,
   firstUnseenRows: 5_000,
-  inactivityMs: 31 * 60_000,
-  signOfLifeMs: 2 * 60_000,
+  inactivityMs: 31 * MINUTE_MS,
+  signOfLifeMs: 2 * MINUTE_MS,
   restMs: 100,
   toldKeywords: 1_000,
   fetchItems: 4_000,
@@ -138,9 +136,9 @@ export const connectionLimits = {
   /** From the first byte to the login; a slow speller does not hold a place for ever. */
   loginTimeoutMs: 60_000,
   /** With an answer under way of which the client takes nothing: what waits for it is memory here and in the copy. */
-  unreadTimeoutMs: 10 * 60_000,
+  unreadTimeoutMs: 10 * MINUTE_MS,
   /** Without a byte in either direction; the session itself ends idle clients sooner, with a word (RFC 3501 5.4). */
-  idleTimeoutMs: 35 * 60_000,
+  idleTimeoutMs: 35 * MINUTE_MS,
   /**
    * A client that is gone without a word (a phone out of reach) is noticed by TCP's own probes. They
    * have ended before the session's next sign of life: while data is on its way the kernel does not
@@ -216,7 +214,7 @@ export const pop3Limits = {
   /** A message is read in pieces of this size. */
   bodyPieceBytes: 256 * KIB,
   /** RFC 1939 3 wants 10 minutes at least. */
-  inactivityMs: 11 * 60_000,
+  inactivityMs: 11 * MINUTE_MS,
   /** Runs of messages that are marked as deleted. They go with every answer; with more a takeover ends the session. */
   toldRuns: 256,
 };
@@ -241,7 +239,7 @@ export const manageSieveLimits = {
     arguments: 2,
   },
   /** RFC 5804 1.2 wants 30 minutes at least. */
-  inactivityMs: 31 * 60_000,
+  inactivityMs: 31 * MINUTE_MS,
   /** RFC 5804 4: between the quotes. */
   quotedBytes: KIB,
 } as const;

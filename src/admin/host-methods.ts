@@ -2,7 +2,9 @@
  * What a host's service is asked: by the host that carries a command out, by the other services, and by its own front
  * ends. service/commands/admin-service.ts answers.
  */
+
 import * as v from 'valibot';
+import { DAY_MS } from '../base/units.ts';
 import { commandHosts } from '../base/wire/callers.ts';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { count, unchecked } from '../base/wire/schemas.ts';
@@ -40,7 +42,7 @@ const order = { callers: commandHosts, timeoutMs: 10_000 };
 /** A move drains the log to the target, which may have to catch up. */
 const slowOrder = { callers: commandHosts, timeoutMs: 60_000 };
 /** It goes on a connection of its own, on which the host tells how far it is. */
-export const LONG_ORDER_MS = 24 * 60 * 60_000;
+export const LONG_ORDER_MS = DAY_MS;
 const longOrder = { callers: commandHosts, timeoutMs: LONG_ORDER_MS };
 
 /** About the host itself. */

@@ -1,4 +1,5 @@
 /** The bounds of administration, in one place. */
+import { DAY_MS, GIB, HOUR_MS, KIB, MIB } from '../base/units.ts';
 export const adminLimits = {
   /** A storage group that nobody has read for longer is not pending but failed; or for so many takeover times. */
   pendingMs: 15_000,
@@ -16,24 +17,24 @@ export const adminLimits = {
   /** At a time. A host carries out no more than the most (transfer/mailbox-moves.ts). */
   mailboxMoves: { usual: 2, most: 4 },
   /** Certificates that end sooner are told of: who renews them by hand needs the time. */
-  certificateNoticeMs: 30 * 24 * 60 * 60_000,
+  certificateNoticeMs: 30 * DAY_MS,
   /** For how long an archive can go back. */
-  archiveKeep: { leastMs: 24 * 60 * 60_000, usualMs: 30 * 24 * 60 * 60_000, mostMs: 3_650 * 24 * 60 * 60_000 },
+  archiveKeep: { leastMs: DAY_MS, usualMs: 30 * DAY_MS, mostMs: 3_650 * DAY_MS },
   /** An archive that lacks an older change is behind. A failure is told of when it has lasted as long. */
   archiveBehindMs: 60_000,
   /** Further behind than this it counts as no backup. */
-  archiveUselessMs: 24 * 60 * 60_000,
+  archiveUselessMs: DAY_MS,
   /** From the start of an archive until its first base is under way, and until that is complete. */
-  baseBeginsMs: 60 * 60_000,
-  firstBaseMs: 24 * 60 * 60_000,
+  baseBeginsMs: HOUR_MS,
+  firstBaseMs: DAY_MS,
   /** Between two drills of the archive. Whether one is due is checked once an hour. */
-  drillInterval: { leastMs: 60 * 60_000, usualMs: 7 * 24 * 60 * 60_000, mostMs: 365 * 24 * 60 * 60_000 },
+  drillInterval: { leastMs: HOUR_MS, usualMs: 7 * DAY_MS, mostMs: 365 * DAY_MS },
   /** A drill that is due may have to wait for a base. */
-  drillGraceMs: 2 * 24 * 60 * 60_000,
+  drillGraceMs: 2 * DAY_MS,
   /** A weekly backup may be a day late. */
-  backupOverdueMs: 8 * 24 * 60 * 60_000,
+  backupOverdueMs: 8 * DAY_MS,
   /** Of service, in which a new storage group needs no backup. */
-  backupGraceMs: 24 * 60 * 60_000,
+  backupGraceMs: DAY_MS,
   /** Exchange 2010 and later bound the suspend comment so; the move comment has the same bound here. */
   commentCharacters: 512,
   /** Storage groups that are asked at once: each question takes a turn at the register, whose line is bounded. */
@@ -72,11 +73,11 @@ export const adminLimits = {
   /** A slower seed would take weeks, and is rather a mistake in the unit. */
   leastBytesPerSecond: 65_536,
   /** Less room than this on a copy's disk wants an administrator's eye: hours of mail, not minutes. */
-  lowRoomBytes: 1024 ** 3,
+  lowRoomBytes: GIB,
   /** Over HTTP: what somebody sends who has not logged in yet. */
-  requestBytes: 64 * 1024,
+  requestBytes: 64 * KIB,
   /** Over HTTP: a command's parameters as JSON. A list of people may be among them. */
-  commandBytes: 16 * 1024 * 1024,
+  commandBytes: 16 * MIB,
   /** Further ones are lines of progress only. */
   warningsInAnswer: 100,
   /** Targets, users or devices that one warning names. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { DAY_MS, parseDuration, parseSize, parseTime, printDuration, printSize } from './quantities.ts';
+import { DAY_MS } from '../base/units.ts';
+import { parseDuration, parseSize, parseTime, printDuration, printSize } from './quantities.ts';
 
 test('quantities: sizes: as people and other programs write them', () => {
   const sizes = { '15M': 15, '15MB': 15, '15 mb': 15, '15MiB': 15, '1.5GB': 1536, '0.5G': 512, '1TB': 2 ** 20 };

@@ -3,14 +3,12 @@
  * another program, an old habit from Exchange or our own tables print can be typed back. A number without
  * a unit is what the parameter says it is.
  */
+import { DAY_MS, HOUR_MS, SECOND_MS } from '../base/units.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 
 const UNITS: Readonly<Record<string, number>> = { '': 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30, T: 2 ** 40 };
 const SIZE = /^(\d{1,12}(?:\.\d{1,6})?) ?([KMGT]?)(?:i?B)?$/i;
 
-const SECOND_MS = 1_000;
-const HOUR_MS = 3_600 * SECOND_MS;
-export const DAY_MS = 24 * HOUR_MS;
 const TIME_UNITS: Readonly<Record<string, number>> = { s: SECOND_MS, m: 60 * SECOND_MS, h: HOUR_MS, d: DAY_MS };
 const AMOUNT = /^(\d{1,6}(?:\.\d{1,6})?) ?(s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)$/i;
 /** As .NET prints a time span: days, then hours, minutes and seconds. */

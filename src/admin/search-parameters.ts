@@ -1,9 +1,11 @@
 /** What the searches of the tracking log and of the audit log share: a period, and a bound. */
+
 import { z } from 'zod';
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
+import { DAY_MS } from '../base/units.ts';
 import { adminLimits } from './limits.ts';
-import { DAY_MS, parseDay, parseDuration, parseTime } from './quantities.ts';
+import { parseDay, parseDuration, parseTime } from './quantities.ts';
 import { lineOfText } from './schemas.ts';
 
 /** A day alone is its beginning or its end in UTC; a duration counts back from now. */

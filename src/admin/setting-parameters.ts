@@ -2,10 +2,12 @@
  * Settings (settings/setting.ts) as administrators write and read them. The console's forms and the reference come from
  * the parameters and columns that are made here.
  */
+
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { present } from '../base/assert.ts';
+import { DAY_MS } from '../base/units.ts';
 import { isAddressOrNetwork } from '../base/wire/address-set.ts';
 import { formatLevelOf, mustWriteLevel } from '../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
@@ -19,7 +21,7 @@ import {
   UNLIMITED,
 } from '../settings/setting.ts';
 import type { Column, Row } from './command.ts';
-import { DAY_MS, parseDuration, parseSize, printDuration, printSize } from './quantities.ts';
+import { parseDuration, parseSize, printDuration, printSize } from './quantities.ts';
 import { hostNameOf, lineOfText } from './schemas.ts';
 
 /** `G`: what is given; `V`: what is stored. */

@@ -2,8 +2,7 @@ import { deepEqual, equal } from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteProgress } from './byte-progress.ts';
 import { ManualClock } from './testing/manual-clock.ts';
-
-const MIB = 1024 * 1024;
+import { MIB } from './units.ts';
 
 test('byte progress: a line for every tenth, with the rate and the time left, and none beyond the whole', async () => {
   const clock = new ManualClock();

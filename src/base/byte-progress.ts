@@ -2,9 +2,9 @@
  * How far work is that goes through bytes, for whoever waits for it: a line for every tenth of the way, with the rate
  * and the time left. The console makes a bar of such lines.
  */
-import type { Clock } from './clock.ts';
 
-const MIB = 1024 * 1024;
+import type { Clock } from './clock.ts';
+import { MIB } from './units.ts';
 
 export class ByteProgress {
   readonly #clock: Pick<Clock, 'monotonicMs'>;

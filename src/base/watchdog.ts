@@ -6,8 +6,10 @@
  * which the watchdog stood still itself, time in which the watched one waited for a processor, and a long turn in which
  * it reads or writes.
  */
+
 import type { Cancel, Clock } from './clock.ts';
 import { messageOf } from './problem.ts';
+import { DAY_MS } from './units.ts';
 
 /** What the operating system says of a thread. The figures only grow. */
 export interface Effort {
@@ -46,7 +48,7 @@ export interface WatchdogOptions {
 export const LOOKS_IN_LIMIT = 10;
 const LOOKS_PER_PROBE = 2;
 /** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
-export const PROBE_TIMEOUT_MS = 24 * 60 * 60_000;
+export const PROBE_TIMEOUT_MS = DAY_MS;
 /** Less than so many looks without an answer are no stall: a slow disk takes as long. */
 const LOOKS_TO_STALL = 3;
 /** One turn may read and write for so many limits. One that waits for a disk is left alone for as long. */

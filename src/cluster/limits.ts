@@ -1,4 +1,5 @@
 /** Every bound of the cluster's part, in one place. */
+import { KIB, MIB } from '../base/units.ts';
 
 /** Hosts that one register may name. */
 export const MAX_NODES = 64;
@@ -43,13 +44,13 @@ export const MAX_DOMAIN_ADMINISTRATORS = 200;
 export const MAX_BOUND_DOMAINS = 20;
 export const MAX_LIMITED_DOMAINS = 500;
 /** The list of accepted domains as JSON: 500 names of 60 letters. It is written again with every renewal. */
-export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * 1024;
+export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * KIB;
 /** A session token of 8,192 characters, encrypted and in Base64. */
 export const MAX_SEALED_TOKEN_LENGTH = 11 * 1024;
 /** The register's value as text. Checked before it is parsed and before it is written. */
-export const MAX_REGISTER_VALUE_BYTES = 1024 * 1024;
+export const MAX_REGISTER_VALUE_BYTES = MIB;
 /** What an acceptor stores: the value, escaped as JSON, and a little around it. */
-export const MAX_ACCEPTOR_STATE_BYTES = 4 * 1024 * 1024;
+export const MAX_ACCEPTOR_STATE_BYTES = 4 * MIB;
 /** Acceptors of one cluster. */
 export const MAX_ACCEPTORS = 9;
 export const MAX_ETCD_ENDPOINTS = 9;

@@ -3,8 +3,10 @@
  * asks the others what they have, and sends that with the change. The copy counts its own part and decides
  * (mailbox/handlers/domain-limit-handlers.ts). Commands and the directory both come this way.
  */
+
 import * as v from 'valibot';
 import { Problem } from '../base/problem.ts';
+import { MIB } from '../base/units.ts';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, mailAddress, text } from '../base/wire/schemas.ts';
 import type { DomainLimits } from '../settings/domain-limits.ts';
@@ -69,8 +71,6 @@ export function mustFit(cannot: string, domain: string, limits: DomainLimits, us
   if (growth.spaceBytes >= UNLIMITED) throw refusal('has a limit of space', 'Give the mailbox a quota');
   const leftBytes = Math.max(0, spaceBytes - use.spaceBytes);
   if (growth.spaceBytes <= leftBytes) return;
-  const [left, needed] = [Math.floor(leftBytes / MEGABYTE), Math.ceil(growth.spaceBytes / MEGABYTE)];
+  const [left, needed] = [Math.floor(leftBytes / MIB), Math.ceil(growth.spaceBytes / MIB)];
   throw refusal(`has ${left}MB of its space left, and this needs ${needed}MB`, 'Lower a quota that is not used up');
 }
-
-const MEGABYTE = 1024 ** 2;

@@ -1,4 +1,5 @@
 /** Every bound of the directory and of the channels to the copies, with its unit. */
+import { HOUR_MS, KIB, MIB, MINUTE_MS } from '../base/units.ts';
 export const directoryLimits = {
   /** In one question about those that have sessions: a few milliseconds of the copy. */
   maxAccountsAtOnce: 250,
@@ -16,7 +17,7 @@ export const directoryLimits = {
   pingIntervalMs: 1_000,
   pingTimeoutMs: 2_000,
   /** So much is on the way without any allowance; */
-  lineBytesAtOnce: 1024 * 1024,
+  lineBytesAtOnce: MIB,
   /** for the rest there is time as on a line of 8 Mbit/s. */
   slowestLineBytesPerMs: 1_000,
   /** Of a large message that a copy asks for. */
@@ -77,7 +78,7 @@ export const directoryLimits = {
   /** Storage groups that were chosen for new addresses: in one question, kept at most, and for how long. */
   claimsAtOnce: 100,
   maxPlaceClaims: 50_000,
-  placeClaimMs: 10 * 60_000,
+  placeClaimMs: 10 * MINUTE_MS,
   /** A front end waits so long for its host's choice. */
   placeTimeoutMs: 10_000,
   /** The same of groups, each of which may have as many members. */
@@ -86,7 +87,7 @@ export const directoryLimits = {
   maxDomains: 500,
   /** Changes that wait at one copy for their domain's mailboxes to be counted. */
   maxWaitingForRoom: 1_000,
-  maxCacheBytes: 256 * 1024 * 1024,
+  maxCacheBytes: 256 * MIB,
   maxDisplayNameCharacters: 1_000,
   /** Deleted items that are listed or brought back at once. */
   maxItemsPerQuestion: 10_000,
@@ -109,7 +110,7 @@ export const directoryLimits = {
   maxKeyCharacters: 8_000,
   /** What a directory of people has said is good for so long without asking, and for so long while it is away. */
   peopleFreshMs: 60_000,
-  peopleKeptMs: 12 * 60 * 60_000,
+  peopleKeptMs: 12 * HOUR_MS,
   /** Whether the address of a mailbox has changed hands is asked again after so long. */
   ownerFreshMs: 2_000,
   /** People whom a host remembers, those of groups counted in each. */
@@ -126,9 +127,9 @@ export const directoryLimits = {
   /** Messages that one hub sends at the same time. */
   maxHeldMessages: 1_000,
   /** A message goes to the hub in pieces: neither side holds large ones as a whole and as a frame too. */
-  outgoingPieceBytes: 1024 * 1024,
+  outgoingPieceBytes: MIB,
   /** Of a message's header, for a report. */
-  maxReportedHeaderBytes: 64 * 1024,
+  maxReportedHeaderBytes: 64 * KIB,
   /** Messages of the outbox that one question of a hub reads after a takeover. */
   maxOutgoingRead: 500,
   /** A domain to which more messages are due has a backlog (backlog-throttle.ts). */
@@ -141,7 +142,7 @@ export const directoryLimits = {
   backlogCredit: 50,
   /** Reports to senders that one question of a hub makes, and how long a sender without room is left alone. */
   maxReportsAtOnce: 10,
-  reportRetryMs: 15 * 60_000,
+  reportRetryMs: 15 * MINUTE_MS,
 };
 
 /** How often a channel to a copy is asked for a sign of life, and tried again when it is lost. */

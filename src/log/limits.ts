@@ -1,7 +1,5 @@
 /** Every bound of the log, in one place. Sizes in bytes. */
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
+import { KIB, MIB } from '../base/units.ts';
 
 /**
  * Size of a log file unless its folder is opened with another one: Exchange 2007's 1 MB, small enough to ship whole.

@@ -3,12 +3,11 @@
  * field (RFC 5322 3.3 with the obsolete forms of 4.3), which is read tolerantly because strangers write it.
  * All times are milliseconds since 1970 in UTC; nothing here knows what time it is.
  */
+import { DAY_MS, MINUTE_MS } from '../base/units.ts';
 import { MAX_DATE_CHARACTERS } from './limits.ts';
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const MONTH_NAMES = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 const YEAR_0_MS = -62_167_219_200_000;
 const YEAR_9999_END_MS = 253_402_300_799_000;
 

@@ -1,11 +1,12 @@
 /** Every bound of replication, in one place. */
+import { DAY_MS, GIB, MIB, MINUTE_MS } from '../base/units.ts';
 export const replicationLimits = {
   /** Log bytes sent to a copy beyond what it has applied. */
-  windowBytes: 16 * 1024 * 1024,
+  windowBytes: 16 * MIB,
   /** Committed frames kept in memory for copies that are caught up (block mode). */
-  recentBytes: 1024 * 1024,
+  recentBytes: MIB,
   /** A batch that is read from the log files at once (file mode). */
-  fileBatchBytes: 1024 * 1024,
+  fileBatchBytes: MIB,
   /**
    * How long a commit waits for a copy that is connected but does not acknowledge, before it leaves the in-sync set.
    */
@@ -26,7 +27,7 @@ export const replicationLimits = {
   /** How long a commit waits for the lease to be renewed before it is given up. */
   leaseWaitMs: 10_000,
   /** Between two looks for deleted items that were kept long enough; while there are some, at every commit. */
-  purgeIntervalMs: 10 * 60_000,
+  purgeIntervalMs: 10 * MINUTE_MS,
   /** Between two commits of the database. */
   databaseCommitIntervalMs: 1_000,
   /** How long changes wait at a commit of the database for the other copies to have what is in it (async mode). */
@@ -37,9 +38,9 @@ export const replicationLimits = {
    * With less room than this a copy that is alone takes no changes, and a passive one no records: as much as may be
    * accepted between two commits.
    */
-  leastFreeBytes: 64 * 1024 * 1024,
+  leastFreeBytes: 64 * MIB,
   /** And with so much it goes on: what is cut from the log at once must not make it come and go. */
-  enoughFreeBytes: 128 * 1024 * 1024,
+  enoughFreeBytes: 128 * MIB,
   /** Every how many commits the write-ahead file is carried over into the database file. */
   commitsPerCheckpoint: 10,
   /** And sooner when the log has grown by so many files: they can be written again only after that. */
@@ -57,20 +58,20 @@ export const replicationLimits = {
   /** Epochs that one log may list. */
   epochsInLog: 100_000,
   /** Received records kept in memory until they are applied; beyond it they are read from the log again. */
-  pendingBytes: 64 * 1024 * 1024,
+  pendingBytes: 64 * MIB,
   /**
    * Between two words on how far the log is committed, and two runs of replay. Nobody waits for either, and one of each
    * for every message would double what both copies say to each other.
    */
   progressPaceMs: 50,
   /** So much is replayed without that pause: the window would be full before its end. */
-  replayAtOnceBytes: 1024 * 1024,
+  replayAtOnceBytes: MIB,
   /** A step of replay before other work gets its turn. The next records wait for it, and with them every commit. */
   replaySliceMs: 0.25,
   /** Bytes of a file that are fetched at once while seeding. */
-  seedChunkBytes: 1024 * 1024,
+  seedChunkBytes: MIB,
   /** Bytes of a file that are compared at once while seeding: a whole number of blocks. */
-  seedSumsBytes: 4 * 1024 * 1024,
+  seedSumsBytes: 4 * MIB,
   /** Chunks of a seed that are under way at the same time, so that both disks and the link work at once. */
   seedChunksAtOnce: 3,
   /** Seeds that one copy gives at the same time; further ones wait. */
@@ -79,17 +80,17 @@ export const replicationLimits = {
   seedAttempts: 8,
   seedRetryMs: 1_000,
   /** Of a seed that nobody ordered: the active copy's disk and the network are there for mail first. */
-  ownSeedBytesPerSecond: 50 * 1024 * 1024,
+  ownSeedBytesPerSecond: 50 * MIB,
   /** From one such seed to the next when the copy does not follow after it; doubled each time. */
   ownSeedPauseMs: 3_000,
-  ownSeedLongestPauseMs: 10 * 60_000,
+  ownSeedLongestPauseMs: 10 * MINUTE_MS,
   /** Between two looks for an active copy that could help a damaged one. */
   repairRetryMs: 3_000,
   /** Between two attempts to open a copy whose disk was full or failed. */
   reopenMs: 6_000,
   /** A copy is mended by itself so many times in the period, and then no more: its disk needs a look. */
   repairsInPeriod: 4,
-  repairPeriodMs: 24 * 60 * 60 * 1000,
+  repairPeriodMs: DAY_MS,
   /** Between two attempts to bring back mail that is in quarantine. */
   returnRetryMs: 5_000,
   /** And so many times as long as the tails took to be read. */
@@ -115,11 +116,11 @@ export const replicationLimits = {
   /** The newest closed log files, which a start checks in full although the database has all that is in them. */
   checkedLogFiles: 64,
   /** Log files kept for copies that are away; one that misses more is reseeded when it is back. */
-  absentLogBytes: 10 * 1024 * 1024 * 1024,
+  absentLogBytes: 10 * GIB,
   /** Log files kept for other copies leave so much of the disk free, and as much again as they take. */
-  marginBytes: 128 * 1024 * 1024,
+  marginBytes: 128 * MIB,
   /** With less room than this log files go as soon as they can: none stands ready to be written again. */
-  roomyBytes: 512 * 1024 * 1024,
+  roomyBytes: 512 * MIB,
   /** After a seed the log behind it is kept for so long until the copy follows. */
-  seedReturnMs: 10 * 60_000,
+  seedReturnMs: 10 * MINUTE_MS,
 };

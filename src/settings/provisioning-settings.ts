@@ -1,5 +1,7 @@
 /** How a storage group takes mailboxes for which nobody names one (Set-MailboxDatabase). They stand in the register. */
+
 import { neededLevel } from '../base/format-levels.ts';
+import { GIB } from '../base/units.ts';
 import type { Settings } from './setting.ts';
 
 /**
@@ -25,7 +27,7 @@ export const provisioningSettings = {
     name: 'TargetSize',
     kind: 'sizeLimit',
     level: neededLevel.placement,
-    byDefault: 200 * 1024 ** 3,
+    byDefault: 200 * GIB,
     description: 'The total mailbox size at which automatic placement treats it as full; 200 GB by default.',
   },
 } as const satisfies Settings;

@@ -1,11 +1,11 @@
 /** What is set for all hubs (Set-TransportConfig), with Exchange's names and defaults. It stands in the register. */
+
 import { neededLevel } from '../base/format-levels.ts';
+import { DAY_MS, GIB, MIB } from '../base/units.ts';
 import type { ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 
-const MIB = 1024 * 1024;
-const DAY_MS = 24 * 3_600_000;
 /** The copies recognise a message that comes again for a day longer. */
 export const MAX_DUMPSTER_MS = 7 * DAY_MS;
 /** Of one message that a hub takes. */
@@ -87,9 +87,9 @@ export const hubSettings = {
   maxTrackingBytes: {
     name: 'MessageTrackingLogMaxDirectorySize',
     kind: 'size',
-    most: 16 * 1024 * MIB,
+    most: 16 * GIB,
     level: neededLevel.trackingSettings,
-    byDefault: 1024 * MIB,
+    byDefault: GIB,
     description: 'The maximum size of the message tracking log on each host. The oldest files are deleted first.',
   },
   tracksSubjects: {

@@ -3,8 +3,10 @@
  * reached over the network, also by its own host, whose way to itself is never cut; a share without a process of ours
  * is reached in the same way, for what differs (how its file is replaced atomically) is the host's.
  */
+
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
+import { MIB } from '../base/units.ts';
 import type { Network } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import {
@@ -27,7 +29,7 @@ const VOTE_FILE = 'vote';
 /** On the disk of a machine. */
 export const VOTE_PATH = `cluster/${VOTE_FILE}`;
 /** More than any register's. */
-const MAX_VOTE_BYTES = 1024 * 1024;
+const MAX_VOTE_BYTES = MIB;
 const ASK_TIMEOUT_MS = 2_000;
 const CONNECT_TIMEOUT_MS = 1_000;
 const ASK = 'ask';

@@ -1,10 +1,7 @@
 /** Every bound of the store, in one place. */
+import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS } from '../base/units.ts';
 import { MAX_PAYLOAD_BYTES } from '../log/limits.ts';
 import { MAX_TRACE_HEADER_BYTES } from '../mail/limits.ts';
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
-const HOUR_MS = 3_600_000;
 
 /**
  * One message at most, as it is accepted. The log's largest record has room for it
@@ -30,7 +27,7 @@ export const RESTORE_SLICE_MESSAGES = 100;
 export const PURGED_AT_ONCE = 500;
 
 /** How long deleted items can be got back, unless something else is set. */
-export const DELETED_ITEM_RETENTION_MS = 14 * 24 * HOUR_MS;
+export const DELETED_ITEM_RETENTION_MS = 14 * DAY_MS;
 
 /**
  * A period of counted time is at most this part of its age long (passed-time.ts): what is
@@ -45,19 +42,19 @@ export const MAX_RIGHTS = 1_000;
 export const MAX_ANNOTATIONS = 100;
 
 /** Ten years or so. */
-export const MAX_RETENTION_MS = 3_650 * 24 * HOUR_MS;
+export const MAX_RETENTION_MS = 3_650 * DAY_MS;
 
 /** A delivery with a known id is a duplicate when the two acceptances lie this close together. */
-export const DUPLICATE_WINDOW_MS = 24 * HOUR_MS;
+export const DUPLICATE_WINDOW_MS = DAY_MS;
 
 /** Delivery ids are remembered this long: longer than the transport dumpster keeps a message (7 days). */
-export const DELIVERY_MEMORY_MS = 8 * 24 * HOUR_MS;
+export const DELIVERY_MEMORY_MS = 8 * DAY_MS;
 
 /**
  * A delivery of a divergent tail is brought back as long as its id is certainly
  * remembered, counted from the newest one.
  */
-export const RETURN_WITHIN_MS = DELIVERY_MEMORY_MS - 24 * HOUR_MS;
+export const RETURN_WITHIN_MS = DELIVERY_MEMORY_MS - DAY_MS;
 
 /** Expired delivery ids that one delivery clears away: more than come in, and never a long step after a quiet week. */
 export const DELIVERIES_PURGED_AT_ONCE = 8;
@@ -79,7 +76,7 @@ export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100, cal
 
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;
-export const MAX_OUTGOING_BYTES = 4 * 1024 * MIB;
+export const MAX_OUTGOING_BYTES = 4 * GIB;
 /** Send connectors, held queues, and two keys and a certificate for each of 500 domains. */
 export const MAX_SENDING_SETTINGS = 2_000;
 
@@ -87,7 +84,7 @@ export const MAX_SENDING_SETTINGS = 2_000;
 export const TOMBSTONE_RUNS = { max: 2_000, kept: 1_000 };
 
 /** How long a removed mailbox can be brought back. */
-export const REMOVED_MAILBOX_RETENTION_MS = 30 * 24 * HOUR_MS;
+export const REMOVED_MAILBOX_RETENTION_MS = 30 * DAY_MS;
 
 /** That one record gives a message to: the members of a group, and others beside it. */
 export const MAX_DELIVERY_INBOXES = 11_000;
@@ -98,7 +95,7 @@ export const EARLIER_DELIVERY_INBOXES = 2_000;
 export const EARLIER_GROUP_RECIPIENTS = 1_000;
 
 /** A claim of an address (recipients/address-claims.ts) that nobody releases ends after this time. */
-export const ADDRESS_CLAIM_MS = 2 * 60_000;
+export const ADDRESS_CLAIM_MS = 2 * MINUTE_MS;
 export const MAX_ADDRESS_CLAIMS = 100_000;
 /** Users who have full access to one mailbox. */
 export const MAX_DELEGATES = 1_000;
@@ -191,7 +188,7 @@ export const MAX_UNLIKELY_READ = 2_000;
 export const MAX_TEXT_QUERIES = 64;
 
 /** Recipients in other domains are counted in periods of this length: an hour's limit frees itself in such steps. */
-export const SENT_PERIOD_MS = 10 * 60_000;
+export const SENT_PERIOD_MS = 10 * MINUTE_MS;
 
 /** Parsed Sieve scripts in memory, by the length of their texts. A mailbox without one counts as `entryCharacters`. */
 export const SCRIPT_CACHE = { characters: 2 * MIB, entryCharacters: 64 };
@@ -201,17 +198,17 @@ export const MAX_DELIVERY_PLANS = 8;
 export const MAX_DELIVERY_REPLIES = 100;
 /** Recipients of one mailbox's notifications. Each hour and day of UTC has its own count. */
 export const NOTIFICATION_LIMITS = [
-  { per: 'day', periodMs: 24 * HOUR_MS, recipients: 1_000 },
+  { per: 'day', periodMs: DAY_MS, recipients: 1_000 },
   { per: 'hour', periodMs: HOUR_MS, recipients: 300 },
 ] as const;
 /** Scripts that redirect one message one after the other. */
 export const MAX_REDIRECT_HOPS = 10;
 /** No mark of a script (rules/marks.ts) lasts so long. */
-export const MAX_MARK_MS = 61 * 24 * HOUR_MS;
+export const MAX_MARK_MS = 61 * DAY_MS;
 /** A move carries so many marks of a mailbox, those that last longest. */
 export const MAX_MOVED_MARKS = 20_000;
 /** How long an account remembers which recipients of a message it has counted: beyond the default retries. */
-export const COUNTED_MARK_MS = 3 * 24 * HOUR_MS;
+export const COUNTED_MARK_MS = 3 * DAY_MS;
 /** Ended marks that one record clears away, beyond as many as it brings. */
 export const MARKS_PURGED_AT_ONCE = 8;
 

@@ -1,9 +1,11 @@
 /** Random sessions against a plain model; a failing seed is in the test's name and replays exactly. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { SeededRandom } from '../base/random.ts';
 import { sampled } from '../base/testing/sample.ts';
+import { DAY_MS } from '../base/units.ts';
 import { ALL_FLAGS, FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { BODY_USES } from './database/schema.ts';
@@ -26,7 +28,6 @@ import {
 } from './testing/store-world.ts';
 
 const STEPS = 200;
-const DAY_MS = 86_400_000;
 const HEAD = 'Return-Path: <sender@example.test>\r\nDelivered-To: ada@example.test\r\nReceived: from client by hub\r\n';
 const KEYWORDS = ['$Forwarded', '$Junk', 'work'];
 

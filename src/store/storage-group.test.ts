@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
+import { DAY_MS } from '../base/units.ts';
 import { FLAG_DELETED, FLAG_FLAGGED, FLAG_SEEN } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { digestApplied } from './digest.ts';
@@ -10,7 +11,6 @@ import { StorageGroup } from './storage-group.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
 import { makeMailbox, makeWorld, messageBytes, newDelivery, newMessage, rebuild } from './testing/store-world.ts';
 
-const DAY_MS = 86_400_000;
 const problem = (code: string) => (error: unknown) => isProblem(error, code);
 const seen = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
 const deleted = { operation: 'add', flags: FLAG_DELETED, keywords: [] } as const;

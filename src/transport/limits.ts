@@ -1,9 +1,6 @@
 /** Every bound of the hub, with its unit. */
+import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS } from '../base/units.ts';
 import { defaultTransportSettings, LARGEST_MESSAGE_BYTES } from '../settings/transport-settings.ts';
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
-const HOUR_MS = 3_600_000;
 
 export const receptionLimits = {
   /** Announced by SIZE (RFC 1870). */
@@ -21,21 +18,21 @@ export const receptionLimits = {
   maxErrors: 20,
   maxFailedLogins: 3,
   /** RFC 5321 4.5.3.2.7 asks for at least 5 minutes. */
-  idleTimeoutMs: 5 * 60_000,
+  idleTimeoutMs: 5 * MINUTE_MS,
   /**
    * A client that sends a byte now and then is not idle: so much of a message comes in each such time, or it ends. The
    * slowest modem is faster; what a slow message holds has bounds of its own.
    */
   minWindowBytes: KIB,
-  paceWindowMs: 5 * 60_000,
+  paceWindowMs: 5 * MINUTE_MS,
   /** Bytes of messages that are being received, over all connections. */
-  maxReceivingBytes: 2 * 1024 * MIB,
+  maxReceivingBytes: 2 * GIB,
   /** So many of them are in memory. The rest, and what is long, lies in files. */
   maxInMemoryBytes: 16 * MIB,
   /** Of messages that come back from files to be delivered; there is room for the largest one. */
   maxWholeBytes: 64 * MIB,
   /** When they are used up, messages that have been coming for longer than this give way. */
-  patienceMs: 15 * 60_000,
+  patienceMs: 15 * MINUTE_MS,
   /** And those of which nothing has come for so long give way first. */
   silenceMs: 90_000,
 };
@@ -64,7 +61,7 @@ export const queueLimits = {
   /** Its disk has synced nothing for so long while somebody waits; then clients hear 451 4.3.0. */
   hangMs: 5_000,
   /** Unconfirmed messages of one storage group; then clients hear 452 4.3.1. */
-  maxQueuedBytes: 1024 * MIB,
+  maxQueuedBytes: GIB,
   maxQueuedMessages: 200_000,
   /** Of messages that one mailbox refused after they were answered for; then recipients hear that it is full. */
   maxOwedBytes: 50 * MIB,
@@ -118,7 +115,7 @@ export const redeliveryLimits = {
    * after this, doubled up to the next bound.
    */
   parkedRetryMs: 60_000,
-  maxParkedRetryMs: 15 * 60_000,
+  maxParkedRetryMs: 15 * MINUTE_MS,
   /** Attempts for a mailbox that refuses have one id for so long: far less than a storage group remembers it. */
   idLifeMs: 12 * HOUR_MS,
   /** How often the queue looks for those that are due. */
@@ -172,20 +169,20 @@ export const smtpSenderLimits = {
   /** Of one transaction. Amazon SES rejects a message with more for good, and only after its data. */
   maxRecipients: 50,
   /** A message waits this long for one of the connections that a smarthost allows. */
-  slotWaitMs: 10 * 60_000,
+  slotWaitMs: 10 * MINUTE_MS,
   /** For the reply to QUIT. */
   quitMs: 2_000,
   connectMs: 30_000,
   /** Until a connection is ready for a message, however often the server says a little meanwhile. */
-  openingMs: 10 * 60_000,
+  openingMs: 10 * MINUTE_MS,
   /** So often in a row a server was not reached, until the next messages believe it, and for so long they do. */
   failuresUntilBelieved: 3,
   believedMs: 15_000,
   maxUnreached: 1_000,
   /** RFC 5321 4.5.3.2.6: a server may take 10 minutes to answer for a message. */
-  silenceMs: 10 * 60_000,
+  silenceMs: 10 * MINUTE_MS,
   /** One that says something now and then is not waited for longer than this. */
-  transactionMs: 60 * 60_000,
+  transactionMs: HOUR_MS,
   /** A connection waits so long for the next message. */
   idleMs: 2_000,
   maxResponseBytes: 64 * KIB,
@@ -199,10 +196,10 @@ export const accessTokenLimits = {
   /** Of the token server's error. */
   maxQuotedCharacters: 400,
   /** A token is replaced this long before it expires, but not in the first half of its life. */
-  renewBeforeMs: 5 * 60_000,
+  renewBeforeMs: 5 * MINUTE_MS,
   /** If the server does not state one. */
-  assumedLifeMs: 10 * 60_000,
-  maxLifeMs: 24 * HOUR_MS,
+  assumedLifeMs: 10 * MINUTE_MS,
+  maxLifeMs: DAY_MS,
 };
 
 /** Sendings that the hub could not answer, for their retries. */
@@ -226,5 +223,5 @@ export const spamFilterLimits = {
   /** By its own clock. A probe takes milliseconds. */
   slowMs: 5_000,
   /** So long a failure at one message fails the check: long enough for an alert. */
-  missedMs: 5 * 60_000,
+  missedMs: 5 * MINUTE_MS,
 };

@@ -3,9 +3,11 @@
  * every step, without power and with legal remainders of what was not synced, and everything that was
  * acknowledged of them is as it was said.
  */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { DAY_MS } from '../../src/base/units.ts';
 import type { Promised } from '../../src/log/testing/crash-story.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
 import { FLAG_DELETED } from '../../src/mail/flags.ts';
@@ -19,7 +21,6 @@ import { StorageOnMemoryDisk } from '../support/storage-on-memory-disk.ts';
 
 const STATES_PER_STOP = 24;
 const LEAST_STATES = 150;
-const DAY_MS = 86_400_000;
 const OWNER = 'jo@example.test';
 const OTHER = 'ada@example.test';
 

@@ -1,7 +1,9 @@
 /** The archive through takeovers, outages and reseeds. Every restore here is held against what the cluster had (A2). */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { epochOf, numberOf } from '../../src/base/lsn.ts';
+import { DAY_MS } from '../../src/base/units.ts';
 import { setMounted } from '../../src/cluster/register/configuration-changes.ts';
 import { archiveLimits } from '../../src/replication/archive/limits.ts';
 import { ArchiveWatch } from '../../src/sim/checkers/archive/archive-watch.ts';
@@ -13,7 +15,6 @@ import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 
 /** The limits of production. */
 const archive = { keepMs: 30 * 24 * 3_600_000, limits: archiveLimits };
-const DAY_MS = 24 * 3_600_000;
 const BEHIND_MS = 10_000;
 
 function watchOf({ cluster }: Stage): ArchiveWatch {

@@ -5,10 +5,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HOUR_MS } from '../../src/base/units.ts';
 import { CLOCK_DRIFT } from '../../src/cluster/timing.ts';
 import { scenario } from '../../src/sim/scenario.ts';
-
-const HOUR_MS = 3_600_000;
 
 test('N18: wall clocks jump by hours and years, there and back, while the machines drift: one copy leads, and nothing is lost', async () => {
   await scenario(

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HOUR_MS } from '../../src/base/units.ts';
 import {
   setFailback,
   setMounted,
@@ -14,8 +15,6 @@ import { type RegisterDocument, serverOf } from '../../src/cluster/register/regi
 import { defaultTiming } from '../../src/cluster/timing.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { SERVER, STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
-
-const HOUR_MS = 3_600_000;
 
 type Change = (document: RegisterDocument) => RegisterDocument | undefined;
 

@@ -2,6 +2,7 @@
  * N18: everything outside the store and the archive that expires, under every kind of wrong clock. Data written
  * before or during the fault must be kept for its time, and must not stay much longer.
  */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import type { AuditRecord } from '../../src/admin/security/audit-methods.ts';
 import { AgeLedger } from '../../src/base/age-ledger.ts';
 import { silentLogger as logger } from '../../src/base/logger.ts';
 import { ManualClock } from '../../src/base/testing/manual-clock.ts';
+import { DAY_MS, HOUR_MS } from '../../src/base/units.ts';
 import { addJoinRecord, forgetOldRecords } from '../../src/cluster/join/join-records.ts';
 import { documentOf } from '../../src/cluster/testing/documents.ts';
 import { defaultSendingTimes, hasExpired, pauseAfter } from '../../src/mail/transit/outgoing.ts';
@@ -22,8 +24,6 @@ import { TrackingWriter } from '../../src/service/tracking/tracking-writer.ts';
 import { defaultTransportSettings } from '../../src/settings/transport-settings.ts';
 import { Dumpster } from '../../src/transport/queue/dumpster.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const YEAR_MS = 365 * DAY_MS;
 const STEPS_PER_RETENTION = 10;
 

@@ -3,7 +3,7 @@
  * same again. Only the end of it is kept, up to a bound. Messages that are uploaded share theirs with those of all
  * other clients of the front end: for whom there is no room, the connection ends with its copy.
  */
-const KIB = 1024;
+import { KIB } from '../../base/units.ts';
 
 export const unansweredLimits = {
   /** For each client. */

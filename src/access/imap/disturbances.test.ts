@@ -7,12 +7,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
+import { MIB } from '../../base/units.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom } from './upload-room.ts';
 
-const MIB = 1024 * 1024;
 /** Two slices, and the step that ends each. */
 const MAX_TURN_MS = 2 * accountLimits.sliceMs + 5;
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
+import { MIB } from '../../base/units.ts';
 import { Client, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom, uploadLimits } from './upload-room.ts';
 
-const MIB = 1024 * 1024;
 const SMALL_ROOM_BYTES = 128 * MIB;
 
 test('upload room: forty sessions stop in the middle of a large message: a bounded part is held, and others get their turn', async () => {

@@ -10,13 +10,11 @@
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
+import { GIB, KIB, MIB } from '../../base/units.ts';
 
 export const uploadLimits = {
   /** In files, as much as a hub has for mail that comes. */
-  maxBytes: 2 * 1024 * MIB,
+  maxBytes: 2 * GIB,
   /** Of one mailbox's sessions. */
   shareBytes: 64 * MIB,
   /** So much of one command needs no file, and does not wait. */

@@ -1,13 +1,15 @@
 /** The settings that Enable-Archive and Set-Archive share, from parameters to the register. */
+
 import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { withArchive } from '../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
-import { DAY_MS, parseDuration, printDuration } from '../quantities.ts';
+import { parseDuration, printDuration } from '../quantities.ts';
 import { lineOfText, password, SECRET_FORMAT } from '../schemas.ts';
 import { untilSettingsHold } from '../until-obeyed.ts';
 import { mustReachHistory } from './store-trial.ts';

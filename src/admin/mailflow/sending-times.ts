@@ -2,15 +2,16 @@
  * When senders hear that their mail takes long, and when it is given up. Both are among the organisation's
  * settings. Mail to other domains keeps those with which it was sent.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { defaultSendingTimes, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
-import { DAY_MS, parseDuration, printDuration } from '../quantities.ts';
+import { parseDuration, printDuration } from '../quantities.ts';
 import { lineOfText } from '../schemas.ts';
 
-const MINUTE_MS = 60_000;
 const LEAST = { delayedAfterMs: 5 * MINUTE_MS, expiresAfterMs: 60 * MINUTE_MS };
 const MOST_MS = 30 * DAY_MS;
 

@@ -3,6 +3,7 @@
  * that received it knows its subject, and only the active copy knows the mailbox behind an alias. Hosts match single
  * events, so each filter is searched separately, and the results are joined here by the message's id.
  */
+import { HOUR_MS } from '../../base/units.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { acceptedMsOf, addressedTo } from '../../mail/transit/tracking.ts';
 import { adminLimits } from '../limits.ts';
@@ -10,7 +11,7 @@ import { conditionsOf, type Filters } from './tracking-conditions.ts';
 import type { LoggedEvent, TrackingQuery } from './tracking-methods.ts';
 
 /** By which the clock of a copy's host may be behind that of the hub. */
-const CLOCK_MARGIN_MS = 60 * 60_000;
+const CLOCK_MARGIN_MS = HOUR_MS;
 const MOST = adminLimits.maxLogEntries;
 
 interface Found<E> {

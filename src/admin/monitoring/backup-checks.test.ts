@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY_MS, HOUR_MS } from '../../base/units.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import { BackedUpCluster, DAY_MS, workingArchive } from '../testing/backed-up-cluster.ts';
+import { BackedUpCluster, workingArchive } from '../testing/backed-up-cluster.ts';
 import { FakeCluster, IDENTITY, NOW_MS } from '../testing/fake-cluster.ts';
 import { overviewOf } from '../testing/overview-of.ts';
 import { alertLimits, alertText, decideAlerts } from './alerts.ts';
 import { metricsPage } from './metrics.ts';
 import { runChecks } from './run-checks.ts';
 
-const HOUR_MS = DAY_MS / 24;
 const REFUSED = 'the store refuses the credentials';
 const NO_BASE = { base: null, earliestMs: null, drill: null };
 const drillOf = (daysAgo: number, failure: string | null = null) => ({

@@ -1,5 +1,6 @@
 /** From the facts of one moment to the picture of the cluster. Pure. */
 
+import { MIB } from '../../base/units.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { networkStatus } from '../../cluster/networks/network-status.ts';
 import { softwareOf } from '../../cluster/register/format-level.ts';
@@ -27,8 +28,8 @@ import type { CheckResult } from './replication-checks.ts';
 
 /** What is finer changes at every look, and a picture that is like the one before is not sent again. */
 const CLOCK_STEP_MS = 100;
-const ROOM_STEP_BYTES = 16 * 1024 ** 2;
-const MEMORY_STEP_BYTES = 256 * 1024 ** 2;
+const ROOM_STEP_BYTES = 16 * MIB;
+const MEMORY_STEP_BYTES = 256 * MIB;
 
 export interface OverviewFacts {
   readonly atMs: number;

@@ -3,6 +3,7 @@
  * read do, certificates, and a restore to a point in time. Nobody can tell which clock is right; the one
  * that most hosts agree with is believed.
  */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { HostReport } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 
@@ -35,7 +36,7 @@ function isApart(oneMs: number, otherMs: number): boolean {
 
 /** In the largest unit of which there are two. */
 function printed(ms: number): string {
-  const units = { days: 24 * 60 * 60_000, hours: 60 * 60_000, minutes: 60_000 };
+  const units = { days: DAY_MS, hours: HOUR_MS, minutes: MINUTE_MS };
   const [unit, unitMs] = Object.entries(units).find(([, each]) => ms >= 2 * each) ?? ['seconds', 1_000];
   return `${Math.round(ms / unitMs)} ${unit}`;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MINUTE_MS } from '../../base/units.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { overviewOf } from '../testing/overview-of.ts';
 import type { ClusterOverview } from './cluster-overview.ts';
@@ -14,7 +15,6 @@ import {
   withReading,
 } from './history.ts';
 
-const MINUTE_MS = 60_000;
 const START_MS = Date.UTC(2026, 0, 1);
 const reading: Reading = {
   messages: 6,

@@ -4,7 +4,9 @@
  *
  * Beside them the takeovers. The register has the last few; here are more, and they are there when no register answers.
  */
+
 import { z } from 'zod';
+import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { FailoverSummary } from '../cluster/past-takeovers.ts';
 import type { ClusterOverview } from './cluster-overview.ts';
@@ -34,8 +36,8 @@ export type Reading = Readonly<Record<Measure, number | null>>;
 
 export const periods = {
   hour: { stepMs: 60_000, points: 60 },
-  day: { stepMs: 5 * 60_000, points: 288 },
-  month: { stepMs: 2 * 60 * 60_000, points: 360 },
+  day: { stepMs: 5 * MINUTE_MS, points: 288 },
+  month: { stepMs: 2 * HOUR_MS, points: 360 },
 } as const;
 
 export type Period = keyof typeof periods;

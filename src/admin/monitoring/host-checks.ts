@@ -2,6 +2,7 @@
  * The checks of what a host says of itself: can people come in there, do its certificates last, has the disk of its
  * queue room? Pure functions; undefined = nothing is wrong.
  */
+import { DAY_MS } from '../../base/units.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { overloadLimits } from '../../cluster/ownership/overload-watch.ts';
 import { MAX_GRACE_MS } from '../../cluster/timing.ts';
@@ -10,7 +11,6 @@ import { adminLimits } from '../limits.ts';
 import { spamChecks } from '../mailflow/spam-filter.ts';
 import { type CheckResult, joined, lowRoom } from './replication-checks.ts';
 
-const DAY_MS = 24 * 60 * 60_000;
 const MOST_NAMED = 5;
 const LOG_HUNG = "this host's log disk is hung: lines are buffered, and dropped beyond 1 MiB";
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import { LiveOverviews, liveLimits } from './live-overviews.ts';
@@ -9,7 +10,6 @@ import { LiveOverviews, liveLimits } from './live-overviews.ts';
 const PAGES = 3;
 const SIGN_MS = 5_000;
 const STEP_MS = 100;
-const MINUTE_MS = 60_000;
 /** From what the host notices until somebody looks. */
 const SOON_MS = 200;
 

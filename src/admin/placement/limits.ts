@@ -1,4 +1,5 @@
 /** The bounds of placing mailboxes and making copies. */
+import { MIB, MINUTE_MS } from '../../base/units.ts';
 export const placingLimits = {
   /** People of the directory for whom one host chooses at once, and how long they share one measurement. */
   peopleAtOnce: 4,
@@ -10,10 +11,10 @@ export const placingLimits = {
   /** In the whole cluster. A node sends one and receives one at most. */
   seedsAtOnce: 8,
   /** As for automatic reseeds: mail goes over the same disks and links. */
-  seedBytesPerSecond: 50 * 1024 * 1024,
+  seedBytesPerSecond: 50 * MIB,
   /** After a seed has failed; it doubles. */
   firstRetryMs: 5_000,
-  longestRetryMs: 10 * 60_000,
+  longestRetryMs: 10 * MINUTE_MS,
   /** A node that is silent for longer loses a copy that was not seeded yet to another one. Enough for a reboot. */
-  patienceMs: 10 * 60_000,
+  patienceMs: 10 * MINUTE_MS,
 };

@@ -1,8 +1,10 @@
 /** The lags of a standby copy as administrators write them; values and bounds are those of 2007. */
+
 import type { z } from 'zod';
 import { present } from '../../base/assert.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
-import { DAY_MS, parseDuration } from '../quantities.ts';
+import { parseDuration } from '../quantities.ts';
 import { lineOfText } from '../schemas.ts';
 
 const MOST_MS = 7 * DAY_MS;

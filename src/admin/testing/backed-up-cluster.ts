@@ -1,10 +1,9 @@
 /** A cluster of facts that has been in service for a month, with or without an archive and backups. */
+import { DAY_MS } from '../../base/units.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import type { CopyReport } from '../context.ts';
 import { FakeCluster, NOW_MS } from './fake-cluster.ts';
-
-export const DAY_MS = 24 * 60 * 60_000;
 
 export const workingArchive: ArchiveFacts = {
   history: 'ours',

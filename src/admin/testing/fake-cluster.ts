@@ -1,8 +1,10 @@
 /** A cluster of facts for the commands' tests: a story sets what is so, and what was asked is kept. */
+
 import assert from 'node:assert/strict';
 import { present } from '../../base/assert.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { GIB } from '../../base/units.ts';
 import { call, encodeBody, type Method } from '../../base/wire/method.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import type { LinkState } from '../../cluster/heartbeat/heartbeat-link.ts';
@@ -358,7 +360,7 @@ export class FakeCluster implements AdminContext {
       .map(({ name: host, isNode }) => ({
         host,
         wallMs: NOW_MS,
-        freeBytes: 100 * 1024 ** 3,
+        freeBytes: 100 * GIB,
         certificates: [certificate('hosts', host), ...(isNode ? [] : [certificate('clients', host)])],
         doors: isNode ? [] : (['hub', 'access'] as const).map((role) => ({ role, faults: [], lost: [] })),
         ...this.conditions[host],

@@ -2,9 +2,10 @@
  * Work on a large message, in steps. The thread that has it serves everybody else as well: after each step they have
  * their turn, however large the message is.
  */
+import { MIB } from '../units.ts';
 
 /** A step over so many bytes takes about a millisecond. */
-export const BYTES_PER_TURN = 1024 * 1024;
+export const BYTES_PER_TURN = MIB;
 
 /** Lets everybody else have a turn. */
 export type YieldTurn = () => Promise<void>;

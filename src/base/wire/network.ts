@@ -4,6 +4,7 @@
  * simulation it is a queue with faults. Nothing is known about delivery beyond "closed": whoever needs an answer asks
  * for one (base/wire/rpc.ts).
  */
+import { MIB } from '../units.ts';
 
 /** `host/service`, for instance `mbx01-node1/cluster` or `mbx01-node1/copy/First Storage Group`. */
 export type EndpointName = string;
@@ -87,7 +88,7 @@ export function isSilenceReason(reason: string): boolean {
 
 export const networkLimits = {
   /** A log record carries a whole message, so a frame must hold the largest one and its envelope. */
-  maxFrameBytes: 192 * 1024 * 1024,
+  maxFrameBytes: 192 * MIB,
   /** Above this many unsent bytes a sender waits for `drained()`. */
-  highWaterBytes: 4 * 1024 * 1024,
+  highWaterBytes: 4 * MIB,
 };

@@ -14,6 +14,7 @@
  * Start-NodeMaintenance was interrupted, leaves it whatever the policy says.
  */
 
+import { HOUR_MS } from '../../base/units.ts';
 import { hostOf } from '../copy-name.ts';
 import { LEAVE_MAINTENANCE_AFTER_MS } from '../limits.ts';
 import { isInMaintenance } from '../register/node-maintenance.ts';
@@ -41,8 +42,6 @@ export interface FailbackFacts {
 export type FailbackDecision =
   | { readonly kind: 'stay'; readonly reason: string }
   | { readonly kind: 'move'; readonly target: string };
-
-const HOUR_MS = 3_600_000;
 
 export function decideFailback(facts: FailbackFacts, policy: { readonly failbackAfterMs: number }): FailbackDecision {
   const group = member(facts.document.storageGroups, facts.storageGroup);

@@ -12,6 +12,7 @@
  * hold back a little, so that they do not duel. Only a courtesy: the register's compare decides.
  */
 
+import { HOUR_MS } from '../../base/units.ts';
 import type { CopyView } from '../copy-control.ts';
 import { DETACH_PATIENCE_MS } from '../limits.ts';
 import { isInMaintenance, maintenanceLast } from '../register/node-maintenance.ts';
@@ -69,7 +70,6 @@ export type TakeOverDecision =
       readonly lossy: Loss | null;
     };
 
-const HOUR_MS = 3_600_000;
 /** How long the better placed host is left alone with cutting off an owner: such a command may take so long. */
 const FENCE_TURN_MS = 15_000;
 /**

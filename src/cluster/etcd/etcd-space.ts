@@ -5,6 +5,7 @@
  * Since 3.5.28 and 3.6.9, etcd lets only root compact. That is harmless while etcd compacts by itself, but no API tells
  * whether it does. The evidence is that the oldest readable revision advances.
  */
+import { HOUR_MS, MIB } from '../../base/units.ts';
 import {
   COMPACT_EVERY_REVISIONS,
   COMPACTION_OVERDUE_MS,
@@ -53,7 +54,7 @@ function compactionFault(survey: EtcdSurvey, unchangedMs: number): string | unde
   const isLong = revision - oldestRevision > KEPT_REVISIONS + COMPACT_EVERY_REVISIONS;
   const isOverdue = isLong && unchangedMs >= COMPACTION_OVERDUE_MS;
   if (compactionRefusal === undefined || !(isNeverCompacted || isOverdue)) return undefined;
-  const since = isNeverCompacted ? 'yet' : `for ${Math.floor(unchangedMs / 3_600_000)} hours`;
+  const since = isNeverCompacted ? 'yet' : `for ${Math.floor(unchangedMs / HOUR_MS)} hours`;
   const state = `etcd refuses to let Holdfast compact its history ("${compactionRefusal}"), and nothing else has compacted it ${since}`;
   return `${state}. It will fill up and stop all mail, unless every member runs with ${AUTO_COMPACTION}`;
 }
@@ -73,7 +74,7 @@ function sizeFault({ members, revision, oldestRevision }: EtcdSurvey): string | 
 function nearlyFull({ endpoint, sizeBytes, quotaBytes }: MemberSpace): readonly string[] {
   const limitBytes = quotaBytes ?? DEFAULT_QUOTA_BYTES;
   if (limitBytes < 0 || sizeBytes < NEARLY_FULL_SHARE * limitBytes) return [];
-  const quota = `${quotaBytes === undefined ? 'the default' : 'its'} quota of ${Math.round(limitBytes / 2 ** 20)} MiB`;
+  const quota = `${quotaBytes === undefined ? 'the default' : 'its'} quota of ${Math.round(limitBytes / MIB)} MiB`;
   return [`the database of ${endpoint} uses ${Math.floor((100 * sizeBytes) / limitBytes)}% of ${quota}`];
 }
 

@@ -1,4 +1,5 @@
 /** Every bound of the register in etcd. */
+import { GIB, HOUR_MS } from '../../base/units.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import { timeoutScale } from '../timing.ts';
 
@@ -32,11 +33,11 @@ export const COMPACT_TIMEOUT_MS = 10_000;
 /** What a renewal adds to etcd's database, roughly. It is used only if etcd does not report its size. */
 export const REVISION_BYTES = 600;
 /** etcd's default for --quota-backend-bytes. */
-export const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
+export const DEFAULT_QUOTA_BYTES = 2 * GIB;
 /** From this share of its quota on, a member is reported as nearly full. */
 export const NEARLY_FULL_SHARE = 0.7;
 /** etcd's automatic compaction runs at least once an hour, whatever its mode and retention. */
-export const COMPACTION_OVERDUE_MS = 2 * 60 * 60_000;
+export const COMPACTION_OVERDUE_MS = 2 * HOUR_MS;
 export const SURVEY_INTERVAL_MS = 20_000;
 /** All hosts would see the same, so only the first nodes survey etcd. */
 export const SURVEYING_NODES = 3;

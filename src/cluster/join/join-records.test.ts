@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../register/register-document.ts';
 import {
   addJoinRecord,
@@ -12,7 +13,6 @@ import {
   usableRecord,
 } from './join-records.ts';
 
-const HOUR_MS = 3_600_000;
 const NOW_MS = Date.UTC(2026, 11, 21);
 const FIRST = { host: 'mbx01-node3', key: 'first' };
 const EMPTY: RegisterDocument = {

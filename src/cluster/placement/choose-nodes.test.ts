@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { GIB } from '../../base/units.ts';
 import { markMaintenance } from '../register/node-maintenance.ts';
-import { GIB, PlacedCluster } from '../testing/placed-cluster.ts';
+import { PlacedCluster } from '../testing/placed-cluster.ts';
 import { sharedBy } from './measures.ts';
 
 function filled(cluster: PlacedCluster, groups: number, copies: number) {

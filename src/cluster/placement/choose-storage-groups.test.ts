@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GIB, PlacedCluster } from '../testing/placed-cluster.ts';
+import { GIB } from '../../base/units.ts';
+import { PlacedCluster } from '../testing/placed-cluster.ts';
 import { chooseStorageGroups, type MailboxWish } from './choose-storage-groups.ts';
 
 const people = (count: number, domain = 'a.test'): MailboxWish[] => Array.from({ length: count }, () => ({ domain }));

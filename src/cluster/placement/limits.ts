@@ -1,4 +1,5 @@
 /** The figures by which places are chosen. */
+import { GIB } from '../../base/units.ts';
 import { provisioningSettings } from '../../settings/provisioning-settings.ts';
 
 export const placementLimits = {
@@ -8,7 +9,7 @@ export const placementLimits = {
   /** When all are full, a domain stays together until its storage group is fuller than the emptiest by this factor. */
   overfullFactor: 1.25,
   /** Nothing new goes onto a disk with less room, or with less than this share of what it is for. */
-  reserveBytes: 1024 ** 3,
+  reserveBytes: GIB,
   reserveShare: 0.1,
   /** What an empty storage group weighs beside a full one's 1: its process, its log and its syncs. */
   emptyWeight: 0.25,

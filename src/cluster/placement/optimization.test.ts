@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
+import { GIB } from '../../base/units.ts';
 import { servedGroupsOf } from '../decisions/maintenance.ts';
 import { markMaintenance } from '../register/node-maintenance.ts';
 import type { StorageGroupRecord } from '../register/register-document.ts';
-import { GIB, PlacedCluster } from '../testing/placed-cluster.ts';
+import { PlacedCluster } from '../testing/placed-cluster.ts';
 import { planEmptying, planSpreading } from './active-spread.ts';
 import { type WeighedMailbox, weightOfAll } from './mailbox-spread.ts';
 import { type GroupContents, type Optimization, planOptimization, whyLeftOut } from './optimization.ts';

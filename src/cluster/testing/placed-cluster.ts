@@ -1,10 +1,9 @@
 /** A register and its measures for stories about placement. Storage groups are added as New-StorageGroup would. */
+import { GIB } from '../../base/units.ts';
 import { chooseNodes } from '../placement/choose-nodes.ts';
 import type { GroupMeasure, NodeMeasure } from '../placement/measures.ts';
 import type { HostLocation, RegisterDocument, StorageGroupRecord } from '../register/register-document.ts';
 import { documentOf, groupRecord } from './documents.ts';
-
-export const GIB = 1024 ** 3;
 
 export class PlacedCluster {
   document: RegisterDocument;

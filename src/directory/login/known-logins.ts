@@ -9,13 +9,14 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import { decodeBody, encodeBody } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { copyNotices, loginSeenSchema } from '../../copy-api/copy-protocol.ts';
 
 export const knownLoginLimits = {
   /** After the last login. */
-  lifeMs: 12 * 60 * 60_000,
+  lifeMs: 12 * HOUR_MS,
   maxEntries: 10_000,
 };
 

@@ -1,4 +1,5 @@
 /** Every bound towards etcd, with its unit. */
+import { MIB } from '../../base/units.ts';
 export const etcdLimits = {
   /** With the TLS handshake. A call may give up sooner; the connection then serves the next one. */
   connectTimeoutMs: 5_000,
@@ -18,7 +19,7 @@ export const etcdLimits = {
   /** etcd's default for --max-txn-ops. */
   maxOperations: 128,
   /** Of one reply, or one message of a watch. */
-  maxReplyBytes: 16 * 1024 * 1024,
+  maxReplyBytes: 16 * MIB,
   /** Of a reply's text, in our own message. */
   maxQuotedCharacters: 200,
 } as const;

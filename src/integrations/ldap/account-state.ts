@@ -3,10 +3,11 @@
  * with. Each kind of directory says it in attributes of its own. A lock after wrong passwords does not count: any
  * stranger can bring one about.
  */
+
 import type { Entry } from 'ldapts';
+import { DAY_MS } from '../../base/units.ts';
 import { valuesOf } from './ldap-entries.ts';
 
-const DAY_MS = 86_400_000;
 /** Active Directory counts tenths of microseconds since 1601. */
 const EPOCH_OF_1601_MS = Date.UTC(1601, 0, 1);
 const ACCOUNT_DISABLE = 2;

@@ -1,4 +1,5 @@
 /** Every bound towards a directory server, with its unit. */
+import { HOUR_MS, MIB, MINUTE_MS } from '../../base/units.ts';
 export const ldapLimits = {
   connectTimeoutMs: 3_000,
   /** One question, from its first byte to the last one of its answer. */
@@ -6,7 +7,7 @@ export const ldapLimits = {
   /** A server that did not answer is left alone for so long: nobody else waits for it. */
   pauseMs: 10_000,
   /** Of one answer; a server that sends more talks nonsense. */
-  maxAnswerBytes: 8 * 1024 * 1024,
+  maxAnswerBytes: 8 * MIB,
   /** Questions on the way at the same time, for the members of a group. */
   maxAtOnce: 20,
   /** Names of memberUid in one question. */
@@ -19,10 +20,10 @@ export const ldapLimits = {
   maxGroupEntries: 20_000,
   /** Errors of entries that a host keeps for Test-ReplicationHealth, and for how long after they were last met. */
   maxEntryFaults: 20,
-  entryFaultMs: 60 * 60_000,
+  entryFaultMs: HOUR_MS,
   /** Whether the directory answers is looked at this often, also when nobody asks. */
   lookMs: 10_000,
   /** Mailboxes that are bound to nobody in the directory are looked for there this often. */
-  bindEveryMs: 10 * 60_000,
+  bindEveryMs: 10 * MINUTE_MS,
 };
 export type LdapLimits = typeof ldapLimits;

@@ -2,10 +2,12 @@
  * The thread for mailauth. The library takes 40 MB and a third of a second to load, and a large message keeps a
  * processor busy for as long; so it is loaded there, and with the first question.
  */
+
 import type { Worker } from 'node:worker_threads';
 import type { Logger } from '../../base/logger.ts';
 import { piecesOf, streamOfPieces } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { HeldMessage } from '../../transport/reception/received-bytes.ts';
 import { PIECE_BYTES } from './limits.ts';
@@ -20,7 +22,7 @@ import type {
 const HEAP = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 256 };
 
 /** More than that, and what comes in is not looked at: it would not be done in time. */
-const BUSY = { questions: 100, bytes: 128 * 1024 * 1024 };
+const BUSY = { questions: 100, bytes: 128 * MIB };
 
 interface OpenRequest {
   readonly answer: PromiseWithResolvers<readonly string[]>;

@@ -2,11 +2,13 @@
  * Which DKIM keys others can see. Asked with every message that leaves, so an answer is remembered for a while; and as
  * long as DNS does not answer, what was seen last is true.
  */
+
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import { type DkimKey, dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
 
-const SEEN_MS = 60 * 60_000;
+const SEEN_MS = HOUR_MS;
 const UNSEEN_MS = 60_000;
 const MAX_KEYS = 1_000;
 

@@ -1,8 +1,7 @@
 /** The parts of a date that the tests `date` and `currentdate` compare (RFC 5260 4.2). */
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import { ScriptError, shown } from './script-error.ts';
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 /** The Modified Julian Day of 1970-01-01. */
 const JULIAN_1970 = 40_587;
 

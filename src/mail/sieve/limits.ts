@@ -1,7 +1,5 @@
 /** The bounds of Sieve. Scripts are written by users and run on the thread that serves everybody. */
-
-const KIB = 1024;
-const DAY_SECONDS = 86_400;
+import { DAY_SECONDS, KIB } from '../../base/units.ts';
 
 export const sieveLimits = {
   /** A script is parsed in one turn. */

@@ -2,6 +2,7 @@
  * Runs a script on a message: circumstances in, actions out. It changes nothing, and stops wherever others should have
  * a turn or bytes of the message are missing.
  */
+import { DAY_SECONDS } from '../../base/units.ts';
 import { removeKeywords } from '../flags.ts';
 import { cutText } from '../message/raw-text.ts';
 import { ActionList, type Actions, type Notification, type Vacation } from './actions.ts';
@@ -15,7 +16,6 @@ import { type DeliveryContext, type Execution, ScriptRun } from './script-run.ts
 import { Fields, type Reading } from './tested-message.ts';
 import { modified, Variables } from './variables.ts';
 
-const DAY_SECONDS = 86_400;
 const FLAGGED = '\\Flagged';
 /** What a delivery may put in front of a message (mail/transit/trace-header.ts). */
 const HEAD_FIELDS = new Set(['return-path', 'delivered-to', 'authentication-results', 'x-spam-status', 'received']);

@@ -7,6 +7,7 @@
  */
 
 import { domainToASCII } from 'node:url';
+import { HOUR_MS, KIB } from '../../base/units.ts';
 import { formatMessageDate } from '../internal-date.ts';
 import { findHeaderEnd } from '../message/header.ts';
 import {
@@ -31,13 +32,12 @@ export interface ReportFacts {
 }
 
 /** Of a header that is given back: what is longer is cut at the end of a line. */
-const MAX_HEADER_BYTES = 64 * 1024;
+const MAX_HEADER_BYTES = 64 * KIB;
 const LINE_BREAKS = /[\p{Cc}\u2028\u2029]+/gu;
 /** RFC 3463, as it stands behind the code of a reply. */
 const ENHANCED = /^(?:\d{3}[ -])?([245]\.\d{1,3}\.\d{1,3})(?= |$)/;
 const CODES = /^(?:\d{3}(?:[ -]|$))?(?:[245]\.\d{1,3}\.\d{1,3}(?= |$))?/;
 const PASSED_ON = 'Mail for this address is passed on to another one, which has not taken it';
-const HOUR_MS = 3_600_000;
 
 /**
  * As the sender wrote them, each once: who is behind a group or a forwarding is none of his business. Other servers

@@ -3,10 +3,12 @@
  * back. One binary form serves the wire and the hub's log, so a message that waited in the queue arrives exactly as
  * it would have at first.
  */
+
 import { assert } from '../../base/assert.ts';
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Pieces } from '../../base/pieces.ts';
+import { MIB } from '../../base/units.ts';
 
 export interface Delivery {
   /** 16 bytes; the same for every attempt to deliver this message to these recipients. */
@@ -56,8 +58,8 @@ export const deliveryLimits = {
   /** An address has at most 254 octets (RFC 5321 4.5.3.1.3); SMTPUTF8 and quoting stay below twice that. */
   maxAddressBytes: 512,
   maxTraceBytes: 4_096,
-  maxMessageBytes: 64 * 1024 * 1024,
-  maxStructureBytes: 64 * 1024 * 1024,
+  maxMessageBytes: 64 * MIB,
+  maxStructureBytes: 64 * MIB,
   /** Code and message of one refusal. */
   maxReasonBytes: 1_024,
 };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import {
   afterAttempt,
   afterReport,
@@ -13,8 +14,6 @@ import {
   type SendingTimes,
 } from './outgoing.ts';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const START_MS = 1_700_000_000_000;
 const BO = 'bo@outside.test';
 const CY = 'cy@elsewhere.test';

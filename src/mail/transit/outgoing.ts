@@ -7,12 +7,10 @@
  * What has been answered 250 never goes back: an answer that comes late, or twice, changes nothing.
  */
 
+import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import { canonicalDomain } from '../address.ts';
 import { type Delivery, deliveryLimits, sizeOf } from './delivery.ts';
 import { type Fallback, indexFallbacks, withFallbacks, withKeepers } from './fallbacks.ts';
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 
 export const outgoingLimits = {
   /** Pauses behind the first attempts; the last one goes for all that follow. */

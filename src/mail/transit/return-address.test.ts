@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY_MS } from '../../base/units.ts';
 import { RETURN_ADDRESS_DAYS } from '../limits.ts';
 import { returnAddressOf, senderBehind } from './return-address.ts';
 
 const KEY = Buffer.alloc(32, 7);
-const DAY_MS = 24 * 3_600_000;
 const NOW_MS = Date.UTC(2026, 0, 5);
 const made = (sender: string, atMs = NOW_MS): string => returnAddressOf(sender, 'example.test', KEY, atMs) ?? '';
 

@@ -6,11 +6,12 @@
  * Servers change the letter case of addresses, so none of it counts. An address that another forwarder has made is
  * wrapped like any other: the shorter SRS1 would send reports past him, to an address that we cannot check.
  */
+
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { domainToASCII } from 'node:url';
+import { DAY_MS } from '../../base/units.ts';
 import { MAX_ADDRESS_BYTES, RETURN_ADDRESS_DAYS } from '../limits.ts';
 
-const DAY_MS = 24 * 3_600_000;
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 /** Two digits count so many days. */
 const DAYS = DIGITS.length ** 2;

@@ -2,7 +2,9 @@
  * Messages of a mailbox with all that is known of them, page by page, for who writes them to files. Only hosts that
  * have copies get them: they hold all mail anyway.
  */
+
 import * as b from '../../base/binary.ts';
+import { MIB } from '../../base/units.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { date, flagFields, uid } from '../../store/database/fact-fields.ts';
@@ -14,7 +16,7 @@ export type ExportedMessage = b.ValueOf<typeof exportedMessage>;
 export const exportedPage = b.list(exportedMessage);
 
 /** A page ends behind the message with which it is this long. */
-const PAGE_BYTES = 1024 * 1024;
+const PAGE_BYTES = MIB;
 const PAGE_MESSAGES = 200;
 
 export const exportHandler = committed(messageMethods.exportMessages, (store, { folderId, afterUid }) => {

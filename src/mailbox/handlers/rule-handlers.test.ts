@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { HOUR_MS } from '../../base/units.ts';
 import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { NO_RULES, readSimpleRules, withSimpleRules } from '../../mail/sieve/simple-rules.ts';
@@ -8,8 +9,6 @@ import { tryScript } from '../../mail/sieve/testing/try-script.ts';
 import { ANNA, BO, idOf, letter, mailOf, outboxOf, rulesWorld } from '../../store/testing/rules-world.ts';
 import type { World } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';
-
-const HOUR_MS = 3_600_000;
 
 function peerOf({ store }: World) {
   const handlers = handlersOver(store);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { moveMailbox } from '../../directory/testing/login-world.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
@@ -9,7 +10,6 @@ import { makeMailbox, makeWorld, newDelivery } from '../../store/testing/store-w
 import { OutgoingWork } from './outgoing-work.ts';
 
 const ANNA = 'anna@example.test';
-const DAY_MS = 86_400_000;
 
 /** Anna has two messages in the outbox: an earlier version has accepted the first. The third is Bo's. */
 async function begin(formatLevel: number) {

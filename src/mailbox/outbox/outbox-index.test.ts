@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import { afterAttempt } from '../../mail/transit/outgoing.ts';
 import { MemoryOutbox } from '../testing/memory-outbox.ts';
 import { OutgoingIndex } from './outbox-index.ts';
 
-const HOUR_MS = 3_600_000;
 const BO = 'bo@outside.test';
 
 test('outgoing index: the clocks of hub and copies are a week apart: new mail is due at once, a retry within the hour', async () => {

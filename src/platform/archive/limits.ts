@@ -1,10 +1,6 @@
 /** The bounds of the stores that an archive lies in. */
+import { DAY_MS, HOUR_MS, KIB, MIB, MINUTE_MS } from '../../base/units.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 
 /** Compression may add a little to what does not compress. */
 export const MAX_OBJECT_BYTES = archiveLimits.objectBytes + MIB;
@@ -21,7 +17,7 @@ export const SIZES_A_CALL = 128;
 /** Each further attempt needs somebody else to have removed the folder in between. */
 export const MAX_RENAME_ATTEMPTS = 8;
 /** An unfinished file of this age was left by a crash. Far more than a call takes, or than clocks differ by. */
-export const LEFTOVER_AGE_MS = 24 * HOUR_MS;
+export const LEFTOVER_AGE_MS = DAY_MS;
 
 export const S3_SILENCE_MS = MINUTE_MS;
 /** Of one request that fails temporarily. The pause doubles, and no attempt starts later than the limit. */

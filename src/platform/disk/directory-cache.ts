@@ -2,12 +2,14 @@
  * The list of recipients in a file of the hub's data folder. Written beside and renamed, so that a crash leaves the old
  * list or the new one; both are good.
  */
+
 import { readFile, stat } from 'node:fs/promises';
 import { isMissing } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import type { DirectoryCache } from '../../directory/recipients.ts';
 import { replaceFileOnPool } from './synced-files.ts';
 
-const MAX_FILE_BYTES = 256 * 1024 * 1024;
+const MAX_FILE_BYTES = 256 * MIB;
 
 export class FileDirectoryCache implements DirectoryCache {
   readonly #path: string;

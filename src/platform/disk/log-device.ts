@@ -14,6 +14,7 @@ import { assert } from '../../base/assert.ts';
 import { asBuffer } from '../../base/bytes.ts';
 import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../../base/file-blocks.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import type { LogDevice } from '../../log/disk.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
 import { ByteQueue } from './byte-queue.ts';
@@ -25,7 +26,7 @@ import { makeZeros } from './make-zeros.ts';
 import { StagingRing } from './staging-ring.ts';
 
 /** Several log files of the usual size. */
-const STAGING_BYTES = 4 * 1024 * 1024;
+const STAGING_BYTES = 4 * MIB;
 /**
  * While one is written, the next one is filled. Whole blocks: a file that is written again from its beginning must not
  * get zeros behind a piece, where it has records.

@@ -3,16 +3,18 @@
  * one while the pool is held up by something else. Only what waits for the disk goes there. Each way there and back
  * wakes two threads, and a flood of mail needs a hundred files a second.
  */
+
 import { closeSync, constants, fsync, open, write } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
+import { MIB } from '../../base/units.ts';
 import { alignedMemory, DIRECT, refusesDirect } from './direct-file.ts';
 import { syncOwnFolder } from './folders.ts';
 
 const [openOnPool, writeOnPool, fsyncOnPool] = [promisify(open), promisify(write), promisify(fsync)];
 
-const ZEROS_BYTES = 1024 * 1024;
+const ZEROS_BYTES = MIB;
 const ZEROS = new Uint8Array(alignedMemory(ZEROS_BYTES), 0, ZEROS_BYTES);
 const REPLACING = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC;
 

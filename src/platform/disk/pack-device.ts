@@ -25,6 +25,7 @@ import { present } from '../../base/assert.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { bytesInBlockBefore } from '../../base/file-blocks.ts';
 import { errorCode } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import type { PackDevice } from '../../store/bodies/packs.ts';
 import { yieldTurn } from '../process/machine.ts';
 import { diskProblem } from './disk-problem.ts';
@@ -35,9 +36,9 @@ import { ReadAhead, WINDOW_BYTES } from './read-ahead.ts';
 
 const fdatasyncOnPool = promisify(fdatasync);
 
-const RUN_BYTES = 1024 * 1024;
+const RUN_BYTES = MIB;
 /** Of long messages so much may wait to be written; more is written at once. */
-const MAX_LONG_BYTES = 64 * 1024 * 1024;
+const MAX_LONG_BYTES = 64 * MIB;
 const MAX_OPEN_PACKS = 64;
 const PACK_NAME = /^(\d{8,})\.pack$/;
 

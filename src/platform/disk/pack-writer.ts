@@ -6,9 +6,11 @@
  * The pool of libuv would not do. Who cuts a pack, or lets go of it, must know at once that nothing is written to it
  * any more, and only a thread can be waited for. For the same reason nobody else writes while this one `isBusy`.
  */
+
 import { MessageChannel, receiveMessageOnPort, type Worker } from 'node:worker_threads';
 import { bytesInBlockBefore, wholeBlocks } from '../../base/file-blocks.ts';
 import { messageOf } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
 import { alignedMemory, WRITER_HEAP } from './direct-file.ts';
 import { problemFromCode } from './disk-problem.ts';
@@ -16,7 +18,7 @@ import type { PackWriterSettings, RunToWrite, RunWritten } from './pack-writer-t
 import { StagingRing } from './staging-ring.ts';
 
 /** Who has more for it than this waits for the disk. */
-const STAGING_BYTES = 4 * 1024 * 1024;
+const STAGING_BYTES = 4 * MIB;
 /** For one run. Then the disk counts as failed. */
 const WAIT_LIMIT_MS = 60_000;
 

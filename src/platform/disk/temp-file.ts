@@ -13,13 +13,14 @@ import { join } from 'node:path';
 import { Mutex } from '../../base/async/mutex.ts';
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { OpenTempFile, TempFile } from '../../base/temp-file.ts';
+import { KIB, MIB } from '../../base/units.ts';
 import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
 const ACTION = 'keep a long message in a file';
 /** Of all files together. Beyond it a file that grows is synced, unless it has only little to write. */
-const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
-const LEAST_SYNCED_BYTES = 256 * 1024;
+const MAX_UNSYNCED_BYTES = 16 * MIB;
+const LEAST_SYNCED_BYTES = 256 * KIB;
 
 interface AllFiles {
   unsyncedBytes: number;

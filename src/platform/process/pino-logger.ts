@@ -3,15 +3,17 @@
  * hangs, or whoever reads it has stopped) ends nobody and holds nobody up: a hub that says 452 and a copy that is read
  * are worth more. Lines wait then, up to a bound, and go out when there is room.
  */
+
 import { fstatSync } from 'node:fs';
 import { type DestinationStream, pino } from 'pino';
 import type { Logger } from '../../base/logger.ts';
+import { MIB } from '../../base/units.ts';
 import { LogFile } from './log-file.ts';
 import { machineClock } from './machine.ts';
 import { SourceLines } from './source-lines.ts';
 
 /** Beyond this much that could not be written, lines are dropped and counted. */
-const MAX_UNWRITTEN_BYTES = 1024 * 1024;
+const MAX_UNWRITTEN_BYTES = MIB;
 /** Until what waits is tried again, when no line comes in between. */
 const RETRY_MS = 1_000;
 

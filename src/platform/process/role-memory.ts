@@ -6,6 +6,7 @@
  * Huge pages (`glibc.malloc.hugetlb`) would make new memory cheaper. But the thread that touches one first waits for
  * all of it, up to 25 ms in a virtual machine, and with it everybody whom it serves.
  */
+import { MIB } from '../../base/units.ts';
 
 export interface RoleMemory {
   /** So much of new objects V8 lets gather before it collects them. */
@@ -27,8 +28,6 @@ export const roleMemory = {
   /** Each check of a password fills 19 MiB, and takes a fifth longer in new memory. */
   access: { ...USUAL, blockMib: 20, keptMib: 24 },
 } as const;
-
-const MIB = 1024 * 1024;
 
 /**
  * V8 does not go through all of the heap before it has 32 MiB, or 64 with its buffers. It would do so three times a

@@ -2,11 +2,13 @@
  * The port between the cluster service and a copy (cluster/copy-control.ts), spoken between two processes of one host:
  * the service's end looks to it like the copy, the copy's end looks to it like the service.
  */
+
 import type { TrainingCounts } from '../../access/spam-trainer.ts';
 import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
 import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -38,11 +40,11 @@ import type { OnlineDefragmentation } from '../../store/maintenance/defragment-o
 
 /** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */
 const SHORT_STEP_MS = 10_000;
-const LONG_STEP_MS = 10 * 60_000;
+const LONG_STEP_MS = 10 * MINUTE_MS;
 const REREAD_MS = 1_000;
 const REQUEST_MS = 10_000;
 /** A seed, a backup, a defragmentation, a drill. */
-const LONG_JOB_MS = 24 * 60 * 60_000;
+const LONG_JOB_MS = DAY_MS;
 /** The copy tells how it stands this often, and at once when something happened. */
 const VIEW_INTERVAL_MS = 100;
 

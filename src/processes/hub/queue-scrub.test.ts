@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Logger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { writtenWorld } from '../../log/testing/log-story.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { QueueScrub } from './queue-scrub.ts';
-
-const DAY_MS = 24 * 60 * 60_000;
 
 /** A queue's log lies in its root. */
 async function queueOnDisk(): Promise<MemoryDisk> {

@@ -1,8 +1,7 @@
 /** Every bound of the archive, in one place. */
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const WEEK_MS = 7 * 24 * HOUR_MS;
-const MIB = 1024 * 1024;
+import { DAY_MS, GIB, HOUR_MS, MIB, MINUTE_MS } from '../../base/units.ts';
+
+const WEEK_MS = 7 * DAY_MS;
 
 export const archiveLimits = {
   /** Between two looks at the end of the log. A point in time is as precise as two of them. */
@@ -35,7 +34,7 @@ export const archiveLimits = {
    */
   baseIntervalMs: WEEK_MS,
   batchesPerBase: 20_000,
-  logBytesPerBase: 1024 * MIB,
+  logBytesPerBase: GIB,
   /** Between two looks whether a base, a drill or the removal of old objects is due. */
   upkeepMs: HOUR_MS,
   /** After one of these has failed; doubled each time, up to `upkeepMs`. */
@@ -45,7 +44,7 @@ export const archiveLimits = {
   /** From the first base to the first drill, between two drills, and after one that failed. */
   firstDrillMs: HOUR_MS,
   drillIntervalMs: WEEK_MS,
-  drillRetryMs: 24 * HOUR_MS,
+  drillRetryMs: DAY_MS,
   /** How long a drill waits until the archive has what it is compared with. */
   drillWaitMs: MINUTE_MS,
   /** Clocks that differ by less, and a clock that jumps by less, are not corrected. */

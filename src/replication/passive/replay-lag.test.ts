@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import { ReplayLag } from './replay-lag.ts';
-
-const HOUR_MS = 3_600_000;
 
 /** A standby copy that receives one log file of ten records an hour. */
 function standby(replayLagMs: number, truncationLagMs: number) {

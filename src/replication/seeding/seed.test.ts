@@ -3,12 +3,11 @@ import { test } from 'node:test';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { SAMPLE_STEP, sampled } from '../../base/testing/sample.ts';
+import { MIB } from '../../base/units.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { replicationLimits } from '../limits.ts';
 import { bytesOf, type Files, SeedWorld } from '../testing/seed-world.ts';
 import { finishSeed } from './seed-place.ts';
-
-const MIB = 1024 * 1024;
 
 function sourceFiles(): Files {
   return new Map([

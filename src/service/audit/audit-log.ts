@@ -13,20 +13,21 @@ import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { DAY_MS, HOUR_MS } from '../../base/units.ts';
 import { handler, type Method, type MethodHandler } from '../../base/wire/method.ts';
 import { ageFileOf } from '../../platform/config/age-file.ts';
 import { AuditFiles, dayOf } from './audit-files.ts';
 
 export const auditLimits = {
   /** How long a day with a wrong date is still sent to other hosts. */
-  youngMs: 7 * 24 * 60 * 60_000,
-  keptMs: 366 * 24 * 60 * 60_000,
+  youngMs: 7 * DAY_MS,
+  keptMs: 366 * DAY_MS,
   /** Two for each command. A script that runs wild must not fill the disks. */
   recordsOfDay: 100_000,
   /** A command waits so long for its record. */
   waitMs: 1_000,
   retryMs: 10_000,
-  compareMs: 60 * 60_000,
+  compareMs: HOUR_MS,
 };
 
 export interface AuditLogOptions {

@@ -1,4 +1,5 @@
 /** The commands that set the archive up, with the nodes' real answers on real folders. */
+
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +9,7 @@ import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { rereadSettings } from '../../processes/common/local-settings.ts';
@@ -16,7 +18,6 @@ import { keyFileText } from '../../replication/archive/archive-key.ts';
 import { archiveHandlers } from './archive-handlers.ts';
 
 const [KEY, OTHER_KEY] = [keyFileText(Buffer.alloc(32, 1)), keyFileText(Buffer.alloc(32, 2))];
-const DAY_MS = 86_400_000;
 
 class Site extends FakeCluster {
   readonly root: string;

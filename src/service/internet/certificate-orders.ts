@@ -3,9 +3,11 @@
  * certificates, orders and failed validations, so nothing is ordered while an earlier order can still be completed or
  * stored. A name that fails has a backoff of its own, and the other names are ordered without it.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { StoredCertificate } from '../../copy-api/settings-methods.ts';
 import type { AcmeClient } from '../../integrations/acme/acme-client.ts';
 import { AcmeFailure } from '../../integrations/acme/acme-request.ts';
@@ -24,7 +26,7 @@ import { currentNote, type RenewalNote, RenewalNotes, type Setback, setbacksOf, 
 /** Until a stored certificate is read back. */
 const READ_BACK_MS = 5_000;
 /** An order that the authority has not completed in this time may be broken for good. */
-const ORDER_LIFETIME_MS = 24 * 60 * 60_000;
+const ORDER_LIFETIME_MS = DAY_MS;
 
 export interface Round {
   readonly wanted: readonly WantedCertificate[];

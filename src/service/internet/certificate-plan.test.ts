@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MINUTE_MS } from '../../base/units.ts';
 import { isDue, keptUntilMs, retryDelayMs } from './certificate-plan.ts';
-
-const MINUTE_MS = 60_000;
 
 test('certificate plan: one is due at its time, for a new name and for another authority; not for a name less', () => {
   const stored = { certificate: '', key: '', names: ['a', 'b'], directory: 'one', validToMs: 90, renewMs: 60 };

@@ -1,6 +1,8 @@
 /** Which certificates the organisation should have, and when one is due. Pure. */
+
 import { X509Certificate } from 'node:crypto';
 import { webLabels } from '../../admin/internet/public-services.ts';
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import type { StoredCertificate } from '../../copy-api/settings-methods.ts';
 
 export interface WantedCertificate {
@@ -47,9 +49,6 @@ export function isDue(
   if (stored === undefined || stored.directory !== directory) return true;
   return nowMs >= stored.renewMs || names.some((name) => !stored.names.includes(name));
 }
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /**
  * Let's Encrypt allows five failed validations of a name in an hour, and in the long run one a day before it pauses the

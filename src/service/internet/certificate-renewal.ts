@@ -3,6 +3,7 @@
  * host takes them (certificate-files.ts). One host does it at a time. Should two during a takeover, both certificates
  * are good, and the later one stays.
  */
+
 import type { AdminContext } from '../../admin/context.ts';
 import { asciiDomain, internetOf } from '../../admin/internet/internet-facts.ts';
 import type { CertificateState, internetMethods } from '../../admin/internet/internet-methods.ts';
@@ -12,6 +13,7 @@ import { BoundedMutex } from '../../base/async/mutex.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { setInternet } from '../../cluster/register/configuration-changes.ts';
 import { type StoredCertificate, settingsMethods } from '../../copy-api/settings-methods.ts';
@@ -20,7 +22,6 @@ import type { AcmeSettings } from '../../settings/internet-settings.ts';
 import { CertificateOrders, type Round } from './certificate-orders.ts';
 import { wantedCertificates } from './certificate-plan.ts';
 
-const HOUR_MS = 60 * 60_000;
 const MAX_WAITING_ORDERS = 4;
 
 export class CertificateRenewal {

@@ -3,6 +3,7 @@
  * current. One node, that of the organisation's home, renews the certificates and tests the domains, and the checks
  * have its findings from its report. The next node begins with both after a takeover.
  */
+
 import type { AdminContext, InternetReport } from '../../admin/context.ts';
 import { domainFaults, testDomains } from '../../admin/internet/domain-test.ts';
 import { asciiDomain, gatherInternetFacts, internetOf } from '../../admin/internet/internet-facts.ts';
@@ -10,6 +11,7 @@ import { internetHost, internetMethods } from '../../admin/internet/internet-met
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
 import { isLoopback } from '../../cluster/addresses/moving-address.ts';
 import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
@@ -19,12 +21,11 @@ import { sourceAddresses } from '../../platform/network/source-addresses.ts';
 import { copyCertificates } from './certificate-files.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';
 
-const HOUR_MS = 60 * 60_000;
 /** After the cluster has failed a duty, as during a takeover. */
 const RETRY_MS = 5_000;
 /** After a first fault of a domain: sooner than an alert, so that a lost packet raises none. It doubles from there. */
 const FIRST_RETEST_MS = 15_000;
-const LONGEST_RETEST_MS = 10 * 60_000;
+const LONGEST_RETEST_MS = 10 * MINUTE_MS;
 
 export interface InternetKeeperOptions {
   readonly config: HostConfig;

@@ -12,6 +12,7 @@ import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { requestKey } from '../../platform/certificates/certificates.ts';
@@ -24,7 +25,6 @@ import { certifiedSchema, type JoinRequest, joinLimits, planSchema } from './joi
 import { greetAt } from './reach-newcomer.ts';
 
 const NEW = 'mbx01-node3';
-const HOUR_MS = 3_600_000;
 const SECRET = Buffer.from('0123456789abcdef');
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-join-'));
 after(() => rmSync(folder, { recursive: true }));

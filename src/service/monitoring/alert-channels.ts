@@ -2,9 +2,11 @@
  * How an alert reaches somebody: by mail, by a webhook, by the administrator's own command. None of them needs a copy
  * that serves: mail goes from this host to a relay, or to the servers that DNS names.
  */
+
 import type { AlertText } from '../../admin/monitoring/alerts.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import { webRequest } from '../../platform/http-client/web-request.ts';
 import { runShellCommand } from '../../platform/process/shell-command.ts';
 import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
@@ -31,7 +33,7 @@ export interface AlertChannelsOptions {
 
 const WEBHOOK_TIMEOUT_MS = 10_000;
 const COMMAND_TIMEOUT_MS = 30_000;
-const MAX_RESPONSE_BYTES = 1024 * 1024;
+const MAX_RESPONSE_BYTES = MIB;
 const MAX_QUOTED_CHARACTERS = 200;
 /** Shorter parts of a URL are ordinary words, such as `api` or `hooks`. */
 const MIN_TOKEN_CHARACTERS = 8;

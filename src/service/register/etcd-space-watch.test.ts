@@ -5,12 +5,12 @@ import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { type EtcdSurvey, judgeEtcdSpace } from '../../cluster/etcd/etcd-space.ts';
 import { SURVEY_INTERVAL_MS } from '../../cluster/etcd/limits.ts';
 import { EtcdSpaceWatch } from './etcd-space-watch.ts';
 
-const HOUR_MS = 3_600_000;
 const refused: EtcdSurvey = {
   compactionRefusal: 'etcdserver: permission denied',
   isStatusDenied: false,

@@ -3,25 +3,25 @@
  * own, so nothing is locked, and an administrator can use grep. A file is named by the time of its first event and by
  * its writer, and has the events of one day (UTC) at most.
  */
+
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LoggedEvent } from '../../admin/mailflow/tracking-methods.ts';
 import type { AgeLedger } from '../../base/age-ledger.ts';
 import { isMissing } from '../../base/problem.ts';
-
-export const DAY_MS = 24 * 60 * 60_000;
+import { DAY_MS, MIB } from '../../base/units.ts';
 
 export const trackingLimits = {
   /** A file is searched in one piece, and deleted in one. */
-  fileBytes: 8 * 1024 * 1024,
+  fileBytes: 8 * MIB,
   /** Events wait so long for others to be written with; a process that is killed loses them. */
   flushMs: 100,
   /** Beyond this much that waits for the disk, events are dropped and counted. */
-  waitingBytes: 4 * 1024 * 1024,
+  waitingBytes: 4 * MIB,
   /** More are split over several events. */
   recipientsOfEvent: 100,
   /** Of one host's answer to a search. */
-  answerBytes: 16 * 1024 * 1024,
+  answerBytes: 16 * MIB,
   pruneIntervalMs: 60_000,
 };
 

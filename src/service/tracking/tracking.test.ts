@@ -9,8 +9,9 @@ import type { TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
 import { AgeLedger } from '../../base/age-ledger.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { type TrackingEvent, trackingIdOf } from '../../mail/transit/tracking.ts';
-import { DAY_MS, pruneTracking } from './tracking-files.ts';
+import { pruneTracking } from './tracking-files.ts';
 import { searchTracking } from './tracking-search.ts';
 import { TrackingWriter } from './tracking-writer.ts';
 

@@ -1,5 +1,7 @@
 /** Faults of an archive's store, its links and its senders' clocks; and the takeover that leaves it a lost tail. */
+
 import type { Random } from '../../base/random.ts';
+import { DAY_MS, HOUR_MS } from '../../base/units.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { archiveOf } from '../machine/simulated-archive.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
@@ -10,8 +12,7 @@ import { anyHost, bothWays, cut, type Fault, nothing, oneOf } from './fault.ts';
  * production. Lists are late by up to this part of it, and requests slow by up to half of that.
  */
 const LATE_PART = 1 / 2;
-const HOUR_MS = 3_600_000;
-const CLOCK_ERRORS_MS = [2 * HOUR_MS, 3 * 24 * HOUR_MS, 10 * 365 * 24 * HOUR_MS] as const;
+const CLOCK_ERRORS_MS = [2 * HOUR_MS, 3 * DAY_MS, 10 * 365 * DAY_MS] as const;
 
 function allMachines({ hosts }: SimulatedCluster): string[] {
   return [...new Set(hosts.map(({ name }) => hostOf(name)))];

@@ -2,6 +2,7 @@
  * What any storm may bring: each fault begins, and returns how it ends. Which ones
  * come when is the matter of the nemesis.
  */
+import { HOUR_MS } from '../../base/units.ts';
 import {
   type MountPolicy,
   resumeCopy,
@@ -31,7 +32,7 @@ function setsMountPolicy(administrator: Administrator, policy: MountPolicy): () 
 }
 
 /** From a correction to a machine that comes from a snapshot: 15 days, a year. */
-const clockJumpsMs = [100, 1_000, 3_600_000, 1_296_000_000, 31_536_000_000] as const;
+const clockJumpsMs = [100, 1_000, HOUR_MS, 1_296_000_000, 31_536_000_000] as const;
 
 const DISK_SLOW_MS = [200, 6_000] as const;
 /** What was begun on a slow disk may take so long yet when the disk is well again. */

@@ -3,10 +3,11 @@
  * must be set, the owner be away for longer, and the other copy lack records that it knows of, while nobody disturbs
  * the wait: by chance that comes once in thousands of lives, so it comes in every long one of that mode.
  */
+
 import { SeededRandom } from '../../base/random.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { type NemesisPlan, withFaults } from './nemesis.ts';
 
-const MINUTE_MS = 60_000;
 const SHORTEST_MS = 65 * MINUTE_MS;
 const LONGEST_MS = 90 * MINUTE_MS;
 

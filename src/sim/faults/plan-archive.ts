@@ -3,7 +3,9 @@
  * without an archive tells the story that it would tell if there were none at all. The limits are so small that a life
  * has many batches and several bases, and sees some of them expire.
  */
+
 import { type Random, SeededRandom } from '../../base/random.ts';
+import { KIB } from '../../base/units.ts';
 import type { ReplicationMode } from '../../cluster/register/register-document.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { failedSeeds } from '../failed-seeds.ts';
@@ -15,7 +17,6 @@ import type { LifePlan } from './plan-life.ts';
 
 /** Seeds below it that have failed did so without an archive, and keep their world. */
 const FIRST_FAILED_WITH_ARCHIVE = 9_510_000;
-const KIB = 1_024;
 
 /** One seed in three. More of those that lose records in takeovers, or keep so little log that an outage is a gap. */
 export function drawsArchive(seed: number, mode: ReplicationMode, isTight: boolean): boolean {

@@ -3,7 +3,9 @@
  * timing twenty times slower, as an administrator sets it for hosts that are far apart: the same decisions at a
  * twentieth of the events, which is what makes hundreds of simulated hours affordable.
  */
+
 import { SeededRandom } from '../../base/random.ts';
+import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { ClusterTiming } from '../../cluster/timing.ts';
 import { type ChannelPace, directoryLimits } from '../../copy-api/limits.ts';
 import type { RegisterKind, SeedWorld } from '../seed-world.ts';
@@ -17,8 +19,6 @@ export interface LifePlan {
   readonly longestMailPauseMs: number;
 }
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 /** One seed of so many lives long. */
 const LONG_LIVES = 11;
 const LONG_LIFE_SLOWNESS = 20;

@@ -5,9 +5,11 @@
  * fault in between would take them outside the guarantee, so they run once, in the worlds of planted bugs and in
  * scenarios.
  */
+
 import { present } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Random } from '../../base/random.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { compareBallots, NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
@@ -19,7 +21,6 @@ import { VOTE_PATH } from '../simulated-vote.ts';
 import { bothWays, cut, type Fault, nothing, oneOf } from './fault.ts';
 import { changeVotes, placesOf, snapshotVote } from './vote-faults.ts';
 
-const DAY_MS = 24 * 3_600_000;
 /** A host waits 5 s before it admits an outdated vote again. */
 const READMISSION_LIMIT_MS = 8_000;
 

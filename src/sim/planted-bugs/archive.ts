@@ -1,7 +1,9 @@
 /** Planted bugs of those who write the archive. Each stands between a copy and its stream. */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { LogItem, LogReader } from '../../log/log-reader.ts';
 import { readFrame } from '../../log/record.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
@@ -81,7 +83,6 @@ const statesWallClockOnly = inBatches(async ({ batch, bytes }) => {
 });
 
 /** Longer than the retention of any simulated archive. */
-const DAY_MS = 86_400_000;
 
 const expiresByDate = inStreams((stream) => ({
   put: async (name, plain) => {

@@ -1,5 +1,7 @@
 /** Planted bugs of ownership: who may act, for how long, and who may take over with what. */
+
 import type { Clock } from '../../base/clock.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { AutoDatabaseMountDial, NodeRecord, RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -7,8 +9,6 @@ import { defaultTiming } from '../../cluster/timing.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { altered, type PlantedBug, type PortPlace } from './planted-bug.ts';
 import { rewritten, rewrittenGroups, shown, shownGroups, withoutHint } from './register-changes.ts';
-
-const DAY_MS = 86_400_000;
 
 /** Where the register hides its hints, a first activation would never end. */
 function withHintsTakenForHeard(requests: CopyRequests): CopyRequests {

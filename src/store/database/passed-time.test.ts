@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import {
   agedLsn,
   datesWithin,
@@ -10,9 +11,6 @@ import {
   parsePeriods,
   printPeriods,
 } from './passed-time.ts';
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 
 const emptyTally = () => ({ removedFromMs: 0, removedToMs: 0 });
 

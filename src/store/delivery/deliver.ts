@@ -3,8 +3,10 @@
  * more (turns of its own, bytes of a large message, a folder that is not there yet) the plan is dropped, that is done,
  * and the delivery is planned again from the state of then.
  */
+
 import { sha256 } from '../../base/checksum.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { INBOX, specialUseCalled } from '../../mail/mailbox-name.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import type { Filing } from '../../mail/sieve/actions.ts';
@@ -22,7 +24,6 @@ import type { StoredScripts } from '../rules/scripts.ts';
 import { nameOfFolder } from '../sharing/other-users.ts';
 import { type FateOf, planDelivery } from './plan-delivery.ts';
 
-const DAY_MS = 86_400_000;
 const NO_SITE: MailSite = { acceptedDomains: [] };
 
 export interface DeliveryParts {

@@ -1,7 +1,5 @@
 /** Every bound of maintenance, in one place. Sizes in bytes. */
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
+import { KIB, MIB } from '../../base/units.ts';
 
 /** A pack is read in pieces of this size: long enough that the disk streams, short enough for a small process. */
 export const READ_BYTES = 4 * MIB;

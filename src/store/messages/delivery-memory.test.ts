@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY_MS } from '../../base/units.ts';
 import { DivergentTail } from '../delivery/divergent-tail.ts';
 import { decodeFact } from '../facts.ts';
 import { Queries } from '../queries.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
 
-const DAY_MS = 86_400_000;
 const NOW_MS = 1_700_000_000_000;
 const ADA = 'ada@example.test';
 

@@ -4,8 +4,10 @@
  * away. What is left of it is stored like a removed mailbox: what came at the very end is read from it, and the move
  * can be undone.
  */
+
 import { sha256 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
+import { HOUR_MS, MIB } from '../../base/units.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
@@ -34,9 +36,8 @@ import type {
 } from './moving-mailbox.ts';
 
 /** A page ends before the message with which it would be longer. */
-const PAGE_BYTES = 1024 * 1024;
+const PAGE_BYTES = MIB;
 const PAGE_MESSAGES = 500;
-const HOUR_MS = 3_600_000;
 
 export const FOLDERS_APART = '/';
 

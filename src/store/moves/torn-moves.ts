@@ -2,6 +2,7 @@
  * Storage groups are not restored to one instant. A mailbox that moved in between is then in use in two of them, or in
  * none. Its newest state is the one with the highest MODSEQ, since a move keeps those growing: that one is served.
  */
+import { HOUR_MS } from '../../base/units.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
@@ -9,7 +10,7 @@ import { planReturnOfMailbox } from '../recipients/plan-people.ts';
 import { addressKeysOf, planDeparture } from './departing-mailboxes.ts';
 
 /** Far more than clocks differ by, and far less than a removed mailbox is kept. */
-const SURELY_LATER_MS = 60 * 60_000;
+const SURELY_LATER_MS = HOUR_MS;
 
 /** What one storage group has of a mailbox. */
 export interface MailboxState {

@@ -6,8 +6,10 @@
  * A failover may keep only the first records of a change. The notice comes first, so no change is left without one. Its
  * delivery id depends on the day's count, which is recorded last, so a retry finds that id and writes no second notice.
  */
+
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
@@ -22,7 +24,6 @@ import type { Scripts } from '../rules/scripts.ts';
 import { accessChangesOf } from './access-changes.ts';
 import { type ChangeSource, printOwnerNotice } from './notice-text.ts';
 
-const DAY_MS = 86_400_000;
 const BEYOND_QUOTA = { sizeBytes: Number.POSITIVE_INFINITY, messages: Number.POSITIVE_INFINITY };
 
 /** `facts` change one mailbox. */

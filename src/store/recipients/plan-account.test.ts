@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HOUR_MS } from '../../base/units.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { noSendingLimits } from '../../settings/transport-settings.ts';
 import { digestApplied } from '../digest.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, rebuild } from '../testing/store-world.ts';
 
-const HOUR_MS = 3_600_000;
 const LIMITS = { recipientsPerHour: 10, recipientsPerDay: 15 };
 
 test('sending limits: an account reaches them: it waits for the hour, then for the day, and nobody else does', async () => {

@@ -1,6 +1,8 @@
 /** Decides what is recorded of an account (account-facts.ts). */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { DAY_MS, HOUR_MS } from '../../base/units.ts';
 import type { InternalChange } from '../../settings/mailbox-settings.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
@@ -54,9 +56,6 @@ export function planEndOfSessions(
   const account = queries.accounts.of(mailboxId);
   return [{ type: 'AccountSet', mailboxId, ...account, generation: account.generation + 1 }];
 }
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** `too-many`: more than a limit allows at all, so that waiting does not help. */
 export type SendingVerdict = 'allowed' | 'later' | 'too-many';

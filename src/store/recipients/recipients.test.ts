@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { SCHEMA_VERSION, SCHEMA_VERSION_WITH_RECIPIENTS } from '../database/schema.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
-
-const DAY_MS = 86_400_000;
 
 const hasCode = (code: string) => (error: unknown) => isProblem(error, code);
 

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { FLAG_DELETED, FLAG_FLAGGED } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
 import { makeMailbox, makeWorld, newMessage, rebuild, type World } from '../testing/store-world.ts';
-
-const DAY_MS = 86_400_000;
 
 async function worldWith(texts: readonly string[]): Promise<{ world: World; mailboxId: number; inboxId: number }> {
   const world = makeWorld();

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import PostalMime from 'postal-mime';
 import { crc32 } from '../../base/checksum.ts';
 import { piecesOf } from '../../base/pieces.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { withScript } from '../../mail/sieve/script-set.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
@@ -24,7 +25,6 @@ import {
 } from '../testing/rules-world.ts';
 import { makeMailbox, makeWorld, type World } from '../testing/store-world.ts';
 
-const DAY_MS = 86_400_000;
 const NOTICE = 'INBOX: Your mail rules failed';
 const SPAM = encodeTrace({ received: 'from x', names: new Map(), spam: 'Yes, score=9.0' });
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { silentLogger } from '../../base/logger.ts';
 import { formatLsn } from '../../base/lsn.ts';
+import { MIB } from '../../base/units.ts';
 import { LOG_FOLDER } from '../../log/folder.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
 import { CopyFolder } from '../../platform/disk/copy-folder.ts';
@@ -30,7 +31,7 @@ import { lockCopy, wholeCopy } from './copy-place.ts';
 import type { Print } from './dumps.ts';
 import type { Progress } from './progress.ts';
 
-const BYTES_PER_COMMIT = 64 * 1024 * 1024;
+const BYTES_PER_COMMIT = 64 * MIB;
 /** Messages that could not be kept are all in the list file; so many are printed too. */
 const MAX_PRINTED = 100;
 

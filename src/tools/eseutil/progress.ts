@@ -1,10 +1,12 @@
 /** How far a long command is: a line for every tenth of the way, with the rate and the time left, on standard error. */
+
 import { ByteProgress } from '../../base/byte-progress.ts';
+import { MIB } from '../../base/units.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import type { OnBytesProcessed } from '../../store/maintenance/finding.ts';
 
 /** Less work than this is done before anybody has read a line. */
-const QUIET_BYTES = 8 * 1024 * 1024;
+const QUIET_BYTES = 8 * MIB;
 
 export class Progress {
   readonly #startedMs = machineClock.monotonicMs();

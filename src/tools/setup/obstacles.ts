@@ -1,4 +1,5 @@
 /** What would keep a new host from serving on this machine. All of it is said at once, before anything is changed. */
+
 import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -6,10 +7,10 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { errorCode, messageOf, Problem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { mayChangeAddresses } from '../../platform/network/address-program.ts';
 import { isSystemService } from './start-service.ts';
 
-const DAY_MS = 24 * 60 * 60_000;
 const ASK_TIMEOUT_MS = 2_000;
 
 export interface HostNeeds {

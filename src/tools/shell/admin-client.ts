@@ -3,6 +3,7 @@
  * certificate to the first host that answers, and asks it. Every host but a mere witness can answer
  * every command, so which one it is does not matter.
  */
+
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -10,6 +11,7 @@ import { outcomeUnknown, PROGRESS_NOTICE, USER_NOTICE } from '../../admin/admin-
 import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { readIdentity } from '../../platform/certificates/identity.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
@@ -31,7 +33,7 @@ const LONG_COMMANDS =
   /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$|\w+-nodemaintenance$)/i;
 /** As long as a list is. */
 const LISTS = ['FromCsv', 'FromPasswdFile'];
-const SEED_TIMEOUT_MS = 24 * 60 * 60 * 1000;
+const SEED_TIMEOUT_MS = DAY_MS;
 
 export function answerTimeoutMs({ command, parameters }: AdminRequest): number {
   return LONG_COMMANDS.test(command) || LISTS.some((name) => name in parameters)

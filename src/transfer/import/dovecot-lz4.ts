@@ -2,10 +2,11 @@
  * Dovecot's LZ4 files: a mark, the largest size of a chunk, and then chunks, each with its length and one LZ4 block.
  * Sizes have four bytes, the highest first. A block is a row of sequences: literals, then a match that repeats output.
  */
+import { MIB } from '../../base/units.ts';
 export const DOVECOT_LZ4 = Buffer.from('Dovecot-LZ4\x0d\x2a\x9b\xc5', 'latin1');
 
 /** Dovecot reads no larger ones. */
-const MAX_CHUNK_BYTES = 1024 * 1024;
+const MAX_CHUNK_BYTES = MIB;
 const SIZE_BYTES = 4;
 const LEAST_MATCH_BYTES = 4;
 

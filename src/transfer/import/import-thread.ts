@@ -1,11 +1,13 @@
 /**
  * The thread behind Import-Mailbox: it finds the messages in files of this host or on another server, and merges them.
  */
+
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { workerData } from 'node:worker_threads';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
 import { runThread } from '../merge/merge-thread.ts';
@@ -53,7 +55,7 @@ await runThread(async (port, onProgress) => {
     return await merge(mail.asSource(pop3.format));
   } catch (error) {
     if (!isProblem(error) || downloads.count === 0 || error.code === 'MailboxNotFound') throw error;
-    const days = importLimits.downloadsKeptMs / 86_400_000;
+    const days = importLimits.downloadsKeptMs / DAY_MS;
     const kept = `This host keeps the ${downloads.count} downloaded messages for ${days} days, and will not download them again.`;
     throw new Problem(error.code, `${error.message} ${kept}`, { temporary: error.temporary });
   } finally {

@@ -1,21 +1,22 @@
 /** The bounds of an import, in one place. */
+import { DAY_MS, KIB, MIB } from '../../base/units.ts';
 export const importLimits = {
   /** Directories inside one another. */
   depth: 50,
   /** Of a file: what it is, is told from these. */
-  beginningBytes: 16 * 1024,
+  beginningBytes: 16 * KIB,
   /** An mbox file is read in such pieces. */
-  pieceBytes: 1024 * 1024,
+  pieceBytes: MIB,
   /** Of the line that begins a message in an mbox file. */
   separatorBytes: 512,
   /** Of a field with labels. */
-  labelsBytes: 64 * 1024,
+  labelsBytes: 64 * KIB,
   /** Of a list of subscribed folders. */
-  subscriptionsBytes: 4 * 1024 * 1024,
+  subscriptionsBytes: 4 * MIB,
   /** Sieve scripts that are read from one source. */
   scriptFiles: 100,
   /** Of a list of UIDs: enough for two million messages. */
-  uidListBytes: 256 * 1024 * 1024,
+  uidListBytes: 256 * MIB,
   /** For another program to unpack one message. */
   unpackMs: 60_000,
   /** Messages that one FETCH asks for. */
@@ -23,11 +24,11 @@ export const importLimits = {
   /** Connections that are lost one after the other with no message between; then a folder is given up. */
   lossesInARow: 1_000,
   /** The downloads of an interrupted import are removed when no run has used them for this long. */
-  downloadsKeptMs: 14 * 86_400_000,
+  downloadsKeptMs: 14 * DAY_MS,
   /** Between two looks at such downloads. */
   sweepEveryMs: 60_000,
   /** Downloads leave this much of the disk free. Below half of it, those of interrupted imports are removed. */
-  reservedBytes: 512 * 1024 * 1024,
+  reservedBytes: 512 * MIB,
   /** Lines of the report in the command's answer; a longer one is also written to a file. */
   reportedLines: 10_000,
   /** Between two lines of progress. */

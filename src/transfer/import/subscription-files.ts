@@ -3,8 +3,10 @@
  * tabs between the levels of a name. Its version 1 has the store's separator, and Courier adds the prefix `INBOX.`.
  * UW IMAP's `.mailboxlist` has paths from the home.
  */
+
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { MIB } from '../../base/units.ts';
 import { textOf } from '../../platform/config/yaml-text.ts';
 import { folderNameOf, levelOfFile, serverLevel } from './folder-names.ts';
 import { importLimits } from './limits.ts';
@@ -20,7 +22,7 @@ export function subscribedIn(store: string, names: OldNames): ReadonlySet<string
   const file = FILES.find((name) => entries.some((entry) => entry.name === name && entry.isFile()));
   if (file === undefined) return undefined;
   if (statSync(join(store, file)).size > importLimits.subscriptionsBytes)
-    throw new Error(`${file} is larger than ${importLimits.subscriptionsBytes / 2 ** 20} MB`);
+    throw new Error(`${file} is larger than ${importLimits.subscriptionsBytes / MIB} MB`);
   const lines = textOf(readFileSync(join(store, file)))
     .split(/\r?\n/)
     .filter((line) => line !== '');

@@ -2,6 +2,7 @@
  * The accounts of an import. A source counts what it holds before it tries to read it, and names what it does not hand
  * over. At the end the two are held against what was stored, so that no message goes missing without a word.
  */
+import { MIB } from '../../base/units.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 
 export interface LeftOut {
@@ -12,7 +13,7 @@ export interface LeftOut {
   readonly count: number;
 }
 
-export const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / 2 ** 20} MB`;
+export const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / MIB} MB`;
 
 export class Tally {
   readonly leftOut: LeftOut[] = [];

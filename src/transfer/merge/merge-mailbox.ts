@@ -3,7 +3,9 @@
  * the active copy in small batches. A batch whose answer does not come may have been taken in; so after a failover
  * everything is compared again, and nothing comes twice.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import { call, type Peer } from '../../base/wire/method.ts';
 import { importMethods } from '../../copy-api/import-methods.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -68,7 +70,7 @@ export interface MergeResult {
   readonly inBackup: number;
 }
 
-const BATCH_BYTES = 1024 * 1024;
+const BATCH_BYTES = MIB;
 const MAX_ATTEMPTS = 30;
 
 export class MailboxMerger<M extends SourceMessage> {

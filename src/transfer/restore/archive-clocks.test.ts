@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY_MS } from '../../base/units.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { lsnAtTime } from '../../replication/archive/reading/find-time.ts';
 import { listBases, streamOf } from '../../replication/archive/stream.ts';
-import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
+import { CopyWithArchive } from '../testing/copy-with-archive.ts';
 
 const YEAR_MS = 365 * DAY_MS;
 

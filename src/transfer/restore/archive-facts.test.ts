@@ -3,12 +3,13 @@ import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { yieldTurn } from '../../platform/process/machine.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
 import { CopyArchiving } from '../../replication/archive/copy-archiving.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
-import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
+import { CopyWithArchive } from '../testing/copy-with-archive.ts';
 
 test('archive: its facts: a failure is as old as its first attempt, through a takeover; new settings begin anew', async (t) => {
   const { files } = await CopyWithArchive.started(t);

@@ -1,8 +1,10 @@
 /** An outage of the store costs no finished work, and a sender that rarely lists still sees a fork in time. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { readFrame } from '../../log/record.ts';
 import { quarantineAbandoned } from '../../replication/archive/abandoned-log.ts';
 import { listForks } from '../../replication/archive/branches.ts';
@@ -10,7 +12,7 @@ import { archiveLimits } from '../../replication/archive/limits.ts';
 import { listBatches, newBatch, streamOf } from '../../replication/archive/stream.ts';
 import { listTails, readTail } from '../../replication/divergent-tails.ts';
 import { factIfKnown } from '../../store/facts.ts';
-import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
+import { CopyWithArchive } from '../testing/copy-with-archive.ts';
 
 const { turnMs, upkeepMs, outageRetryMs, unnoticedRevertMs, listIntervalMs } = archiveLimits;
 

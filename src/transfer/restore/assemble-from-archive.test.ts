@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { formatLsn } from '../../base/lsn.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { putFork } from '../../replication/archive/branches.ts';
@@ -13,7 +14,7 @@ import { archiveLimits } from '../../replication/archive/limits.ts';
 import { streamOf } from '../../replication/archive/stream.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
 import { makeMailbox, newDelivery, newMessage } from '../../store/testing/store-world.ts';
-import { CopyWithArchive, DAY_MS } from '../testing/copy-with-archive.ts';
+import { CopyWithArchive } from '../testing/copy-with-archive.ts';
 import { chooseStream } from './assemble-from-archive.ts';
 import { exportMailbox } from './export-mailbox.ts';
 

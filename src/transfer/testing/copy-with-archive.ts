@@ -1,9 +1,11 @@
 /** A lone copy with an archive in memory. The story says when time passes and when sender and keeper take a step. */
+
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { DAY_MS, KIB } from '../../base/units.ts';
 import { FileSystemDisk } from '../../platform/disk/disk.ts';
 import { yieldTurn } from '../../platform/process/machine.ts';
 import { Archive } from '../../replication/archive/archive.ts';
@@ -22,9 +24,8 @@ import { type ArchiveAssembly, assembleFromArchive } from '../restore/assemble-f
 import { checkedDigest } from '../restore/replay-copy.ts';
 import { LoneCopy } from './lone-copy.ts';
 
-export const DAY_MS = 24 * 3_600_000;
 export const HISTORY = { id: '00000000000001-00000001', cluster: 'firm', family: 'a', startedMs: 1 };
-const CHUNK_BYTES = 8 * 1024;
+const CHUNK_BYTES = 8 * KIB;
 
 export class CopyWithArchive extends LoneCopy {
   mayBeReplaced = false;
@@ -66,7 +67,7 @@ export class CopyWithArchive extends LoneCopy {
   async restartArchiving(): Promise<void> {
     const { files, history, root } = this;
     const { signature } = files;
-    const limits = { ...archiveLimits, chunkBytes: CHUNK_BYTES, batchBytes: 32 * 1024 };
+    const limits = { ...archiveLimits, chunkBytes: CHUNK_BYTES, batchBytes: 32 * KIB };
     const sending = {
       storageGroup: 'g',
       files,

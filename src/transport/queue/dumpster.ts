@@ -10,11 +10,13 @@
  * The mail of each hub has a shelf with these bounds. So neither the flood nor the clock of another hub costs this one
  * any of its own.
  */
+
 import type { Clock } from '../../base/clock.ts';
+import { DAY_MS } from '../../base/units.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 
 /** A longer gap between the dates before and after a start is taken for a wrong clock. */
-const MAX_DOWNTIME_MS = 180 * 24 * 60 * 60_000;
+const MAX_DOWNTIME_MS = 180 * DAY_MS;
 
 interface Message {
   readonly sizeBytes: number;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { settle } from '../../base/testing/manual-clock.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import { deliveryClientLimits, redeliveryLimits } from '../limits.ts';
 import { ANNA, BERND, HubStory } from '../testing/hub-story.ts';
 import type { CommitMode } from './queue.ts';
@@ -8,7 +9,6 @@ import type { CommitMode } from './queue.ts';
 const CY = 'cy@example.com';
 const STRANGER = 'dora@outside.test';
 const GONE = 'gone@example.com';
-const HOUR_MS = 3_600_000;
 const RETRY_MS = redeliveryLimits.parkedRetryMs + redeliveryLimits.parkedLookMs;
 const CONNECTOR = {
   name: 'out',

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { settle } from '../../base/testing/manual-clock.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { deliveryClientLimits, redeliveryLimits } from '../limits.ts';
 import { ANNA, BERND, HubStory } from '../testing/hub-story.ts';
 import type { CommitMode } from './queue.ts';
 
 const WAIT_MS = deliveryClientLimits.waitForActiveMs;
-const DAY_MS = 24 * 3_600_000;
 const RETRY_MS = redeliveryLimits.parkedRetryMs + redeliveryLimits.parkedLookMs;
 
 /** The reply to a message that comes by SMTP, for Anna, who has room, and Bernd. */

@@ -9,9 +9,11 @@
  * Each step may be repeated: whoever finds a folder without that last note begins with its messages again. The files
  * stay there for people to look at.
  */
+
 import { decode } from '../../base/binary.ts';
 import { numberOf } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import { LogDamaged } from '../../log/damage.ts';
 import { joinName, type LogDevice } from '../../log/disk.ts';
 import {
@@ -42,7 +44,7 @@ export interface OpenedQueueLog {
 const ASIDE = /^aside-\d+$/;
 const RESCUED = 'rescued';
 /** Bytes of rescued messages that are on their way to the disk at a time. */
-const RESCUED_AT_ONCE_BYTES = 8 * 1024 * 1024;
+const RESCUED_AT_ONCE_BYTES = 8 * MIB;
 
 export async function openQueueLog(options: QueueLogOptions): Promise<OpenedQueueLog> {
   const opened = (await openWhole(options)) ?? (await openRebuilt(options));

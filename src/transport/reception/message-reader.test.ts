@@ -5,11 +5,10 @@ import { Problem } from '../../base/problem.ts';
 import { testNamelessFile } from '../../base/temp-file.port-suite.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { receptionLimits } from '../limits.ts';
 import { MessageReader } from './message-reader.ts';
 import { ReceivingMemory } from './receiving-memory.ts';
-
-const MINUTE_MS = 60_000;
 
 class Line {
   readonly reader: MessageReader;

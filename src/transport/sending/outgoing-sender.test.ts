@@ -5,6 +5,7 @@ import { piecesOf } from '../../base/pieces.ts';
 import { Problem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
+import { SECOND_MS } from '../../base/units.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { OUTGOING_LEASE_MS } from '../../copy-api/outgoing-methods.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
@@ -21,7 +22,6 @@ import { deferAll, type OutgoingJob, OutgoingSender } from './outgoing-sender.ts
 const ANNA = 'anna@example.com';
 const BO = 'bo@outside.test';
 const CY = 'cy@elsewhere.test';
-const SECOND_MS = 1_000;
 const HEADER = 'Date: today\r\nMessage-ID: <1@x>\r\nSubject: x\r\n\r\n';
 
 interface Attempt {

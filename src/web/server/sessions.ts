@@ -13,12 +13,13 @@ import { permissionOf } from '../../admin/security/administrators.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
+import { HOUR_MS } from '../../base/units.ts';
 import type { AdministratorRecord } from '../../cluster/register/administrators.ts';
 import { member } from '../../cluster/register/register-document.ts';
 
 export const sessionLimits = {
   /** A working day. */
-  lengthMs: 12 * 60 * 60_000,
+  lengthMs: 12 * HOUR_MS,
   /** Of all administrators; the oldest go first. */
   count: 1_000,
 };

@@ -1,10 +1,10 @@
 /** SAVEDATE (RFC 8514). */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
+import { DAY_MS } from '../../../base/units.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
-
-const DAY_MS = 86_400_000;
 
 test('SAVEDATE: appended with an old date, copied and moved on later days: each has the day on which it came, and is found by it', async () => {
   const world = await makeWorld({ formatLevel: neededLevel.saveDates });

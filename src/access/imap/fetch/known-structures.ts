@@ -3,11 +3,12 @@
  * out of the database, which costs several times as much as the rest of the answer. It never changes, so what was
  * printed stays here, the texts of neighbouring messages behind each other.
  */
+import { MIB } from '../../../base/units.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
 
 const IDS_A_BLOCK = 1_024;
 /** Those of 150,000 plain messages, or of 40,000 with attachments. */
-const MAX_BYTES = 16 * 1024 * 1024;
+const MAX_BYTES = 16 * MIB;
 /** Of one message. */
 const LONGEST_BYTES = 1_024;
 const FIRST_ROOM_BYTES = 80 * IDS_A_BLOCK;

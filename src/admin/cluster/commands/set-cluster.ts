@@ -2,10 +2,12 @@
  * Set-Cluster: what holds for the whole cluster. The hosts come to a new takeover time by themselves, each as far as
  * the others allow (cluster/register/takeover-times.ts); the command only says it, and watches.
  */
+
 import { z } from 'zod';
 import { present } from '../../../base/assert.ts';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
+import { SECOND_MS } from '../../../base/units.ts';
 import { CLUSTER } from '../../../cluster/addresses/address-owners.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { setTakeoverTime, slowToObey } from '../../../cluster/register/takeover-times.ts';
@@ -16,7 +18,6 @@ import { parseDuration, printSeconds } from '../../quantities.ts';
 import { lineOfText } from '../../schemas.ts';
 import { addressParameters, changeMovingAddresses } from '../moving-addresses.ts';
 
-const SECOND_MS = 1_000;
 const RANGE = `${printSeconds(MIN_GRACE_MS)} to ${printSeconds(MAX_GRACE_MS)}`;
 
 export const setCluster = declareCommand({

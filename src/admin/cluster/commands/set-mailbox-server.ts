@@ -2,8 +2,10 @@
  * Set-MailboxServer: how far a clustered mailbox server may go by itself when records
  * may be missing, and who is its postmaster.
  */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { HOUR_MS } from '../../../base/units.ts';
 import { compose } from '../../../cluster/register/changes.ts';
 import {
   type MountPolicy,
@@ -24,7 +26,6 @@ import { name, nameOfHost } from '../../schemas.ts';
 
 /** From one full hour to another, UTC. */
 const WINDOW = /^([01]?\d|2[0-3])-([01]?\d|2[0-3])$/;
-const HOUR_MS = 3_600_000;
 const MAX_HOURS = 99_999;
 
 export const setMailboxServer = declareCommand({

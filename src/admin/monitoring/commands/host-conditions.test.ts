@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY_MS } from '../../../base/units.ts';
 import { execute, registry } from '../../registry.ts';
 import { certificate, FakeCluster, GROUP, NOW_MS } from '../../testing/fake-cluster.ts';
 
@@ -9,7 +10,6 @@ const noTraffic = {
   messages: { accepted: 0, deferred: 0, refused: 0, unanswered: 0 },
   replyTimes: { upTo: [], sumSeconds: 0 },
 };
-const DAY_MS = 24 * 60 * 60_000;
 
 async function run(cluster: FakeCluster, command: string, parameters: Record<string, unknown> = {}) {
   return (await execute(cluster, { command, parameters }, 'View-Only Administrator')).rows;

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MIB } from '../../../base/units.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
-
-const MIB = 2 ** 20;
 
 function clusterWith(quota: Record<string, number> = {}): FakeCluster {
   const cluster = new FakeCluster();

@@ -2,12 +2,13 @@
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { DAY_MS } from '../../../base/units.ts';
 import { ruleMethods } from '../../../copy-api/rule-methods.ts';
 import { shown } from '../../../mail/sieve/script-error.ts';
 import { type Absence, simpleRuleLimits } from '../../../mail/sieve/simple-rules.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { DAY_MS, parseDay, parseTime } from '../../quantities.ts';
+import { parseDay, parseTime } from '../../quantities.ts';
 import { printable } from '../../recipients/access/access-rows.ts';
 import { accessAfter, warnOfRemainingAccess } from '../../recipients/access/remaining-access.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';

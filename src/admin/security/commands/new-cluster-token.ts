@@ -2,10 +2,12 @@
  * New-ClusterToken: one line that makes another machine a node, typed there. The authority signs what that machine will
  * show, and its key is kept off the machines. So it is needed here for a moment, and goes on locked with the token.
  */
+
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { messageOf, Problem } from '../../../base/problem.ts';
+import { MINUTE_MS } from '../../../base/units.ts';
 import { addJoinRecord, MAX_JOIN_RECORDS } from '../../../cluster/join/join-records.ts';
 import { JOIN_SECRET_BYTES, printJoinToken } from '../../../cluster/join/join-token.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
@@ -17,7 +19,6 @@ import { fileText, flag, lineOfText, nameOfHost } from '../../schemas.ts';
 import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
 import { authorityMark, joinTokenId, sealAuthority } from '../sealed-authority.ts';
 
-const MINUTE_MS = 60_000;
 const MOST_MS = 60 * MINUTE_MS;
 
 export const newClusterToken = declareCommand({

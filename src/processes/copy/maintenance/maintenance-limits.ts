@@ -1,11 +1,10 @@
 /** Every bound of a running copy's maintenance, in one place. */
-
-const MIB = 1024 * 1024;
+import { DAY_MS, MIB, MINUTE_MS } from '../../../base/units.ts';
 
 export const maintenanceLimits = {
   /** The first pass of the scrub after a start; then one for each interval. */
-  firstScrubMs: 10 * 60_000,
-  scrubIntervalMs: 24 * 60 * 60_000,
+  firstScrubMs: 10 * MINUTE_MS,
+  scrubIntervalMs: DAY_MS,
   /** Read by the scrub, so that it is hardly noticed. */
   scrubBytesPerSecond: 16 * MIB,
   /** Between two looks whether the copies can be compared. */
@@ -19,7 +18,7 @@ export const maintenanceLimits = {
   connectTimeoutMs: 2_000,
   askTimeoutMs: 10_000,
   /** A digest walks over every row of the database. */
-  digestTimeoutMs: 10 * 60_000,
+  digestTimeoutMs: 10 * MINUTE_MS,
 };
 
 export type MaintenanceLimits = Readonly<typeof maintenanceLimits>;

@@ -3,6 +3,7 @@
  * large jumps. A jump forward may be downtime, but a jump back proves that one side is wrong. The simplest explanation
  * wins: the one with the fewest wrong periods and downtimes.
  */
+import { DAY_MS, MINUTE_MS } from '../../../base/units.ts';
 import { archiveLimits } from '../limits.ts';
 
 /** Right clocks differ by less. */
@@ -18,9 +19,8 @@ const LOOK_BACK = 200;
 const DOWNTIME_COST = 1e9;
 /** More than a downtime, so that nothing is taken for wrong without a contradiction. */
 const ERROR_COST = 1.01e9;
-const MINUTE_MS = 60_000;
 /** A clock that is wrong by years is common, and such a downtime is not. It outweighs the length of a wrong period. */
-const UNLIKELY_DOWNTIME = { ms: 180 * 24 * 60 * MINUTE_MS, cost: 1.005e9 };
+const UNLIKELY_DOWNTIME = { ms: 180 * DAY_MS, cost: 1.005e9 };
 
 /** Its last record was committed between these times. */
 export interface Dating {

@@ -1,10 +1,11 @@
 /** Archives with several senders, restarts and resent batches, in which one clock at a time is far wrong. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../base/random.ts';
+import { HOUR_MS } from '../../../base/units.ts';
 import { correctedTimes } from './clock-corrections.ts';
 
-const HOUR_MS = 3_600_000;
 const ERRORS_MS = [2, 72, 87_600].flatMap((hours) => [hours * HOUR_MS, -hours * HOUR_MS]);
 const START_MS = Date.UTC(2026, 0, 1);
 const SLACK_MS = 4_000;

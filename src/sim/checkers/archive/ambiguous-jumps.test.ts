@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MINUTE_MS } from '../../../base/units.ts';
 import { ambiguousRanges } from './ambiguous-jumps.ts';
-
-const MINUTE_MS = 60_000;
 
 /** A sending every 10 minutes; the clock is behind by an hour from `fromMinute` on. */
 function isAmbiguous(spans: readonly (readonly [number, number])[], fromMinute: number): boolean {

@@ -2,9 +2,11 @@
  * Finds the ids of messages in files: in the lists beside a Maildir folder (uid-lists.ts), and in the header fields
  * that Dovecot and UW-IMAP write into mbox files. Mail whose ids cannot be read is imported without them.
  */
+
 import { existsSync, fstatSync, lstatSync, readFileSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { messageOf } from '../../../base/problem.ts';
+import { MIB } from '../../../base/units.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
 import { parseHeader } from '../../../mail/message/header.ts';
 import type { UidlFormat, UidlValues } from '../../../mail/uidl-format.ts';
@@ -134,7 +136,7 @@ function readList<T>(directory: string, name: string, parse: (text: string) => T
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size === 0) return undefined;
   try {
-    if (stats.size > importLimits.uidListBytes) throw new Error(`it exceeds ${importLimits.uidListBytes / 2 ** 20} MB`);
+    if (stats.size > importLimits.uidListBytes) throw new Error(`it exceeds ${importLimits.uidListBytes / MIB} MB`);
     const bytes = readFileSync(path);
     return parse(bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8'));
   } catch (cause) {

@@ -1,15 +1,16 @@
 /** The bounds of the self-service page, in one place. */
+import { HOUR_MS, KIB, MINUTE_MS } from '../../../base/units.ts';
 export const selfServiceLimits = {
   /** A session ends after this time without a request, and after a working day in any case. */
-  idleMs: 30 * 60_000,
-  sessionMs: 12 * 60 * 60_000,
+  idleMs: 30 * MINUTE_MS,
+  sessionMs: 12 * HOUR_MS,
   /** The oldest go first: of that mailbox, so that nobody pushes others out. */
   sessionsOfMailbox: 10,
   sessions: 10_000,
   /** Of one mailbox, at this front end. */
   requestsAtOnce: 8,
   /** Of somebody who has logged in: all his rules are one request. */
-  requestBytes: 512 * 1024,
+  requestBytes: 512 * KIB,
   /** Of a password that somebody chooses for himself. NIST SP 800-63B asks for no less. */
   leastPasswordCharacters: 8,
   /** The newest deleted messages that are listed. */
