@@ -23,7 +23,7 @@ const REFERENCE = /new URL\('(?:[^']*\/)?([^'/]+)\.ts', import\.meta\.url\)/g;
 
 const sources = sourcesIn(root).map((path) => join(root, path));
 const texts = sources.map((path) => readFileSync(path, 'utf8'));
-/** Shown by --version. A command also compares it with the running service's (tools/shell/ask-nearby.ts). */
+/** Shown by --version. A command also compares it with the running service's (tools/shell/fast-path-client.ts). */
 const buildName = buildIdOfFolder(root);
 
 /** Everything that is started or loaded by its file: the program, and what runs in threads. */

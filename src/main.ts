@@ -14,7 +14,7 @@ import {
 } from './tools/shell/command-line.ts';
 import { CommandOutput } from './tools/shell/command-output.ts';
 import { errorLine } from './tools/shell/error-line.ts';
-import { ownBuild } from './tools/shell/nearby-protocol.ts';
+import { ownBuild } from './tools/shell/fast-path-protocol.ts';
 
 async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
@@ -88,7 +88,7 @@ async function runCommand(words: readonly string[]): Promise<void> {
 }
 
 async function runCommandInto({ out, error }: CommandOutput, words: readonly string[]): Promise<void> {
-  process.exitCode = await (await import('./tools/shell/ask-nearby.ts')).askNearby(words, { out, error });
+  process.exitCode = await (await import('./tools/shell/fast-path-client.ts')).runOnFastPath(words, { out, error });
   if (process.exitCode !== undefined) return;
   const { askOnTerminal, runShell } = await import('./tools/shell/shell.ts');
   process.exitCode = await runShell(words, {

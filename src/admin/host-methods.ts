@@ -143,7 +143,7 @@ export const hostMethods = {
     question: v.object({ address: text }),
     answer: v.nullable(text),
   }),
-  /** As of service/organisation/organisation-keeper.ts, for all storage groups. */
+  /** As of service/organisation/organisation-sync.ts, for all storage groups. */
   settleOrganisation: defineMethod('settle-organisation', {
     ...slowOrder,
     level: 7,

@@ -1,5 +1,5 @@
 /**
- * How commands read and change the organisation's settings (service/organisation/organisation-keeper.ts). Below format
+ * How commands read and change the organisation's settings (service/organisation/organisation-sync.ts). Below format
  * level 7 they have no home, and each storage group is told in turn.
  */
 import { neededLevel } from '../base/format-levels.ts';

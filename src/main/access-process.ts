@@ -19,7 +19,7 @@ import { switchedFronts } from '../processes/access/switched-fronts.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endWithService } from '../processes/common/lifeline.ts';
 import { localSettings, notedAdministrators } from '../processes/common/local-settings.ts';
-import { HistoryKeeper } from '../service/monitoring/history-keeper.ts';
+import { HistoryRecorder } from '../service/monitoring/history-recorder.ts';
 import { startAlerts } from '../service/monitoring/host-alerts.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
 import { answerTimeoutMs } from '../tools/shell/admin-client.ts';
@@ -174,7 +174,7 @@ function openPictures({ groups, logger }: RoleParts, path: string, look: AdminAp
     live.saw(seen);
     return seen;
   };
-  const history = new HistoryKeeper({ path, picture: sharedLook, clock: machineClock, logger });
+  const history = new HistoryRecorder({ path, picture: sharedLook, clock: machineClock, logger });
   const picture = () => history.picture();
   const live = new LiveOverviews({ picture, clock: machineClock });
   // They hear first that a copy serves, or does no more; on a host without copies nobody else does.

@@ -36,8 +36,8 @@ import { HostLinks } from '../processes/common/host-links.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
 import { LocalSettingsWriter } from '../processes/common/local-settings.ts';
 import { AdminService, type AdminServiceOptions, type ShellFacts } from '../service/commands/admin-service.ts';
-import { MailboxImports } from '../service/commands/import-orders.ts';
-import { MailboxRestores } from '../service/commands/restore-orders.ts';
+import { MailboxImports } from '../service/handlers/mailbox-imports.ts';
+import { MailboxRestores } from '../service/handlers/mailbox-restores.ts';
 import { EditedConfig, startConfig } from '../service/host-config/edited-config.ts';
 import { HostList, refuseEvicted } from '../service/host-config/host-list.ts';
 import { watchHostList } from '../service/host-config/host-list-watch.ts';
@@ -58,8 +58,8 @@ import { HostCopies } from '../service/supervision/host-copies.ts';
 import { HostFrontEnds } from '../service/supervision/host-front-ends.ts';
 import { pruneTrackingLog } from '../service/tracking/host-tracking.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
-import { NearbyListener } from '../tools/shell/nearby-listener.ts';
-import { nearbySocket, ownBuild } from '../tools/shell/nearby-protocol.ts';
+import { FastPathListener } from '../tools/shell/fast-path-listener.ts';
+import { fastPathSocket, ownBuild } from '../tools/shell/fast-path-protocol.ts';
 import { MailboxMoves } from '../transfer/mailbox-moves.ts';
 
 const EVICTED_ANSWER_MS = 500;
@@ -274,11 +274,11 @@ function listenForQuestions(
 function listenerForCommands(
   { config, dataFolder, logger }: HostParts,
   admin: AdminService,
-): NearbyListener | undefined {
+): FastPathListener | undefined {
   const token = hostFiles.apiTokenSha256(dataFolder);
-  const path = nearbySocket(dataFolder);
+  const path = fastPathSocket(dataFolder);
   if (ownBuild === undefined || path === undefined || !existsSync(token)) return undefined;
-  return new NearbyListener({
+  return new FastPathListener({
     path,
     build: ownBuild,
     tokenSha256: () => readFileSync(token, 'utf8').trim(),

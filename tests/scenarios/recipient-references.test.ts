@@ -8,7 +8,7 @@ import { sleep } from '../../src/base/clock.ts';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
-import { ReferenceKeeper } from '../../src/service/organisation/reference-keeper.ts';
+import { ReferenceMigrator } from '../../src/service/organisation/reference-migrator.ts';
 import { redeliveryLimits } from '../../src/transport/limits.ts';
 import { subjectOf } from '../life-cycle/checks.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
@@ -249,7 +249,7 @@ test('references: a storage group was not migrated by the command: mail goes by 
   const { world, run, create, send, inbox } = await upgraded(t);
   await send(TEAM, 'mail-1');
   const { cluster, clock } = world;
-  const keeper = new ReferenceKeeper({
+  const keeper = new ReferenceMigrator({
     host: cluster.group.active ?? '',
     context: () => cluster,
     clock,

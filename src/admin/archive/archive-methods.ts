@@ -1,5 +1,5 @@
 /**
- * What a node is asked about the archive (service/commands/archive-handlers.ts). Stores are tried by the nodes, since
+ * What a node is asked about the archive (service/handlers/archive-handlers.ts). Stores are tried by the nodes, since
  * they are the ones that will write there: the host that takes a command may have neither the share nor the route.
  */
 import * as v from 'valibot';

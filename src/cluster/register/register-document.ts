@@ -229,7 +229,7 @@ export interface HostPlace {
 
 export type HubSettings = Partial<TransportSettings>;
 
-/** Of the settings that are too secret or too large for the register (service/organisation/organisation-keeper.ts). */
+/** Of the settings that are too secret or too large for the register (service/organisation/organisation-sync.ts). */
 export interface OrganisationRecord {
   /** The storage group in whose log they are changed. */
   readonly home: string;

@@ -59,17 +59,27 @@ import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
 import { AuditLog } from '../audit/audit-log.ts';
 import { type Auditing, audited, auditedCommand, type CommandOrigin, loggedParts } from '../audit/audited-command.ts';
-import { DescriptionKeeper } from '../description/description-keeper.ts';
-import { describeHostAnswer, HostDescriptions } from '../description/host-descriptions.ts';
+import { DescriptionArchiver } from '../description/description-archiver.ts';
+import { describeHostHandler, HostDescriptions } from '../description/host-descriptions.ts';
 import { runDrill } from '../failover-test/run-drill.ts';
-import type { AddHostOrder, HostList } from '../host-config/host-list.ts';
+import { activateCopy, keepSecurityKey } from '../handlers/activate-copy.ts';
+import { archiveHandlers } from '../handlers/archive-handlers.ts';
+import { backUpCopy } from '../handlers/back-up-copy.ts';
+import { copySendingSettings } from '../handlers/copy-sending-settings.ts';
+import { exportMessage } from '../handlers/export-message.ts';
+import { HandOffs } from '../handlers/hand-offs.ts';
+import type { MailboxImports } from '../handlers/mailbox-imports.ts';
+import type { MailboxRestores } from '../handlers/mailbox-restores.ts';
+import { prepareCopy } from '../handlers/prepare-copy.ts';
+import { seedCopy } from '../handlers/storage-handlers.ts';
+import type { AddHostRequest, HostList } from '../host-config/host-list.ts';
 import { learnDescription, learnHosts, learnMailScope } from '../host-config/host-list-watch.ts';
-import { InternetKeeper } from '../internet/internet-keeper.ts';
+import { InternetTasks } from '../internet/internet-tasks.ts';
 import { machineProbes } from '../internet/machine-probes.ts';
 import { clusterAuthority } from '../join/cluster-authority.ts';
 import type { HostAddresses } from '../network/host-addresses.ts';
-import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
-import { ReferenceKeeper } from '../organisation/reference-keeper.ts';
+import { OrganisationSync } from '../organisation/organisation-sync.ts';
+import { ReferenceMigrator } from '../organisation/reference-migrator.ts';
 import { HostPlacement } from '../placement/host-placement.ts';
 import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
 import { etcdHandlers, type VoteOrderOptions, voteOrders } from '../register/vote-orders.ts';
@@ -79,19 +89,9 @@ import type { HostConditions } from '../supervision/host-conditions.ts';
 import { evicted, onlyVotes } from '../supervision/host-problems.ts';
 import { trackingHandlers } from '../tracking/host-tracking.ts';
 import { askActiveCopy } from './active-copy-question.ts';
-import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
-import { archiveHandlers } from './archive-handlers.ts';
-import { backUpCopy } from './backup-orders.ts';
 import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
-import { type CommandSource, callerIn } from './command-caller.ts';
-import { exportMessage } from './export-message-order.ts';
-import { HandOffs } from './hand-offs.ts';
-import type { MailboxImports } from './import-orders.ts';
-import { OwnPasswords } from './own-passwords.ts';
-import { prepareCopy } from './prepare-order.ts';
-import type { MailboxRestores } from './restore-orders.ts';
-import { updateCopy } from './seed-order.ts';
-import { copySendingSettings } from './sending-settings-order.ts';
+import { type CommandSource, identifyCaller } from './command-caller.ts';
+import { PasswordVerifier } from './password-verifier.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 const COPY_TIMEOUT_MS = 10_000;
@@ -126,40 +126,40 @@ export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOpt
 }
 
 export class AdminService {
-  readonly organisation: OrganisationKeeper;
-  readonly internet: InternetKeeper;
-  readonly description: DescriptionKeeper;
+  readonly organisation: OrganisationSync;
+  readonly internet: InternetTasks;
+  readonly description: DescriptionArchiver;
   readonly audit: AuditLog;
   readonly arrivals: ArrivalKeeper;
-  readonly references: ReferenceKeeper;
+  readonly references: ReferenceMigrator;
   readonly placement: HostPlacement;
   readonly #options: AdminServiceOptions;
   readonly #probes: AdminContext['internet'];
   readonly #watch: ClusterWatch;
   readonly #answers: readonly HostResponse[];
-  readonly #passwords: OwnPasswords;
+  readonly #passwords: PasswordVerifier;
   readonly #storageTrials: AdminContext['storageTrials'] = new Map();
   readonly #reports: ClusterReports;
 
   constructor(options: AdminServiceOptions) {
     this.#options = options;
     this.#reports = new ClusterReports(options);
-    this.#passwords = new OwnPasswords({ ...options, random: machineRandom });
+    this.#passwords = new PasswordVerifier({ ...options, random: machineRandom });
     this.#watch = new ClusterWatch({ ...options, context: () => this.#watchingContext() });
     const ask: AdminContext['askActiveCopy'] = async (storageGroup, method, question) =>
       askActiveCopy(options, await this.#watchingContext().register(), { storageGroup, method, question });
     const keeping = { ...options, host: options.config.host, ask };
-    this.organisation = new OrganisationKeeper({
+    this.organisation = new OrganisationSync({
       ...keeping,
       changeRegister: (change) => this.#changeRegister(change),
     });
     this.arrivals = new ArrivalKeeper(keeping);
-    this.references = new ReferenceKeeper({ ...keeping, context: () => this.#watchingContext() });
+    this.references = new ReferenceMigrator({ ...keeping, context: () => this.#watchingContext() });
     const { config, dataFolder, links } = options;
     this.#probes = machineProbes(config, options.logger);
-    this.internet = new InternetKeeper({ ...options, context: (onProgress) => this.#watchingContext(onProgress) });
+    this.internet = new InternetTasks({ ...options, context: (onProgress) => this.#watchingContext(onProgress) });
     const hosts = new HostDescriptions(options);
-    this.description = new DescriptionKeeper({
+    this.description = new DescriptionArchiver({
       ...options,
       hosts,
       ageFile: ageFileOf(`${dataFolder}/descriptions`),
@@ -180,7 +180,7 @@ export class AdminService {
       ...this.internet.answers,
       ...this.audit.answers,
       ...trackingHandlers(dataFolder),
-      describeHostAnswer(options),
+      describeHostHandler(options),
       ...frontEndAnswers(options.frontEnds),
       ...etcdHandlers(options),
       ...forcedQuorumHandlers(options),
@@ -252,7 +252,7 @@ export class AdminService {
       handler(hostMethods.settleOrganisation, async () => this.organisation.settle(await this.#readRegister())),
       handler(hostMethods.askDirectory, (request) => askDirectory(request, clock)),
 
-      handler(descriptionMethods.addHost, (order) => hostList.add(order as AddHostOrder)),
+      handler(descriptionMethods.addHost, (order) => hostList.add(order as AddHostRequest)),
       handler(descriptionMethods.removeHost, (order) => hostList.remove(order)),
       handler(descriptionMethods.changeNetworks, (change) => hostList.changeNetworks(change)),
       handler(descriptionMethods.changeStorageGroups, (list) => hostList.changeStorageGroups(list)),
@@ -303,8 +303,8 @@ export class AdminService {
       ),
       handler(storageMethods.resume, ({ storageGroup, host }) => resume(storageGroup, host)),
       handler(storageMethods.suspended, (notice) => copyIn(notice).setSuspended(notice.comment)),
-      handler(storageMethods.activate, (order) => restoreCopy(options, order)),
-      handler(storageMethods.seed, (order, { onProgress }: Asked) => updateCopy(parts, order, onProgress)),
+      handler(storageMethods.activate, (order) => activateCopy(options, order)),
+      handler(storageMethods.seed, (order, { onProgress }: Asked) => seedCopy(parts, order, onProgress)),
       handler(storageMethods.prepare, (order) => prepareCopy(parts, order)),
       handler(storageMethods.moveFiles, (order, { onProgress }: Asked) => options.copyMoves.run(order, onProgress)),
       handler(storageMethods.lockStorage, (order) => storageLocks.run(order)),
@@ -323,7 +323,7 @@ export class AdminService {
   async command(body: Buffer, way: CommandSource, onProgress: (line: string) => void): Promise<Buffer> {
     const { config } = this.#options;
     if (!takesCommands(config)) throw onlyVotes(config.host);
-    const { request, caller, origin } = callerIn(JSON.parse(body.toString('utf8')), way);
+    const { request, caller, origin } = identifyCaller(JSON.parse(body.toString('utf8')), way);
     const by = caller.name === null ? {} : { administrator: caller.name };
     this.#options.logger.info({ from: way.from, ...by, ...loggedParts(request) }, 'command');
     const response = await withWarnings(onProgress, (report) => this.run(request, caller, origin, report));

@@ -13,7 +13,7 @@ export interface CommandSource {
   readonly user?: string | undefined;
 }
 
-interface CalledCommand {
+interface IdentifiedCommand {
   readonly request: unknown;
   readonly caller: ApiCaller;
   readonly origin: CommandOrigin;
@@ -23,7 +23,7 @@ interface CalledCommand {
  * The HTTP interface says beside the command who gives it; it has checked his token or his session. Whoever shows the
  * certificate for administrators may give every command.
  */
-export function callerIn(body: unknown, way: CommandSource): CalledCommand {
+export function identifyCaller(body: unknown, way: CommandSource): IdentifiedCommand {
   if (typeof body !== 'object' || body === null || !('caller' in body)) {
     const origin = { caller: way.user ?? way.from, source: way.source, address: way.address ?? null };
     return { request: body, caller: { name: null, permission: 'Server Administrator' }, origin };

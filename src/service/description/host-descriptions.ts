@@ -84,7 +84,7 @@ export class HostDescriptions {
   }
 }
 
-export function describeHostAnswer(host: DescribingHost): MethodHandler<unknown> {
+export function describeHostHandler(host: DescribingHost): MethodHandler<unknown> {
   return handler(describeHostMethod, async (knownDigest) => {
     const own = await describeOwn(host);
     return own.digest === knownDigest ? null : own;

@@ -5,7 +5,7 @@ import { machineClock } from '../../platform/process/machine.ts';
 import { runThread } from '../../transfer/merge/merge-thread.ts';
 import { type DrillAccount, FailoverDrill } from './failover-drill.ts';
 
-export interface DrillOrder extends DrillAccount {
+export interface DrillJob extends DrillAccount {
   /** How long it goes on after both clients were served. */
   readonly lastsMs: number;
 }
@@ -14,7 +14,7 @@ export interface DrillOrder extends DrillAccount {
 export const CLIENTS_SERVED = 'the clients of the test are served';
 
 await runThread(async (_port, onProgress) => {
-  const { lastsMs, ...account } = workerData as DrillOrder;
+  const { lastsMs, ...account } = workerData as DrillJob;
   const served = Promise.withResolvers<void>();
   const ended = served.promise.then(() => sleep(machineClock, lastsMs));
   return await new FailoverDrill(account, machineClock).run(ended, () => {

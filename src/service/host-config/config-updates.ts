@@ -23,7 +23,7 @@ export interface ConfigUpdate {
 }
 
 /** `moved`: hosts whose lines were edited here. Their ports stay, like those of this host itself. */
-export function lessonsOf(
+export function updatesOf(
   document: RegisterDocument,
   config: HostConfig,
   moved: readonly string[],

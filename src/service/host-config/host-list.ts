@@ -30,9 +30,9 @@ import { textOf } from '../../platform/config/yaml-text.ts';
 import { replaceFile, replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import { mustBeHere } from '../../platform/network/own-address.ts';
 import { type Agreed, changeAgreed, readAgreed } from './agreed-config.ts';
-import { lessonsOf } from './config-updates.ts';
+import { updatesOf } from './config-updates.ts';
 
-export interface AddHostOrder {
+export interface AddHostRequest {
   readonly entry: HostEntry;
   /** By network; empty where there is no list of networks. */
   readonly addresses: Readonly<Record<string, string>>;
@@ -42,7 +42,7 @@ export interface AddHostOrder {
   readonly version: number;
 }
 
-export type RemoveHostOrder = RequestOf<typeof descriptionMethods.removeHost>;
+export type RemoveHostRequest = RequestOf<typeof descriptionMethods.removeHost>;
 
 /** A vote or a copy has written here. A folder that was made for a node to come holds nothing yet. */
 function holdsState(dataFolder: string): boolean {
@@ -93,7 +93,7 @@ export class HostList {
   }
 
   /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'ConfigNotWritten') */
-  add(order: AddHostOrder): Promise<void> {
+  add(order: AddHostRequest): Promise<void> {
     this.#addedOver.set(order.entry.name, order.version);
     return this.#change(order.entry.name, (text, path) => textWithHost(text, path, order, order.witness));
   }
@@ -149,7 +149,7 @@ export class HostList {
   /** Whether `document` may describe the cluster otherwise than this host knows it. */
   hasToLearn(document: RegisterDocument): boolean {
     const { config, moved = [] } = this.#options;
-    return this.#unlearned.length > 0 || lessonsOf(document, config, moved).length > 0;
+    return this.#unlearned.length > 0 || updatesOf(document, config, moved).length > 0;
   }
 
   /** An older document than the last one is past. A part that cannot be taken over keeps no other from it. */
@@ -159,7 +159,7 @@ export class HostList {
       if (document.version < this.#learnedVersion) return;
       this.#learnedVersion = document.version;
       const unlearned: string[] = [];
-      for (const { what, change } of lessonsOf(document, config, moved)) {
+      for (const { what, change } of updatesOf(document, config, moved)) {
         await this.#write(what, change).catch((error: unknown) => {
           if (!isProblem(error)) throw error;
           unlearned.push(`the register has other ${what}. ${error.message}`);
@@ -175,7 +175,7 @@ export class HostList {
   }
 
   /** A host that is not there is no error. Problem('ConfigInvalid' | 'NetworksUnfit' | 'ConfigNotWritten') */
-  async remove({ host, witness }: RemoveHostOrder): Promise<void> {
+  async remove({ host, witness }: RemoveHostRequest): Promise<void> {
     if (host === this.#options.config.host) return this.#endForGood();
     await this.#change(host, (text, path) => textWithoutHost(text, path, host, witness));
   }

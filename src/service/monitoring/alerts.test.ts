@@ -22,7 +22,7 @@ import { LocalSettingsWriter } from '../../processes/common/local-settings.ts';
 import type { AlertSettings, FileAlertSettings } from '../../settings/alert-settings.ts';
 import { MailSink } from '../../transport/testing/mail-sink.ts';
 import { alertChannels } from './alert-channels.ts';
-import { AlertTeller } from './alert-teller.ts';
+import { AlertNotifier } from './alert-notifier.ts';
 import { startAlerts } from './host-alerts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-alerts-'));
@@ -99,7 +99,7 @@ test('alerts: a host that tells: new ways first, then each trouble once, also ov
   };
   const open = () => {
     const common = { host: 'hub1', path: join(folder, 'alerts.json'), ways: () => [way], file: { command: 'x' } };
-    return new AlertTeller({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
+    return new AlertNotifier({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   };
   const first = open();
   cluster.acceptorFailures.set('witness', 'gone');
@@ -233,7 +233,7 @@ test('alerts: only a later host has destinations in its file: it still sends to 
     });
     const ways = () => (index === 0 ? ['cluster'] : ['cluster', 'file']).map(way);
     const common = { host, path: join(folder, `${host}-turns.json`), ways, file: undefined };
-    return new AlertTeller({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
+    return new AlertNotifier({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   });
   cluster.acceptorFailures.set('witness', 'gone');
   await pass(clock, 100_000);

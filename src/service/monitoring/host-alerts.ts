@@ -9,7 +9,7 @@ import { openSetting } from '../../platform/config/sealed-setting.ts';
 import { localSettings } from '../../processes/common/local-settings.ts';
 import type { AlertSettings } from '../../settings/alert-settings.ts';
 import { alertChannels } from './alert-channels.ts';
-import { AlertTeller } from './alert-teller.ts';
+import { AlertNotifier } from './alert-notifier.ts';
 
 export interface HostAlertsOptions {
   readonly config: Pick<HostConfig, 'host' | 'alerts' | 'acceptedDomains'>;
@@ -19,7 +19,7 @@ export interface HostAlertsOptions {
   readonly logger: Logger;
 }
 
-export function startAlerts({ config, dataFolder, picture, clock, logger }: HostAlertsOptions): AlertTeller {
+export function startAlerts({ config, dataFolder, picture, clock, logger }: HostAlertsOptions): AlertNotifier {
   const { host, alerts: file } = config;
   const noted = localSettings<AlertSettings>(hostFiles.alertSettings(dataFolder), {}, clock);
   const ways = () =>
@@ -31,5 +31,5 @@ export function startAlerts({ config, dataFolder, picture, clock, logger }: Host
       domain: domainToASCII(config.acceptedDomains[0] ?? host),
       clock,
     });
-  return new AlertTeller({ host, path: hostFiles.alerts(dataFolder), ways, file, picture, clock, logger });
+  return new AlertNotifier({ host, path: hostFiles.alerts(dataFolder), ways, file, picture, clock, logger });
 }

@@ -25,7 +25,7 @@ import { writerOf } from './restored-site.ts';
 const OWNER_ONLY = 0o700;
 const DRILL_NOTE = 'This cluster was restored for a drill. While this file is here, its hub sends no mail.\n';
 
-export interface FolderOrder {
+export interface FolderRequest {
   readonly folder: string;
   readonly founding: Founding;
   readonly description: ClusterDescription;
@@ -35,7 +35,7 @@ export interface FolderOrder {
 }
 
 /** The caller holds the folder's lock. Resolves with what the administrator has to do for copies that lie elsewhere. */
-export async function makeRestoredFolders(order: FolderOrder): Promise<readonly string[]> {
+export async function makeRestoredFolders(order: FolderRequest): Promise<readonly string[]> {
   const { folder, description, isDrill } = order;
   const founding = withOwnVotes(folder, order.founding);
   const steps: string[] = [];

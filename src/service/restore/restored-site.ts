@@ -16,10 +16,10 @@ import { basePortOf, type ClusterSpecification } from '../formation/cluster-spec
 import { type Founding, foundingOf, newClusterId } from '../formation/form-cluster.ts';
 import { nodeConfiguration } from '../formation/make-node.ts';
 import { etcdIn } from '../formation/reach-etcd.ts';
-import { lessonsOf } from '../host-config/config-updates.ts';
+import { updatesOf } from '../host-config/config-updates.ts';
 import { asPlanned, forDrill, forNewMachines, withoutFloatingAddresses } from './restored-register.ts';
 
-export interface SiteWish {
+export interface SiteRequest {
   /** Absolute. */
   readonly folder: string;
   /** Absent: the same hosts at the same addresses. */
@@ -40,7 +40,7 @@ export function writerOf({ hosts, writtenBy }: ClusterDescription): HostDescript
 }
 
 /** Problem('ConfigInvalid' | 'NetworksUnfit') */
-export function restoredSite(description: ClusterDescription, wish: SiteWish): RestoredSite {
+export function restoredSite(description: ClusterDescription, wish: SiteRequest): RestoredSite {
   const known = commonConfig(description);
   const site = wish.plan === undefined ? sameSite(description, known, wish) : plannedSite(description, known, wish);
   const { heartbeatKey } = writerOf(description);
@@ -62,14 +62,14 @@ export function wasInEtcd(description: ClusterDescription): boolean {
 /** The register may be a moment ahead of the host that described it. */
 function commonConfig(description: ClusterDescription): HostConfig {
   const { config } = writerOf(description);
-  const lessons = lessonsOf(description.register, config, []);
+  const lessons = updatesOf(description.register, config, []);
   const text = lessons.reduce((before, { change }) => change(before, DESCRIBED), stringify(config));
   const learned = parseConfig(text, DESCRIBED);
   return { ...learned, hosts: learned.hosts.map(({ key: _key, ...host }) => host) };
 }
 
 /** Names, domains and storage groups are the cluster's; the plan says where it runs. */
-function plannedSite(description: ClusterDescription, known: HostConfig, { folder, plan }: SiteWish): RestoredSite {
+function plannedSite(description: ClusterDescription, known: HostConfig, { folder, plan }: SiteRequest): RestoredSite {
   const { cluster, clusteredMailboxServer, acceptedDomains } = known;
   const storageGroups = Object.keys(description.register.storageGroups);
   const own = { clusterName: cluster.name, server: clusteredMailboxServer.name, acceptedDomains, storageGroups };
@@ -86,7 +86,7 @@ function plannedSite(description: ClusterDescription, known: HostConfig, { folde
 }
 
 /** A demo takes its folders along. So does a drill, which must not use the real cluster's storage or address. */
-function sameSite(description: ClusterDescription, known: HostConfig, { folder, isDrill }: SiteWish): RestoredSite {
+function sameSite(description: ClusterDescription, known: HostConfig, { folder, isDrill }: SiteRequest): RestoredSite {
   const isDemo = writerOf(description).isDemo === true;
   const cluster = { id: newClusterId(), name: known.cluster.name };
   const described = forNewMachines(description.register, cluster.id);

@@ -16,7 +16,7 @@ import { silentLogger } from '../../base/logger.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { type CopyMoveOrder, moveCopy } from './copy-move.ts';
+import { type CopyMoveRequest, moveCopy } from './copy-move.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-moves-copy-'));
 after(() => rmSync(root, { recursive: true }));
@@ -52,7 +52,8 @@ for (const [disk, place] of [
     const parts = { dataFolder, copies, clock: machineClock, logger: silentLogger, readRegister };
     const order = { storageGroup: GROUP, copy: HOST, from: null, to };
     const told: string[] = [];
-    const step = (name: CopyMoveOrder['step']) => moveCopy(parts, { ...order, step: name }, (line) => told.push(line));
+    const step = (name: CopyMoveRequest['step']) =>
+      moveCopy(parts, { ...order, step: name }, (line) => told.push(line));
 
     await step('begin');
     // Its process still runs.

@@ -23,7 +23,7 @@ import { syncPathOnPool } from '../../platform/disk/synced-files.ts';
 import { takeFolder } from '../../processes/common/sole-process.ts';
 import type { HostCopies } from './host-copies.ts';
 
-export type CopyMoveOrder = RequestOf<typeof storageMethods.moveFiles>;
+export type CopyMoveRequest = RequestOf<typeof storageMethods.moveFiles>;
 
 export interface CopyMoveParts {
   readonly dataFolder: string;
@@ -43,7 +43,7 @@ const TIMES_ARE_WHOLE_MS = 1;
 /** Problem('DiskFull' | 'DiskFailed' | 'CopyNotEnded' | 'FolderInUse' | 'PathRefused') */
 export async function moveCopy(
   parts: CopyMoveParts,
-  order: CopyMoveOrder,
+  order: CopyMoveRequest,
   onProgress: (line: string) => void,
 ): Promise<object> {
   const { dataFolder, copies, clock, logger } = parts;
@@ -84,7 +84,7 @@ export async function moveCopy(
 }
 
 /** After a restart either disk may not be mounted: then nothing is made in its place. */
-export function canGoOn(dataFolder: string, { storageGroup, from, to }: CopyMove): boolean {
+export function canResume(dataFolder: string, { storageGroup, from, to }: CopyMove): boolean {
   const usual = hostFiles.copy(dataFolder, storageGroup);
   return isOfCopy(from ?? usual) && existsSync(to ?? usual);
 }

@@ -11,7 +11,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
-import type { CopyMoveOrder } from './copy-move.ts';
+import type { CopyMoveRequest } from './copy-move.ts';
 import { ABANDONED_AFTER_MS, CopyMoves } from './copy-moves.ts';
 
 const NODE = 'mbx01-node2';
@@ -60,7 +60,7 @@ class Story extends FakeCluster {
 
   override async answerHost(_host: string, method: string, body: object): Promise<unknown> {
     await this.onStep(this.#steps++);
-    if (method === 'move-copy') return await this.moves.run(body as CopyMoveOrder, () => undefined);
+    if (method === 'move-copy') return await this.moves.run(body as CopyMoveRequest, () => undefined);
     if (method === 'prepare-copy') mkdirSync(this.to, { recursive: true });
     const { comment = '' } = body as { comment?: string };
     if (method === 'suspend-copy') await super.changeRegister((each) => suspendCopy(each, GROUP, NODE, comment));

@@ -23,7 +23,7 @@ import { isOn } from '../../cluster/copy-name.ts';
 import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
-import { type CopyMoveOrder, type CopyMoveParts, canGoOn, moveCopy } from './copy-move.ts';
+import { type CopyMoveParts, type CopyMoveRequest, canResume, moveCopy } from './copy-move.ts';
 
 /** Between two steps a command changes the register twice. One that is slower does no harm: it finds the move ended. */
 export const ABANDONED_AFTER_MS = 10_000;
@@ -62,7 +62,7 @@ export class CopyMoves {
   }
 
   /** A command's step. Problems as of moveCopy. */
-  run(order: CopyMoveOrder, onProgress: (line: string) => void): Promise<object> {
+  run(order: CopyMoveRequest, onProgress: (line: string) => void): Promise<object> {
     const { storageGroup, copy, from = null, to, step } = order;
     const watched = this.#watch(order);
     return this.#inTurn(watched, async () => {
@@ -123,7 +123,7 @@ export class CopyMoves {
 
   async #finishOrTakeBack(move: CopyMove): Promise<void> {
     const { changeRegister, dataFolder, logger } = this.#options;
-    let isThere = canGoOn(dataFolder, move);
+    let isThere = canResume(dataFolder, move);
     try {
       if (isThere) await this.#step({ ...move, step: 'finish' });
     } catch (error) {
@@ -133,7 +133,7 @@ export class CopyMoves {
     await changeRegister((document) => advanceMove(document, move, isThere ? 'at-end' : 'at-start'));
   }
 
-  #step(order: CopyMoveOrder): Promise<object> {
+  #step(order: CopyMoveRequest): Promise<object> {
     return moveCopy(this.#options, order, () => undefined);
   }
 

@@ -8,9 +8,9 @@ import { after, type TestContext, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
-import { askNearby } from './ask-nearby.ts';
-import { NearbyListener, type NearbyListenerOptions } from './nearby-listener.ts';
-import { nearbySocket } from './nearby-protocol.ts';
+import { runOnFastPath } from './fast-path-client.ts';
+import { FastPathListener, type FastPathListenerOptions } from './fast-path-listener.ts';
+import { fastPathSocket } from './fast-path-protocol.ts';
 import { runShell } from './shell.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-nearby-'));
@@ -26,7 +26,7 @@ mkdirSync(clusterFiles.administrator(root));
 writeFileSync(clusterFiles.token(root), `${TOKEN}\n`);
 writeFileSync(clusterFiles.marker(root), JSON.stringify({ hosts: ['gone', 'hub1'] }));
 
-type Command = NearbyListenerOptions['command'];
+type Command = FastPathListenerOptions['command'];
 
 const answering =
   (response: object): Command =>
@@ -36,7 +36,7 @@ const answering =
 async function openFrontEnd(context: TestContext, command: Command, build = BUILD): Promise<void> {
   const path = hostFiles.commands(HOST);
   const tokenSha256 = () => createHash('sha256').update(TOKEN).digest('hex');
-  const listener = new NearbyListener({ path, build, tokenSha256, command, logger: silentLogger });
+  const listener = new FastPathListener({ path, build, tokenSha256, command, logger: silentLogger });
   listener.start();
   context.after(() => listener.stop());
   while (!existsSync(path)) await new Promise(setImmediate);
@@ -45,7 +45,7 @@ async function openFrontEnd(context: TestContext, command: Command, build = BUIL
 async function ask(words: string[], { isAtTerminal = false } = {}) {
   const said = { out: '', error: '' };
   const streams = { out: (text: string) => (said.out += text), error: (text: string) => (said.error += text) };
-  const code = await askNearby([...words, '--data', root], streams, { build: BUILD, isAtTerminal });
+  const code = await runOnFastPath([...words, '--data', root], streams, { build: BUILD, isAtTerminal });
   return { code, ...said };
 }
 
@@ -128,8 +128,8 @@ test('command nearby: a service of another build, a dead one, none: nothing is d
 });
 
 test('command nearby: a folder so deep that the system would cut the path of a socket off: there is none', () => {
-  assert.equal(nearbySocket('/data/hub1'), '/data/hub1/commands.socket');
-  assert.equal(nearbySocket(`/data/${'ü'.repeat(45)}`), undefined);
+  assert.equal(fastPathSocket('/data/hub1'), '/data/hub1/commands.socket');
+  assert.equal(fastPathSocket(`/data/${'ü'.repeat(45)}`), undefined);
 });
 
 test('command nearby: the host dies in the middle: nobody knows how it ended', async (context) => {

@@ -9,16 +9,16 @@ import { call, type RequestOf } from '../../base/wire/method.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-export type SendingSettingsOrder = RequestOf<typeof transferMethods.copySendingSettings>;
+export type SendingSettingsRequest = RequestOf<typeof transferMethods.copySendingSettings>;
 
 /** A storage group that was just made serves after a moment. */
-const PATIENCE_MS = 30_000;
+const RETRY_LIMIT_MS = 30_000;
 const PAUSE_MS = 250;
 
 /** Only what it lacks, so that the order may be given again. Problem('NotActive' | …) */
-export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: SendingSettingsOrder): Promise<void> {
+export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: SendingSettingsRequest): Promise<void> {
   const [source, target] = [new ActiveCopy(parts, from), new ActiveCopy(parts, to)];
-  const deadlineMs = parts.clock.monotonicMs() + PATIENCE_MS;
+  const deadlineMs = parts.clock.monotonicMs() + RETRY_LIMIT_MS;
   try {
     const settings = await settingsOf(source);
     if (settings.length === 0) return;

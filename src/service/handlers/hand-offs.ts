@@ -9,7 +9,7 @@ import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { recordMove } from '../../cluster/register/configuration-changes.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import type { ClusterReports, ClusterReportsOptions } from './cluster-reports.ts';
+import type { ClusterReports, ClusterReportsOptions } from '../commands/cluster-reports.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 const MOVED_WAIT = { limitMs: 15_000, pauseMs: 25 };

@@ -25,9 +25,9 @@ import { CertificateRenewal } from './certificate-renewal.ts';
 const RETRY_MS = 5_000;
 /** After a first fault of a domain: sooner than an alert, so that a lost packet raises none. It doubles from there. */
 const FIRST_RETEST_MS = 15_000;
-const LONGEST_RETEST_MS = 10 * MINUTE_MS;
+const MAX_RETEST_MS = 10 * MINUTE_MS;
 
-export interface InternetKeeperOptions {
+export interface InternetTasksOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly context: (reportProgress: (line: string) => void) => AdminContext;
@@ -35,24 +35,24 @@ export interface InternetKeeperOptions {
   readonly logger: Logger;
 }
 
-export class InternetKeeper {
-  readonly #options: InternetKeeperOptions;
+export class InternetTasks {
+  readonly #options: InternetTasksOptions;
   readonly #renewal: CertificateRenewal;
-  readonly #duties: Readonly<Record<'files' | 'certificates' | 'domains', Duty>>;
+  readonly #duties: Readonly<Record<'files' | 'certificates' | 'domains', Task>>;
   /** By domain; '': nothing fails. */
   #domainFaults: Readonly<Record<string, string>> = {};
   #retestMs = FIRST_RETEST_MS;
 
-  constructor(options: InternetKeeperOptions) {
+  constructor(options: InternetTasksOptions) {
     this.#options = options;
     this.#renewal = new CertificateRenewal(options);
     const context = (): AdminContext => options.context(() => undefined);
     this.#duties = {
-      files: new Duty(options, 'copying certificates', async (document) =>
+      files: new Task(options, 'copying certificates', async (document) =>
         (await copyCertificates(context(), document, options.dataFolder)) ? Infinity : RETRY_MS,
       ),
-      certificates: new Duty(options, 'renewing certificates', () => this.#renewal.renew(context())),
-      domains: new Duty(options, 'testing domains', () => this.#testDomains(context())),
+      certificates: new Task(options, 'renewing certificates', () => this.#renewal.renew(context())),
+      domains: new Task(options, 'testing domains', () => this.#testDomains(context())),
     };
   }
 
@@ -110,14 +110,14 @@ export class InternetKeeper {
     this.#domainFaults = domainFaults(results);
     const isWell = Object.values(this.#domainFaults).every((fault) => fault === '');
     const delayMs = isWell ? HOUR_MS : this.#retestMs;
-    this.#retestMs = isWell ? FIRST_RETEST_MS : Math.min(2 * delayMs, LONGEST_RETEST_MS);
+    this.#retestMs = isWell ? FIRST_RETEST_MS : Math.min(2 * delayMs, MAX_RETEST_MS);
     return delayMs;
   }
 }
 
 /** Work that runs when what it depends on has changed, and when its time has come; never twice at once. */
-class Duty {
-  readonly #options: Pick<InternetKeeperOptions, 'clock' | 'logger'>;
+class Task {
+  readonly #options: Pick<InternetTasksOptions, 'clock' | 'logger'>;
   readonly #name: string;
   readonly #work: (document: RegisterDocument) => Promise<number>;
   #wanted: { readonly state: string; readonly document: RegisterDocument } | undefined;
@@ -127,7 +127,7 @@ class Duty {
   #fault: string | undefined;
 
   /** `work` returns in how many milliseconds it is due again. */
-  constructor(options: InternetKeeperOptions, name: string, work: (document: RegisterDocument) => Promise<number>) {
+  constructor(options: InternetTasksOptions, name: string, work: (document: RegisterDocument) => Promise<number>) {
     this.#options = options;
     this.#name = name;
     this.#work = work;
@@ -176,7 +176,7 @@ class Duty {
       this.#fault = messageOf(error);
       if (this.#fault !== before)
         this.#options.logger.error({ work: this.#name, error: this.#fault }, 'periodic work failed');
-      return LONGEST_RETEST_MS;
+      return MAX_RETEST_MS;
     }
   }
 }

@@ -20,7 +20,7 @@ import type { HostCopies } from '../supervision/host-copies.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 
-export type BackupOrder = RequestOf<typeof storageMethods.backUp>;
+export type BackupRequest = RequestOf<typeof storageMethods.backUp>;
 
 export type BackupNotice = RequestOf<typeof storageMethods.backupTaken>;
 
@@ -36,7 +36,7 @@ export interface BackupParts {
 
 export async function backUpCopy(
   parts: BackupParts,
-  order: BackupOrder,
+  order: BackupRequest,
   onProgress: (line: string) => void,
 ): Promise<ResponseOf<typeof storageMethods.backUp>> {
   const { register, copies, logger } = parts;
@@ -53,7 +53,7 @@ export async function backUpCopy(
   logger.info({ storageGroup, type, ...summary }, 'a backup was taken');
   const { takenMs, endLsn } = summary;
   const taken = { type, takenMs, endLsn };
-  await Promise.all(group.copies.map((each) => tell(parts, { storageGroup, copy: each, taken })));
+  await Promise.all(group.copies.map((each) => notifyCopy(parts, { storageGroup, copy: each, taken })));
   await writeBesideBackups(path, `${summary.id} ${storageGroup}`, await describe(parts, document));
   return summary;
 }
@@ -69,7 +69,7 @@ async function describe(parts: BackupParts, before: RegisterDocument): Promise<C
 }
 
 /** A copy that does not hear of it keeps its log until the next backup. */
-async function tell(
+async function notifyCopy(
   { config, copies, links, logger }: BackupParts,
   notice: BackupNotice & { copy: string },
 ): Promise<void> {

@@ -26,11 +26,11 @@ import { mergeSettings } from './merge-settings.ts';
 
 const RETRY_MS = 500;
 /** While a version that counts is out of reach. */
-const LONGEST_RETRY_MS = 8_000;
+const MAX_RETRY_MS = 8_000;
 /** A command may have ended between its change and the register. */
-const LOOK_MS = 60_000;
+const CHECK_INTERVAL_MS = 60_000;
 
-export interface OrganisationKeeperOptions {
+export interface OrganisationSyncOptions {
   readonly host: string;
   /** Of the active copy. */
   readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
@@ -50,15 +50,15 @@ type Versioned = ResponseOf<typeof settingsMethods.versioned>;
 /** Of those that have answered. */
 type Versions = ReadonlyMap<string, SettingsVersion>;
 
-export class OrganisationKeeper {
-  readonly #options: OrganisationKeeperOptions;
+export class OrganisationSync {
+  readonly #options: OrganisationSyncOptions;
   /** What the register said at the last look that is begun. */
   #lookedAt = '';
   #dueMs = 0;
   #retryMs = RETRY_MS;
   #isLooking = false;
 
-  constructor(options: OrganisationKeeperOptions) {
+  constructor(options: OrganisationSyncOptions) {
     this.#options = options;
   }
 
@@ -80,8 +80,8 @@ export class OrganisationKeeper {
       return false;
     });
     this.#isLooking = false;
-    this.#dueMs = clock.monotonicMs() + (isDone ? LOOK_MS : this.#retryMs);
-    this.#retryMs = isDone ? RETRY_MS : Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+    this.#dueMs = clock.monotonicMs() + (isDone ? CHECK_INTERVAL_MS : this.#retryMs);
+    this.#retryMs = isDone ? RETRY_MS : Math.min(2 * this.#retryMs, MAX_RETRY_MS);
   }
 
   /** True when all of `own` have the version that counts. */

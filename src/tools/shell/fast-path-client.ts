@@ -11,19 +11,19 @@ import type { AdminResponse } from '../../admin/registry.ts';
 import { unreachable } from '../../base/assert.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { nearestDataFolder } from '../../platform/config/default-data-folder.ts';
+import {
+  type FastPathOutput,
+  type FastPathRequest,
+  fastPathLimits,
+  fastPathSocket,
+  type Greeting,
+  ownBuild,
+  splitLines,
+} from './fast-path-protocol.ts';
 import { formatAnswer } from './format.ts';
 import { loginName } from './login-name.ts';
-import {
-  type Greeting,
-  nearbyLimits,
-  nearbySocket,
-  ownBuild,
-  type Said,
-  splitLines,
-  type Typed,
-} from './nearby-protocol.ts';
 
-export interface NearbyStreams {
+export interface FastPathStreams {
   readonly out: (text: string) => void;
   readonly error: (text: string) => void;
 }
@@ -35,9 +35,9 @@ interface Caller {
 }
 
 /** The exit code; undefined: no host here does it, and nothing was done. Problem('OutcomeUnknown') */
-export async function askNearby(
+export async function runOnFastPath(
   words: readonly string[],
-  streams: NearbyStreams,
+  streams: FastPathStreams,
   { build, isAtTerminal }: Caller = { build: ownBuild, isAtTerminal: isatty(0) && isatty(2) },
 ): Promise<0 | 1 | undefined> {
   if (build === undefined || process.env['NODE_DEBUG'] !== undefined) return undefined;
@@ -45,7 +45,7 @@ export async function askNearby(
   const { token, hosts } = placesIn(data ?? nearestDataFolder()) ?? { hosts: [] };
   if (token === undefined) return undefined;
   const typed = { words, data: data ?? null, token, isAtTerminal, user: loginName() };
-  for (const path of hosts.flatMap((host) => nearbySocket(host) ?? [])) {
+  for (const path of hosts.flatMap((host) => fastPathSocket(host) ?? [])) {
     const ending = await new Conversation(typed, build, streams).hold(path);
     if (ending !== 'nobody') return ending;
   }
@@ -79,18 +79,18 @@ function placesIn(folder: string): { readonly token: string; readonly hosts: rea
 type Ending = 0 | 1 | undefined | 'nobody';
 
 class Conversation {
-  readonly #typed: Typed;
+  readonly #typed: FastPathRequest;
   readonly #build: string;
-  readonly #streams: NearbyStreams;
+  readonly #streams: FastPathStreams;
   readonly #ended = Promise.withResolvers<Ending>();
   /** What is under way, once the service has the words. */
   #command: string | undefined;
   #hasBegun = false;
-  #sheet: Extract<Said, { type: 'answer' }> | undefined;
+  #sheet: Extract<FastPathOutput, { type: 'answer' }> | undefined;
   #patience: NodeJS.Timeout | undefined;
   #limit: NodeJS.Timeout | undefined;
 
-  constructor(typed: Typed, build: string, streams: NearbyStreams) {
+  constructor(typed: FastPathRequest, build: string, streams: FastPathStreams) {
     this.#typed = typed;
     this.#build = build;
     this.#streams = streams;
@@ -105,9 +105,9 @@ class Conversation {
       this.#command = this.#typed.words[0] ?? '';
       socket.write(`${JSON.stringify(this.#typed)}\n`);
     });
-    this.#waitFor(nearbyLimits.greetingMs);
+    this.#waitFor(fastPathLimits.greetingMs);
     socket.on('data', (chunk: Buffer) => {
-      this.#waitFor(nearbyLimits.silenceMs);
+      this.#waitFor(fastPathLimits.silenceMs);
       split(chunk);
     });
     socket.on('error', () => socket.destroy());
@@ -139,7 +139,7 @@ class Conversation {
       this.#sheet = undefined;
       return;
     }
-    const said = JSON.parse(line) as Said;
+    const said = JSON.parse(line) as FastPathOutput;
     switch (said.type) {
       case 'out':
       case 'error':

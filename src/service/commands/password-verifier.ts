@@ -10,7 +10,7 @@ import { PasswordCheck } from '../../directory/login/password-check.ts';
 
 const turns = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 8, maxWaitingPerAddress: 1 };
 
-export class OwnPasswords {
+export class PasswordVerifier {
   readonly #clock: Clock;
   readonly #delays: FailureDelays;
   readonly #check: PasswordCheck;

@@ -17,20 +17,20 @@ import { isWanted, type RegisterDocument } from '../../cluster/register/register
 /** After a new epoch, clients come first. Also the pause between attempts. */
 const DELAY_MS = 10_000;
 
-export interface ReferenceKeeperOptions {
+export interface ReferenceMigratorOptions {
   readonly host: string;
   readonly context: () => AdminContext;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly logger: Logger;
 }
 
-export class ReferenceKeeper {
-  readonly #options: ReferenceKeeperOptions;
+export class ReferenceMigrator {
+  readonly #options: ReferenceMigratorOptions;
   #epochs = '';
   #dueMs = Number.POSITIVE_INFINITY;
   #isRunning = false;
 
-  constructor(options: ReferenceKeeperOptions) {
+  constructor(options: ReferenceMigratorOptions) {
     this.#options = options;
   }
 

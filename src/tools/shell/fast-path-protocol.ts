@@ -19,7 +19,7 @@ export interface Greeting {
   readonly build: string;
 }
 
-export interface Typed {
+export interface FastPathRequest {
   readonly words: readonly string[];
   /** The value of --data, as far as it could be seen; the service reads the words properly. */
   readonly data: string | null;
@@ -31,7 +31,7 @@ export interface Typed {
   readonly user: string;
 }
 
-export type Said =
+export type FastPathOutput =
   | { readonly type: 'out' | 'error'; readonly text: string }
   /** From here on it may have been done. */
   | { readonly type: 'begins'; readonly command: string; readonly withinMs: number }
@@ -46,7 +46,7 @@ export type Said =
   /** Nothing was done: it wants a person, a file or a secret, or the token is wrong. */
   | { readonly type: 'declines' };
 
-export const nearbyLimits = {
+export const fastPathLimits = {
   /** Of the words of a command line. */
   typedBytes: 512 * 1024,
   connections: 64,
@@ -59,9 +59,9 @@ export const nearbyLimits = {
 } as const;
 
 /** Where a host's service listens; undefined: its folder lies too deep. */
-export function nearbySocket(dataFolder: string): string | undefined {
+export function fastPathSocket(dataFolder: string): string | undefined {
   const path = hostFiles.commands(dataFolder);
-  return Buffer.byteLength(path) > nearbyLimits.pathBytes ? undefined : path;
+  return Buffer.byteLength(path) > fastPathLimits.pathBytes ? undefined : path;
 }
 
 /** Calls `onLine` for each whole line, without its end. Lines may be long: nothing is looked at twice. */

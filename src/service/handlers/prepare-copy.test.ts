@@ -8,7 +8,7 @@ import { documentOf, groupRecord } from '../../cluster/testing/documents.ts';
 import { TestClock } from '../../store/testing/store-world.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
 import { configurationsOf } from '../formation/cluster-specification.ts';
-import { prepareCopy } from './prepare-order.ts';
+import { prepareCopy } from './prepare-copy.ts';
 
 test('a new storage group has the name of a removed one: the old files are set aside, and those in use never are', async (context) => {
   const dataFolder = mkdtempSync(join(tmpdir(), 'holdfast-prepare-'));

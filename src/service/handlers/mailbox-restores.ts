@@ -16,7 +16,7 @@ import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
 const FOLDER = 'recovery';
 const REGISTER_TIMEOUT_MS = 3_000;
 
-export type MailboxRestoreOrder = RequestOf<typeof transferMethods.restoreMailbox>;
+export type MailboxRestoreRequest = RequestOf<typeof transferMethods.restoreMailbox>;
 
 interface Parts extends ActiveCopyParts {
   readonly dataFolder: string;
@@ -31,7 +31,7 @@ export class MailboxRestores {
   }
 
   /** Problem('RestoreBusy' | 'BackupMissing' | 'BackupDamaged' | 'MailboxNotFound' | 'MailboxFull' | …) */
-  async run(order: MailboxRestoreOrder, onProgress: (line: string) => void): Promise<MergeResult & { lsn: number }> {
+  async run(order: MailboxRestoreRequest, onProgress: (line: string) => void): Promise<MergeResult & { lsn: number }> {
     if (this.#isBusy) {
       throw temporaryProblem(
         'RestoreBusy',
@@ -55,7 +55,7 @@ export class MailboxRestores {
     }
   }
 
-  async #sourceOf({ path }: MailboxRestoreOrder): Promise<RecoveryOrder['from']> {
+  async #sourceOf({ path }: MailboxRestoreRequest): Promise<RecoveryOrder['from']> {
     const { register, dataFolder } = this.#parts;
     if (path !== null) return path;
     const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;

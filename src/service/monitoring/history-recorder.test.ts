@@ -8,7 +8,7 @@ import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
-import { HistoryKeeper } from './history-keeper.ts';
+import { HistoryRecorder } from './history-recorder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -17,7 +17,7 @@ test('history: the host stops and starts: it is there again; a file that is dama
   const path = join(folder, 'history.json');
   const clock = new ManualClock();
   const picture = () => overviewOf(new FakeCluster());
-  const open = () => new HistoryKeeper({ path, picture, clock, logger: silentLogger });
+  const open = () => new HistoryRecorder({ path, picture, clock, logger: silentLogger });
   const first = open();
   await clock.advance(0);
   while (first.history.hour.length === 0) await turn();

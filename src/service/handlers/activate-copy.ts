@@ -23,39 +23,44 @@ export async function keepSecurityKey(
   throw new Problem('KeyRefused', `Cannot keep the key: ${state}. Log in again, then try again.`);
 }
 
-export interface RestoreParts {
+export interface ActivationParts {
   readonly config: HostConfig;
   readonly cluster: ClusterService;
   readonly copies: HostCopies;
   readonly logger: Logger;
 }
 
-export type RestoreRequest = RequestOf<typeof storageMethods.activate>;
+export type ActivationRequest = RequestOf<typeof storageMethods.activate>;
 
 /**
  * Makes a copy on this host the active one, whatever it lacks; while another one on this host leads, that gives it
  * everything before. A copy that was suspended is resumed: it leads from now on.
  * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
  */
-export async function restoreCopy(parts: RestoreParts, request: RestoreRequest): Promise<void> {
+export async function activateCopy(parts: ActivationParts, request: ActivationRequest): Promise<void> {
   const { config, copies, logger } = parts;
   const { storageGroup, copy = config.host, restorePoint } = request;
   logger.warn({ storageGroup, restorePoint, event: 'forced' }, 'an administrator makes this copy the active one');
   await copies.whenSeen(request.version ?? 0);
-  if (restorePoint === undefined) return activateCopy(parts, storageGroup, copy);
+  if (restorePoint === undefined) return makeActive(parts, storageGroup, copy);
   const point = parseRestorePoint(restorePoint);
   const remote = copies.remote(storageGroup, copy);
   // It follows nobody meanwhile. Should this process die, the copy begins again and fetches what it lacks.
   await remote.setSuspended('it goes back to an earlier point');
   try {
     await remote.setBack(point);
-    await activateCopy(parts, storageGroup, copy, true);
+    await makeActive(parts, storageGroup, copy, true);
   } finally {
     await remote.setSuspended(null);
   }
 }
 
-async function activateCopy(parts: RestoreParts, storageGroup: string, copy: string, isSetBack = false): Promise<void> {
+async function makeActive(
+  parts: ActivationParts,
+  storageGroup: string,
+  copy: string,
+  isSetBack = false,
+): Promise<void> {
   const { cluster, copies } = parts;
   const { document, resources } = cluster.status();
   const isPlanned = resources.get(storageGroup)?.activeEpoch !== null;

@@ -16,7 +16,7 @@ import { noTracking } from '../../mail/transit/tracking.ts';
 import { settingsHandlers } from '../../mailbox/handlers/settings-handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, rebuild, type World } from '../../store/testing/store-world.ts';
-import { OrganisationKeeper } from './organisation-keeper.ts';
+import { OrganisationSync } from './organisation-sync.ts';
 
 const NAMES = ['A', 'B', 'C'];
 const sample = await new FakeCluster().register();
@@ -35,7 +35,7 @@ class Organisation {
   document: RegisterDocument;
   /** Whether the next question is lost, before or after it was carried out. */
   fails = (): boolean => false;
-  readonly #keeper: OrganisationKeeper;
+  readonly #keeper: OrganisationSync;
   #epoch = 0;
 
   constructor(formatLevel = 7) {
@@ -51,7 +51,7 @@ class Organisation {
       return next !== undefined;
     };
     const host = record.active ?? '';
-    this.#keeper = new OrganisationKeeper({ host, ask, changeRegister, clock: this.clock, logger: silentLogger });
+    this.#keeper = new OrganisationSync({ host, ask, changeRegister, clock: this.clock, logger: silentLogger });
     const context = {
       register: async () => this.document,
       changeRegister,

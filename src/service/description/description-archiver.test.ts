@@ -22,7 +22,7 @@ import { MemoryStore } from '../../replication/archive/testing/memory-store.ts';
 import { demoSpecification, STORAGE_GROUP } from '../../tools/demo/specification.ts';
 import { foundCluster, foundingOf } from '../formation/form-cluster.ts';
 import { countUpTo, expiredDescriptions, lastDescription, listDescriptions } from './archived-descriptions.ts';
-import { DescriptionKeeper } from './description-keeper.ts';
+import { DescriptionArchiver } from './description-archiver.ts';
 import { HostDescriptions } from './host-descriptions.ts';
 import { descriptionLimits } from './limits.ts';
 
@@ -47,7 +47,7 @@ class World {
   readonly store = new MemoryStore(this.clock);
   readonly top = new Archive({ store: this.store, key: Buffer.alloc(32, 7), random: new SeededRandom(1) });
   readonly silent = new Set<string>();
-  readonly keepers = new Map<string, { keeper: DescriptionKeeper; stop(): void }>();
+  readonly keepers = new Map<string, { keeper: DescriptionArchiver; stop(): void }>();
   readonly archive = { to: 's3://a', sealedKey: '', history: newHistoryId(this.top, 1), keepMs: 60_000, sinceMs: 1 };
   document: RegisterDocument = { ...founding.document, archive: this.archive };
 
@@ -63,7 +63,7 @@ class World {
     for (const node of nodes) {
       const hosts = { answered: {}, state: '', gather: async () => void Object.assign(hosts, this.#answers()) };
       const [config, { clock, top }] = [loadConfig(clusterFiles.host(folder, node)), this];
-      const keeper = new DescriptionKeeper({ config, hosts, register, open: () => top, clock, logger: silentLogger });
+      const keeper = new DescriptionArchiver({ config, hosts, register, open: () => top, clock, logger: silentLogger });
       this.keepers.set(node, { keeper, ...keeper.start() });
     }
     return this;

@@ -23,15 +23,15 @@ const LOOK_INTERVAL_MS = 60_000;
 /** A host that dies loses the plots of so many looks. */
 const LOOKS_PER_WRITE = 10;
 
-export interface HistoryKeeperOptions {
+export interface HistoryRecorderOptions {
   readonly path: string;
   readonly picture: () => Promise<ClusterOverview>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-export class HistoryKeeper {
-  readonly #options: HistoryKeeperOptions;
+export class HistoryRecorder {
+  readonly #options: HistoryRecorderOptions;
   readonly #reader = new OverviewSampler();
   readonly #work: PeriodicTask;
   readonly #file: WriteBehind;
@@ -40,7 +40,7 @@ export class HistoryKeeper {
   /** The date of the last reading. */
   #lookedMs = Number.POSITIVE_INFINITY;
 
-  constructor(options: HistoryKeeperOptions) {
+  constructor(options: HistoryRecorderOptions) {
     const { path, clock, logger } = options;
     this.#file = new WriteBehind(path, (error) =>
       logger.warn({ path, reason: messageOf(error) }, 'the history for plots could not be written'),
@@ -90,7 +90,7 @@ export class HistoryKeeper {
   }
 }
 
-function readHistory({ path, logger }: HistoryKeeperOptions): History {
+function readHistory({ path, logger }: HistoryRecorderOptions): History {
   if (!existsSync(path)) return noHistory;
   try {
     return historySchema.parse(JSON.parse(readFileSync(path, 'utf8')));

@@ -32,7 +32,7 @@ import { type ClusterDescription, lastingPart } from './cluster-description.ts';
 import type { HostDescriptions } from './host-descriptions.ts';
 import { descriptionLimits as limits } from './limits.ts';
 
-export interface DescriptionKeeperOptions {
+export interface DescriptionArchiverOptions {
   readonly config: HostConfig;
   readonly hosts: Pick<HostDescriptions, 'answered' | 'state' | 'gather'>;
   readonly register: Register;
@@ -45,7 +45,7 @@ export interface DescriptionKeeperOptions {
 }
 
 /** Of one history. Times are of the monotonic clock, but for `describedMs`. */
-interface Standing {
+interface HistoryStatus {
   readonly history: string;
   /** Of register and hosts, when the archive was last found to have them. */
   state?: string;
@@ -60,18 +60,18 @@ interface Standing {
   successor?: DescriptionReport['successor'];
 }
 
-export class DescriptionKeeper {
-  readonly #options: DescriptionKeeperOptions;
-  readonly #hosts: DescriptionKeeperOptions['hosts'];
+export class DescriptionArchiver {
+  readonly #options: DescriptionArchiverOptions;
+  readonly #hosts: DescriptionArchiverOptions['hosts'];
   readonly #ages: AgeLedger;
   #document: RegisterDocument | undefined;
-  #standing: Standing | undefined;
+  #standing: HistoryStatus | undefined;
   #opened: { readonly settings: string; readonly top: Archive } | undefined;
   /** By job, why it failed last. */
   readonly #failures = new Map<string, string>();
   readonly #dueMs = new Map<string, number>();
 
-  constructor(options: DescriptionKeeperOptions) {
+  constructor(options: DescriptionArchiverOptions) {
     this.#options = options;
     this.#hosts = options.hosts;
     this.#ages = new AgeLedger({ ...options, file: options.ageFile });
@@ -97,7 +97,7 @@ export class DescriptionKeeper {
     return { history, describedMs, behindSeconds, failure: [...this.#failures.values()][0] ?? null, successor };
   }
 
-  #behindMs({ changedMs }: Standing): number {
+  #behindMs({ changedMs }: HistoryStatus): number {
     return changedMs === undefined ? 0 : this.#options.clock.monotonicMs() - changedMs;
   }
 
@@ -164,7 +164,7 @@ export class DescriptionKeeper {
     return this.#opened.top;
   }
 
-  async #look(document: RegisterDocument, record: ArchiveRecord, standing: Standing): Promise<void> {
+  async #look(document: RegisterDocument, record: ArchiveRecord, standing: HistoryStatus): Promise<void> {
     const { clock } = this.#options;
     const top = this.#top(record);
     const history = top.below(record.history);
@@ -186,7 +186,7 @@ export class DescriptionKeeper {
   }
 
   /** The last list, if it is recent, nothing has changed, and its newest description is still intact. */
-  async #listedAtRest(history: Archive, { listed, changedMs, written }: Standing) {
+  async #listedAtRest(history: Archive, { listed, changedMs, written }: HistoryStatus) {
     if (listed === undefined || changedMs !== undefined) return undefined;
     const isCurrent = (written?.name ?? '') <= (listed.all.at(-1)?.name ?? '');
     if (!isCurrent || this.#options.clock.monotonicMs() - listed.atMs >= limits.listMs) return undefined;
@@ -194,7 +194,7 @@ export class DescriptionKeeper {
     return description && listed.all;
   }
 
-  async #lookAtHistories(top: Archive, document: RegisterDocument, record: ArchiveRecord, standing: Standing) {
+  async #lookAtHistories(top: Archive, document: RegisterDocument, record: ArchiveRecord, standing: HistoryStatus) {
     const { config, logger } = this.#options;
     const { history: id, parent, sinceMs: startedMs } = record;
     const family = familyOf(document);
@@ -210,7 +210,7 @@ export class DescriptionKeeper {
   }
 
   /** The register is read after the list, so what is written is never older than what it follows. */
-  async #bringUpToDate(history: Archive, listed: readonly ListedDescription[], standing: Standing): Promise<void> {
+  async #bringUpToDate(history: Archive, listed: readonly ListedDescription[], standing: HistoryStatus): Promise<void> {
     const { written } = standing;
     const all = written !== undefined && written.name > (listed.at(-1)?.name ?? '') ? [...listed, written] : listed;
     const { description: last, damage } = await lastDescription(history, all);

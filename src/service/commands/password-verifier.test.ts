@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
-import { OwnPasswords } from './own-passwords.ts';
+import { PasswordVerifier } from './password-verifier.ts';
 
 test('own passwords: right at once; each wrong one takes longer, and one is tried at a time', async () => {
   const [clock, random] = [new ManualClock(), new SeededRandom(1)];
-  const passwords = new OwnPasswords({ clock, random });
+  const passwords = new PasswordVerifier({ clock, random });
   const anna = { name: 'anna', phc: await hashPassword('twelve letters', random) };
   assert.equal(await passwords.isRight('twelve letters', anna), true);
   const wrong = async (): Promise<number> => {

@@ -13,11 +13,11 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { removeFile } from '../../platform/disk/folders.ts';
 import { answerTimeoutMs } from './admin-client.ts';
+import { type FastPathOutput, type FastPathRequest, fastPathLimits, splitLines } from './fast-path-protocol.ts';
 import { escapeControl } from './format.ts';
-import { nearbyLimits, type Said, splitLines, type Typed } from './nearby-protocol.ts';
 import { printQuietly, readWords, runShell, wantsTerminal } from './shell.ts';
 
-export interface NearbyListenerOptions {
+export interface FastPathListenerOptions {
   readonly path: string;
   readonly build: string;
   /** SHA-256 as hex; an administrator may change it. */
@@ -27,15 +27,15 @@ export interface NearbyListenerOptions {
   readonly logger: Logger;
 }
 
-export class NearbyListener {
-  readonly #options: NearbyListenerOptions;
+export class FastPathListener {
+  readonly #options: FastPathListenerOptions;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  constructor(options: NearbyListenerOptions) {
+  constructor(options: FastPathListenerOptions) {
     this.#options = options;
     this.#server = createServer((socket) => this.#accept(socket));
-    this.#server.maxConnections = nearbyLimits.connections;
+    this.#server.maxConnections = fastPathLimits.connections;
     // The file system knows no sockets: commands take the longer way.
     this.#server.on('error', (error) =>
       options.logger.info({ reason: messageOf(error) }, 'commands on this machine come over the network'),
@@ -56,8 +56,8 @@ export class NearbyListener {
   #accept(socket: Socket): void {
     this.#sockets.add(socket);
     const say = (line: string): void => void (socket.writable && socket.write(`${line}\n`));
-    const patience = setTimeout(() => socket.destroy(), nearbyLimits.greetingMs);
-    const heartbeat = setInterval(() => say(''), nearbyLimits.heartbeatMs);
+    const patience = setTimeout(() => socket.destroy(), fastPathLimits.greetingMs);
+    const heartbeat = setInterval(() => say(''), fastPathLimits.heartbeatMs);
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
       clearTimeout(patience);
@@ -72,16 +72,16 @@ export class NearbyListener {
       void this.#answer(line, say).finally(() => socket.end());
     });
     socket.on('data', (chunk: Buffer) => {
-      if (socket.bytesRead > nearbyLimits.typedBytes) return socket.destroy();
+      if (socket.bytesRead > fastPathLimits.typedBytes) return socket.destroy();
       split(chunk);
     });
     say(JSON.stringify({ build: this.#options.build }));
   }
 
   async #answer(line: string, sayLine: (line: string) => void): Promise<void> {
-    const say = (said: Said): void => sayLine(JSON.stringify(said));
+    const say = (said: FastPathOutput): void => sayLine(JSON.stringify(said));
     try {
-      const typed = JSON.parse(line) as Typed;
+      const typed = JSON.parse(line) as FastPathRequest;
       say(
         isApiToken(typed.token, this.#options.tokenSha256())
           ? await this.#run(typed, say, sayLine)
@@ -101,10 +101,10 @@ export class NearbyListener {
   }
 
   async #run(
-    { words, data, isAtTerminal, user }: Typed,
-    say: (said: Said) => void,
+    { words, data, isAtTerminal, user }: FastPathRequest,
+    say: (said: FastPathOutput) => void,
     sayLine: (line: string) => void,
-  ): Promise<Said> {
+  ): Promise<FastPathOutput> {
     const error = (text: string): void => say({ type: 'error', text });
     const { command, given } = readWords(words);
     if (given.help || !command.needsCluster) {

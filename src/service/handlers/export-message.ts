@@ -9,12 +9,12 @@ import { call, type RequestOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-export type ExportMessageOrder = RequestOf<typeof transferMethods.exportMessage>;
+export type ExportMessageRequest = RequestOf<typeof transferMethods.exportMessage>;
 
 /** Problem('FileUnwritable' | 'MessageNotFound' | 'NotActive' | …); then there is no file. */
 export async function exportMessage(
   parts: ActiveCopyParts,
-  { storageGroup, messageId, path }: ExportMessageOrder,
+  { storageGroup, messageId, path }: ExportMessageRequest,
 ): Promise<{ readonly sizeBytes: number }> {
   const copy = new ActiveCopy(parts, storageGroup);
   const piece = (from: number): Promise<Buffer> => call(copy, outgoingMethods.export, { messageId, from });

@@ -14,7 +14,7 @@ interface Parts {
   resume(storageGroup: string, copy: string): Promise<void>;
 }
 
-export async function updateCopy(
+export async function seedCopy(
   parts: Parts,
   order: RequestOf<typeof storageMethods.seed>,
   onProgress: (line: string) => void,

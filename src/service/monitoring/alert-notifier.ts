@@ -35,7 +35,7 @@ const noteSchema = z.object({
 });
 type Note = z.infer<typeof noteSchema>;
 
-export interface AlertTellerOptions {
+export interface AlertNotifierOptions {
   readonly host: string;
   /** Where it is kept what was told. */
   readonly path: string;
@@ -48,15 +48,15 @@ export interface AlertTellerOptions {
   readonly logger: Logger;
 }
 
-export class AlertTeller {
-  readonly #options: AlertTellerOptions;
+export class AlertNotifier {
+  readonly #options: AlertNotifierOptions;
   readonly #ways: string;
   #known: readonly KnownIssue[];
   #written: string;
   readonly #file: WriteBehind;
   readonly #work: PeriodicTask;
 
-  constructor(options: AlertTellerOptions) {
+  constructor(options: AlertNotifierOptions) {
     const { path, clock, logger, host, file } = options;
     this.#file = new WriteBehind(path, (error) => {
       this.#written = '';
@@ -157,7 +157,7 @@ function fromFile(ways: readonly AlertChannel[]): readonly AlertChannel[] {
 }
 
 /** Nothing that cannot be read is worth a process: then somebody is told twice. */
-function readNote({ path, logger }: AlertTellerOptions): Note {
+function readNote({ path, logger }: AlertNotifierOptions): Note {
   try {
     if (existsSync(path)) return noteSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
