@@ -3,13 +3,13 @@
  * same again. Only the end of it is kept, up to a bound. Messages that are uploaded share theirs with those of all
  * other clients of the front end: for whom there is no room, the connection ends with its copy.
  */
-import { KIB } from '../../base/units.ts';
+import { KIB, MIB } from '../../base/units.ts';
 
 export const unansweredLimits = {
   /** For each client. */
   ownBytes: 64 * KIB,
   /** For all of them, beyond that: the largest message has room. */
-  sharedBytes: 64 * KIB * KIB,
+  sharedBytes: 64 * MIB,
   /** Shorter pieces are put together. */
   pieceBytes: 4 * KIB,
 };

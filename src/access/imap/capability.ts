@@ -1,7 +1,7 @@
 /** What we announce, in one place, and nothing that does not work. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { appendLimitBytes } from '../limits.ts';
-import type { SessionContext } from './command.ts';
+import type { SessionContext } from './session-context.ts';
 
 const ALWAYS = ['IMAP4rev1', 'LITERAL+', 'ID'];
 

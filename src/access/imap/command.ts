@@ -2,51 +2,10 @@
  * The shape of a command: its name, where it may be said, what it takes, what it does. One file under commands/ holds
  * each; dispatch.ts is the list of them.
  */
-import type { Clock } from '../../base/clock.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { Account, MailQueries } from '../../mailbox/account/account.ts';
-import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
-import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../limits.ts';
-import type { KnownStructures } from './fetch/known-structures.ts';
-import type { Notifier } from './notify/notifier.ts';
-import type { Output } from './output.ts';
-import type { RecentRegistry } from './recent.ts';
-import type { SelectedFolder } from './selected-folder.ts';
-import type { EnabledExtensions } from './session-at-rest.ts';
-import type { Upload } from './upload.ts';
+import type { SessionContext } from './session-context.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
-
-/** What a command sees of its session. */
-export interface SessionContext {
-  readonly account: Account;
-  /** These two are the account's. */
-  readonly store: MailQueries;
-  readonly slice: TimeSlice;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly limits: SessionLimits;
-  readonly recent: RecentRegistry;
-  readonly structures: KnownStructures;
-  readonly enabled: EnabledExtensions;
-  /** Those of earlier versions do not. */
-  readonly frontCompresses: boolean;
-  readonly notifier: Notifier;
-  readonly out: Output;
-  readonly upload: Pick<Upload, 'withFile'>;
-  /** Of the command under way. */
-  readonly tag: string;
-  /** By it the store knows the command under way when it is said again. Undefined: it is never said again. */
-  readonly once: IdempotencyKey | undefined;
-  /** Commands behind the one under way were said to another copy, which may have done them. */
-  readonly isLate: boolean;
-  readonly selected: SelectedFolder | undefined;
-  /** Leaves the folder that was selected, if any, and enters this one. */
-  select(folder: SelectedFolder | undefined): void;
-  /** Like `selected`, where the command's states say that there is one. */
-  selectedFolder(): SelectedFolder;
-}
 
 /** The tagged OK. */
 export interface Completion {

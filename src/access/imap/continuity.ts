@@ -4,22 +4,19 @@
  */
 import type { MailQueries } from '../../mailbox/account/account.ts';
 import { commandId, type IdempotencyKey } from '../../store/messages/command-memory.ts';
-import type { SelectedFolder } from './selected-folder.ts';
-import type { EnabledExtensions, NotifyAtRest, SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import type { SessionContext } from './session-context.ts';
 
-/** Between two commands, or with all of one command heard. */
-interface Moment {
-  readonly enabled: EnabledExtensions;
+/** The session's state between two commands, or when a whole command has been read. */
+interface Snapshot extends Pick<SessionContext, 'enabled' | 'selected' | 'notifier'> {
   readonly idleTag: string | undefined;
-  readonly selected: SelectedFolder | undefined;
-  readonly notify?: NotifyAtRest | undefined;
-  /** Of what the client said to this session. */
-  readonly heardBytes: number;
 }
 
 export class Continuity {
   readonly #store: MailQueries;
   readonly #connectionId: Buffer | undefined;
+  readonly #input: { readonly pendingBytes: number };
+  #receivedBytes = 0;
   /** Of the client, when this session began. */
   #before: SessionAtRest['commands'];
   #repeatedBytes = 0;
@@ -28,9 +25,14 @@ export class Continuity {
   /** What the front end goes by, as long as the client hears nothing more. */
   #told: ToldAtRest | undefined;
 
-  constructor(store: MailQueries, connectionId: Buffer | undefined) {
+  constructor(store: MailQueries, connectionId: Buffer | undefined, input: { readonly pendingBytes: number }) {
     this.#store = store;
     this.#connectionId = connectionId;
+    this.#input = input;
+  }
+
+  onReceived(bytes: number): void {
+    this.#receivedBytes += bytes;
   }
 
   goOn({ commands }: SessionAtRest, said: SaidBefore | undefined): void {
@@ -40,38 +42,39 @@ export class Continuity {
   }
 
   /** All of the command that ends there, to another copy. Only what came whole can have been carried out. */
-  wasSaidBefore(heardBytes: number): boolean {
-    return heardBytes <= this.#repeatedBytes;
+  get wasSaidBefore(): boolean {
+    return this.#consumedBytes <= this.#repeatedBytes;
   }
 
   /** Behind that place, to another copy. */
-  wasMoreSaid(heardBytes: number): boolean {
-    return heardBytes < this.#repeatedBytes;
+  get wasMoreSaid(): boolean {
+    return this.#consumedBytes < this.#repeatedBytes;
   }
 
   /** Of the command that ends there. */
-  once(heardBytes: number): IdempotencyKey | undefined {
+  get once(): IdempotencyKey | undefined {
     if (this.#connectionId === undefined || this.#store.commandsNotedAt === undefined) return undefined;
-    const id = commandId(this.#connectionId, this.#position(heardBytes));
-    if (!this.wasSaidBefore(heardBytes)) return { id };
+    const id = commandId(this.#connectionId, this.#position);
+    if (!this.wasSaidBefore) return { id };
     return this.#before && { id, saidSinceLsn: this.#before.lsn };
   }
 
   /** Undefined: nobody can go on in the selected folder. */
-  stateOf({ enabled, idleTag, selected, notify, heardBytes }: Moment): ToldAtRest | undefined {
+  stateOf({ enabled, idleTag, selected, notifier }: Snapshot): ToldAtRest | undefined {
+    const notify = notifier.atRest();
     const folder = selected?.atRest();
     if (selected !== undefined && folder === undefined) return undefined;
     const notedAt = this.#connectionId && this.#store.commandsNotedAt;
     // What is still to be heard again may have been done since the rest before.
-    const lsn = notedAt !== undefined && this.wasMoreSaid(heardBytes) ? this.#before?.lsn : notedAt;
+    const lsn = notedAt !== undefined && this.wasMoreSaid ? this.#before?.lsn : notedAt;
     return {
       ...enabled,
       idleTag: idleTag ?? null,
       folder: folder ?? null,
       ...(notify !== undefined && { notify }),
-      ...(lsn !== undefined && { commands: { position: this.#position(heardBytes), lsn } }),
+      ...(lsn !== undefined && { commands: { position: this.#position, lsn } }),
       ...(this.#invited > 0 && { invited: this.#invited }),
-      heardBytes,
+      heardBytes: this.#consumedBytes,
     };
   }
 
@@ -96,7 +99,12 @@ export class Continuity {
     return this.#told && { ...this.#told, invited: (this.#told.invited ?? 0) + 1 };
   }
 
-  #position(heardBytes: number): number {
-    return (this.#before?.position ?? 0) + heardBytes;
+  get #position(): number {
+    return (this.#before?.position ?? 0) + this.#consumedBytes;
+  }
+
+  /** Includes the command that is being executed. */
+  get #consumedBytes(): number {
+    return this.#receivedBytes - this.#input.pendingBytes;
   }
 }

@@ -23,6 +23,8 @@ export class CommandRefused extends Error {
   }
 }
 
+export const internalError: Reply = { status: 'NO', code: 'SERVERBUG', text: 'Internal error' };
+
 const replyByProblem: Readonly<Record<string, readonly [code: string | undefined, text: string]>> = {
   FolderNotFound: ['NONEXISTENT', 'No such folder'],
   MessageNotFound: ['EXPUNGEISSUED', 'The message is gone'],

@@ -1,4 +1,5 @@
 /** IMAP as a copy's process sees it (sessions/copy-sessions.ts), with what all its sessions there share. */
+
 import * as v from 'valibot';
 import { present } from '../../base/assert.ts';
 import { BufferPool } from '../../base/buffer-pool.ts';
@@ -6,6 +7,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
+import { KIB } from '../../base/units.ts';
+import { count, text } from '../../base/wire/schemas.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
@@ -16,7 +19,6 @@ import { RecentRegistry } from './recent.ts';
 import { ImapSession, type ImapSessionOptions } from './session.ts';
 import { UploadRoom } from './upload-room.ts';
 
-const number = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const tag = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024));
 
 const sessionAtRest = v.strictObject({
@@ -28,31 +30,31 @@ const sessionAtRest = v.strictObject({
   idleTag: v.nullable(tag),
   folder: v.nullable(
     v.strictObject({
-      id: number,
-      uidValidity: number,
+      id: count,
+      uidValidity: count,
       readOnly: v.boolean(),
-      modseq: number,
-      lastUid: number,
-      count: number,
-      uidTotal: number,
-      saved: v.exactOptional(v.pipe(v.string(), v.maxLength(searchLimits.toldResultBytes))),
+      modseq: count,
+      lastUid: count,
+      count,
+      uidTotal: count,
+      saved: v.exactOptional(text(searchLimits.toldResultBytes)),
     }),
   ),
   notify: v.exactOptional(
     v.strictObject({
       said: v.strictObject({
-        text: v.pipe(v.string(), v.maxLength(notifyLimits.commandBytes)),
+        text: text(notifyLimits.commandBytes),
         hasUtf8Names: v.boolean(),
       }),
-      lsn: number,
-      digest: v.pipe(v.string(), v.maxLength(DIGEST_CHARACTERS)),
+      lsn: count,
+      digest: text(DIGEST_CHARACTERS),
     }),
   ),
-  commands: v.exactOptional(v.strictObject({ position: number, lsn: number })),
+  commands: v.exactOptional(v.strictObject({ position: count, lsn: count })),
 });
 
 /** Room for what gathers before it leaves, and for a message, or a piece of one, behind it. */
-const RESPONSE_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBytes + 16 * 1024;
+const RESPONSE_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBytes + 16 * KIB;
 /** Of all sessions. */
 const MAX_FREE_RESPONSE_BLOCKS = 8;
 

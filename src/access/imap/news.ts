@@ -1,6 +1,7 @@
 /** What a session tells of its own accord: all of the selected folder, or what NOTIFY has asked for. */
-import type { SessionContext } from './command.ts';
+
 import { printMessages } from './commands/fetch.ts';
+import type { SessionContext } from './session-context.ts';
 
 /** `expunges`: a command allows them to be told (RFC 3501 7.4.1), or not; 'unasked' between two commands. */
 export async function tellNews(session: SessionContext, expunges: boolean | 'unasked'): Promise<void> {

@@ -5,8 +5,9 @@
 import { resolve, UidSet } from '../../mail/uid-set.ts';
 import { changedPages } from '../../mailbox/account/folder-changes.ts';
 import type { Folder } from '../../store/mail-store.ts';
-import type { Completion, SessionContext } from './command.ts';
+import type { Completion } from './command.ts';
 import type { SelectedFolder } from './selected-folder.ts';
+import type { SessionContext } from './session-context.ts';
 import { readFolderName } from './syntax/folder-name.ts';
 import { printModseq, readModseq } from './syntax/modseq.ts';
 import { printFlags } from './syntax/print-flags.ts';

@@ -4,25 +4,25 @@
  */
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
-import type { MailQueries } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
-import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
-import type { CommandDefinition, SessionContext } from './command.ts';
+import type { CommandDefinition } from './command.ts';
 import { close } from './commands/close.ts';
 import { deleteFolder } from './commands/delete.ts';
 import { expunge, uidExpunge } from './commands/expunge.ts';
 import { isRepeatable } from './dispatch.ts';
+import type { SessionContext } from './session-context.ts';
 
 /**
  * `run` answers what was done before, too. `done`: all that is left to say is OK. `unknown`: the client has to look.
  */
 export type SaidAgain = 'run' | 'done' | 'unknown';
 
-export function saidAgain(
-  store: MailQueries,
-  definition: CommandDefinition,
-  once: IdempotencyKey | undefined,
-): SaidAgain {
+export function saidAgain(session: SessionContext, definition: CommandDefinition, isReplayed: boolean): SaidAgain {
+  const action = isReplayed ? lookUp(session, definition) : 'run';
+  return action === 'run' && session.isLate && mayRemoveMore(session, definition) ? 'unknown' : action;
+}
+
+function lookUp({ store, once }: SessionContext, definition: CommandDefinition): SaidAgain {
   if (isRepeatable(definition)) return 'run';
   if (once === undefined) return 'unknown';
   try {
@@ -37,7 +37,7 @@ export function saidAgain(
  * The commands behind it may have been done, too. Then it would remove what they have left: a folder that got its name
  * after the DELETE was refused, a message that got its flag after the EXPUNGE.
  */
-export function mayRemoveMore({ store, selected, once }: SessionContext, definition: CommandDefinition): boolean {
+function mayRemoveMore({ store, selected, once }: SessionContext, definition: CommandDefinition): boolean {
   if (definition === deleteFolder) return true;
   if (selected === undefined || ![close, expunge, uidExpunge].includes(definition)) return false;
   const sinceModseq = once?.saidSinceLsn ?? 0;
@@ -46,7 +46,7 @@ export function mayRemoveMore({ store, selected, once }: SessionContext, definit
 }
 
 /** A command that was done and is refused now, because others have changed something since: NO would be wrong. */
-export function isDone(store: MailQueries, once: IdempotencyKey | undefined, error: unknown): boolean {
+export function isDone({ store, once }: SessionContext, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
   return once?.saidSinceLsn !== undefined && store.answerTo(once) !== undefined;
 }

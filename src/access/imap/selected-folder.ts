@@ -1,13 +1,15 @@
 /** The view of the selected folder, and how its news are told: EXPUNGE, EXISTS, RECENT, FETCH (RFC 3501 7.3, 7.4). */
+
 import type { DecodedPart } from '../../mail/message/decoded-part.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import type { KnownView } from '../../mailbox/account/folder-changes.ts';
 import { FolderView } from '../../mailbox/account/folder-view.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
-import type { SessionContext } from './command.ts';
+import { CommandRefused } from './errors.ts';
 import { SavedResult } from './search/saved-result.ts';
 import type { FolderAtRest } from './session-at-rest.ts';
+import type { SessionContext } from './session-context.ts';
 import { printModseq } from './syntax/modseq.ts';
 import { printFlags } from './syntax/print-flags.ts';
 import { ToldFlags } from './told-flags.ts';
@@ -136,4 +138,9 @@ export class SelectedFolder extends FolderView {
 async function pause({ out, slice }: SessionContext): Promise<void> {
   await out.flushIfLarge();
   if (slice.isOver()) await slice.step();
+}
+
+export function refuseReadOnly(folder: SelectedFolder): SelectedFolder {
+  if (folder.readOnly) throw new CommandRefused(undefined, 'The folder is open for reading only');
+  return folder;
 }

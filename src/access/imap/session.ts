@@ -8,36 +8,22 @@
  * connection without a word, since any word would be a guess.
  */
 
-import { assert } from '../../base/assert.ts';
 import { Mutex } from '../../base/async/mutex.ts';
 import type { BufferPool } from '../../base/buffer-pool.ts';
-import type { Cancel, Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Cancel } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import type { Account, MailQueries } from '../../mailbox/account/account.ts';
-import { viewAt } from '../../mailbox/account/folder-changes.ts';
-import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
-import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
-import { type SessionLimits, sessionLimits } from '../limits.ts';
+import { sessionLimits } from '../limits.ts';
+import type { SessionLink } from '../sessions/session-protocol.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
-import type { Completion, SessionContext } from './command.ts';
+import type { Completion } from './command.ts';
 import { Continuity } from './continuity.ts';
 import { findCommand } from './dispatch.ts';
-import { type Reply, replyFor } from './errors.ts';
-import type { KnownStructures } from './fetch/known-structures.ts';
+import { internalError, type Reply, replyFor } from './errors.ts';
 import { tellNews } from './news.ts';
-import { Notifier } from './notify/notifier.ts';
 import { Output, SessionEnded } from './output.ts';
-import type { RecentRegistry } from './recent.ts';
-import { isDone, mayRemoveMore, saidAgain } from './said-again.ts';
-import { SelectedFolder } from './selected-folder.ts';
-import {
-  type EnabledExtensions,
-  enabledIn,
-  type SaidBefore,
-  type SessionAtRest,
-  type ToldAtRest,
-} from './session-at-rest.ts';
+import { isDone, saidAgain } from './said-again.ts';
+import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import { SessionContext, type SessionContextOptions } from './session-context.ts';
 import { Silence } from './silence.ts';
 import { Upload } from './upload.ts';
 import type { UploadRoom } from './upload-room.ts';
@@ -46,135 +32,65 @@ import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
 import { type Command, SyntaxFault } from './wire/token.ts';
 
-export interface ImapSessionOptions {
-  readonly account: Account;
-  /** One each for all sessions on this store. */
-  readonly recent: RecentRegistry;
-  readonly structures: KnownStructures;
-  /**
-   * Takes bytes for the client, which stand behind each other. Resolves when there is room, or the client is gone.
-   * They stay as they are, until `taken` is called if that is done. `rest`: as soon as the client has them, another
-   * process can go on by it (`resume`).
-   */
-  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
-  /** For long answers, one for all sessions of the process; absent: new memory each time. */
-  readonly answerMemory?: BufferPool;
-  /** Called once, when everything that is to be sent has been given to `send`. */
-  readonly close: () => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly limits?: SessionLimits;
-  /** One for all sessions of the process. */
+type Link = Pick<SessionLink<ToldAtRest>, 'send' | 'close' | 'onRest' | 'connectionId'>;
+
+export interface ImapSessionOptions extends SessionContextOptions, Link {
+  /** Shared by all sessions of the process, as `answerMemory` is. */
   readonly uploads: UploadRoom;
-  /** Told by and by, when nothing more is said. */
-  readonly onRest?: (state: ToldAtRest) => void;
-  /** 16 bytes of the client's connection, the same for the sessions that go on with it. Absent: none will. */
-  readonly connectionId?: Buffer;
-  readonly frontCompresses?: boolean;
+  /** Buffers for long responses. Without it, each response allocates new memory. */
+  readonly answerMemory?: BufferPool;
 }
 
-export class ImapSession implements SessionContext {
-  readonly account: Account;
-  readonly store: MailQueries;
-  readonly recent: RecentRegistry;
-  readonly structures: KnownStructures;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly limits: SessionLimits;
-  readonly out: Output;
-  readonly slice: TimeSlice;
-  readonly upload: Upload;
-  readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
-  readonly frontCompresses: boolean;
-  readonly notifier: Notifier = new Notifier(this, () => this.#wake());
-  readonly #close: () => void;
+export class ImapSession {
+  readonly #link: Link;
+  readonly #context: SessionContext;
   readonly #reader: CommandReader;
-  #tag = '';
-  #selected: SelectedFolder | undefined;
+  readonly #out: Output;
+  readonly #upload: Upload;
+  readonly #continuity: Continuity;
+  readonly #keepAliveTimer: Silence;
+  readonly #logoutTimer: Silence;
   readonly #mutex = new Mutex();
   #openTurns = 0;
   #isClosed = false;
-  /** Tag of the IDLE under way. */
+  /** Defined during an IDLE. */
   #idleTag: string | undefined;
   #wakeIsDue = false;
-  #heardBytes = 0;
-  /** In a row. */
-  #badCommands = 0;
+  #consecutiveBadCommands = 0;
   #cancelRest: Cancel = () => undefined;
-  readonly #onRest: ImapSessionOptions['onRest'];
-  readonly #continuity: Continuity;
-  /** Of both sides. */
-  readonly #silence: Silence;
-  /** Of the client. */
-  readonly #inactivity: Silence;
 
   constructor(options: ImapSessionOptions) {
-    const { account } = options;
-    this.account = account;
-    this.store = account.store;
-    this.slice = account.slice;
-    this.recent = options.recent;
-    this.structures = options.structures;
-    this.clock = options.clock;
-    this.logger = options.logger;
-    this.limits = options.limits ?? sessionLimits;
-    this.frontCompresses = options.frontCompresses ?? false;
-    this.#close = options.close;
-    this.#onRest = options.onRest;
-    this.#continuity = new Continuity(account.store, options.connectionId);
+    const { account, clock, limits = sessionLimits } = options;
+    this.#link = options;
+    this.#reader = new CommandReader(limits.command);
+    this.#continuity = new Continuity(account.store, options.connectionId, this.#reader);
     const evict = (): void => void this.bye('Nothing more came of the message');
-    this.upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
-    this.#reader = new CommandReader(this.limits.command);
-    this.out = new Output({
+    this.#upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
+    this.#out = new Output({
       account,
       send: (parts, taken, rest) => {
-        this.#silence.broken();
+        this.#keepAliveTimer.broken();
         this.#continuity.heard(rest);
         return options.send(parts, taken, rest);
       },
       memory: options.answerMemory,
-      highWaterBytes: this.limits.outputBytes,
+      highWaterBytes: limits.outputBytes,
       isClosed: () => this.#isClosed,
     });
-    this.#silence = new Silence(options.clock, this.limits.signOfLifeMs, () => this.#giveSignOfLife());
-    this.#inactivity = new Silence(options.clock, this.limits.inactivityMs, () => this.#onInactivity());
+    const parts = { out: this.#out, upload: this.#upload, continuity: this.#continuity };
+    this.#context = new SessionContext(options, { ...parts, onChange: () => this.#wake() });
+    this.#keepAliveTimer = new Silence(clock, limits.signOfLifeMs, () => this.#giveSignOfLife());
+    this.#logoutTimer = new Silence(clock, limits.inactivityMs, () => this.#onInactivity());
   }
 
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  get tag(): string {
-    return this.#tag;
-  }
-
-  get selected(): SelectedFolder | undefined {
-    return this.#selected;
-  }
-
-  get once(): IdempotencyKey | undefined {
-    return this.#continuity.once(this.#answeredBytes);
-  }
-
-  get isLate(): boolean {
-    return this.#continuity.wasMoreSaid(this.#answeredBytes);
-  }
-
-  selectedFolder(): SelectedFolder {
-    assert(this.#selected !== undefined, 'The command table says that a folder is selected');
-    return this.#selected;
-  }
-
-  select(folder: SelectedFolder | undefined): void {
-    this.#selected?.leave();
-    this.#selected = folder;
-    folder?.onChange(() => this.#wake());
-  }
-
   /** Answers the login that led here: `tag` is the one of the LOGIN or AUTHENTICATE. */
   start(tag: string): Promise<void> {
     return this.#turn(async () => {
-      this.out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin(this)}`));
+      this.#out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin(this.#context)}`));
       await this.#endAnswer();
     });
   }
@@ -184,22 +100,14 @@ export class ImapSession implements SessionContext {
    * `said`: so much of what comes next was said to another copy, which may have carried it out.
    */
   resume(state: SessionAtRest, said?: SaidBefore): Promise<void> {
-    const { idleTag, folder: known } = state;
     this.#continuity.goOn(state, said);
     return this.#turn(async () => {
-      Object.assign(this.enabled, enabledIn(state));
-      if (state.notify !== undefined) this.notifier.goOn(state.notify);
-      if (known !== null) {
-        const folder = this.store.folderById(known.id);
-        const view = folder && viewAt(this.store, folder, known);
-        if (folder === undefined || view === undefined) return this.#bye('The folder is another one now');
-        this.select(new SelectedFolder(this, { folder, readOnly: known.readOnly, saved: known.saved, known: view }));
-        if (this.selectedFolder().isLost) return this.#bye('The selected folder was deleted');
-      }
+      if (!this.#context.restore(state)) return this.#bye('The folder is another one now');
+      if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
       // The front end waits for a word: half a command that it has said again gets no answer.
-      this.#idleTag = idleTag ?? undefined;
+      this.#idleTag = state.idleTag ?? undefined;
       if (this.#isListening) await this.#tellUnasked();
-      await this.out.flush();
+      await this.#out.flush();
       this.#tellRest();
     });
   }
@@ -210,12 +118,12 @@ export class ImapSession implements SessionContext {
    */
   feed(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
-    this.#inactivity.broken();
-    this.#silence.broken();
-    this.upload.heard();
-    this.#heardBytes += bytes.length;
+    this.#logoutTimer.broken();
+    this.#keepAliveTimer.broken();
+    this.#upload.heard();
+    this.#continuity.onReceived(bytes.length);
     this.#reader.push(bytes);
-    if (this.#openTurns > 0 && this.#reader.pendingBytes > this.limits.pendingInputBytes) this.#end();
+    if (this.#openTurns > 0 && this.#reader.pendingBytes > this.#context.limits.pendingInputBytes) this.#end();
     return this.#turn(() => this.#pump());
   }
 
@@ -235,8 +143,8 @@ export class ImapSession implements SessionContext {
     this.#openTurns++;
     return this.#mutex.run(async () => {
       try {
-        this.slice.begin();
-        if (this.slice.isOver()) await this.slice.step();
+        this.#context.slice.begin();
+        if (this.#context.slice.isOver()) await this.#context.slice.step();
         if (!this.#isClosed) await work();
       } catch (error) {
         this.#fail(error);
@@ -249,10 +157,10 @@ export class ImapSession implements SessionContext {
 
   /** For who has heard something that did not say it. */
   #restSoon(): void {
-    if (this.#onRest === undefined) return;
+    if (this.#link.onRest === undefined) return;
     this.#cancelRest();
     if (this.#isClosed || this.#continuity.isTold) return;
-    this.#cancelRest = this.clock.after(this.limits.restMs, () => {
+    this.#cancelRest = this.#context.clock.after(this.#context.limits.restMs, () => {
       if (this.#openTurns === 0 && this.#reader.isAtRest && !this.#continuity.isTold) this.#tellRest();
     });
   }
@@ -261,20 +169,14 @@ export class ImapSession implements SessionContext {
     const rest = this.#isClosed ? undefined : this.#rest();
     if (rest === undefined) return;
     this.#continuity.heard(rest);
-    this.#onRest?.(rest);
+    this.#link.onRest?.(rest);
   }
 
   /** Between two commands, when all that was said of the first one has left or leaves now. */
   #rest(): ToldAtRest | undefined {
-    if (this.#onRest === undefined) return undefined;
-    const { enabled, selected, notifier } = this;
-    const moment = { enabled, idleTag: this.#idleTag, selected, notify: notifier.atRest() };
-    return this.#continuity.stateOf({ ...moment, heardBytes: this.#answeredBytes });
-  }
-
-  /** While a command is carried out, it counts. */
-  get #answeredBytes(): number {
-    return this.#heardBytes - this.#reader.pendingBytes;
+    if (this.#link.onRest === undefined) return undefined;
+    const { enabled, selected, notifier } = this.#context;
+    return this.#continuity.stateOf({ enabled, selected, notifier, idleTag: this.#idleTag });
   }
 
   #fail(error: unknown): void {
@@ -285,19 +187,19 @@ export class ImapSession implements SessionContext {
   #end(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#inactivity.stop();
+    this.#logoutTimer.stop();
     this.#cancelRest();
-    this.#silence.stop();
-    this.upload.close();
-    this.select(undefined);
-    this.notifier.leave();
-    this.#close();
+    this.#keepAliveTimer.stop();
+    this.#upload.close();
+    this.#context.select(undefined);
+    this.#context.notifier.leave();
+    this.#link.close();
   }
 
   async #pump(): Promise<void> {
     while (!this.#isClosed) {
       // Short commands that came together are one stretch of work, too.
-      if (this.slice.isOver()) await this.slice.step();
+      if (this.#context.slice.isOver()) await this.#context.slice.step();
       if (this.#idleTag === undefined) {
         const event = this.#reader.next();
         // What NOTIFY asks for may have had to wait for this command.
@@ -308,20 +210,20 @@ export class ImapSession implements SessionContext {
   }
 
   async #onEvent(event: ReaderEvent): Promise<void> {
-    this.out.beginAnswer();
+    this.#out.beginAnswer();
     switch (event.type) {
       case 'command':
         await this.#onCommand(event.command);
-        return this.upload.end();
+        return this.#upload.end();
       case 'continuation':
-        this.#reader.acceptLiteral(await this.upload.announce(event.sizeBytes));
+        this.#reader.acceptLiteral(await this.#upload.announce(event.sizeBytes));
         return this.#invite();
       case 'upload':
-        return this.#reader.acceptLiteral(await this.upload.announce(event.sizeBytes));
+        return this.#reader.acceptLiteral(await this.#upload.announce(event.sizeBytes));
       case 'piece':
-        return this.upload.add(event.bytes);
+        return this.#upload.add(event.bytes);
       case 'refused':
-        this.upload.end();
+        this.#upload.end();
         if (event.fatal) return this.#bye(event.text);
         return this.#refuse(event.tag ?? '*', event);
     }
@@ -329,43 +231,43 @@ export class ImapSession implements SessionContext {
 
   async #invite(): Promise<void> {
     if (!this.#continuity.mustInvite()) return;
-    this.out.text('+ Go on\r\n');
-    await this.out.flush(this.#continuity.invited());
+    this.#out.text('+ Go on\r\n');
+    await this.#out.flush(this.#continuity.invited());
   }
 
   async #onCommand(command: Command): Promise<void> {
     // SELECT and EXAMINE leave the folder, and tell the client its new UIDVALIDITY if it has one.
     const leavesFolder = command.name === 'SELECT' || command.name === 'EXAMINE';
-    if (!leavesFolder && this.#selected?.isLost === true) return this.#bye('The selected folder was deleted');
+    if (!leavesFolder && this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
     try {
       const completion = await this.#carryOut(command);
-      this.#badCommands = 0;
+      this.#consecutiveBadCommands = 0;
       await this.#complete(command, completion);
     } catch (error) {
       const reply = replyFor(error);
       if (reply === 'close') throw error;
-      if (isDone(this.store, this.once, error)) return this.#endUnsure(command.name);
+      if (isDone(this.#context, error)) return this.#endUnsure(command.name);
       if (reply === 'internal') this.#logFailure(error, command.name);
       await this.#refuse(command.tag, reply === 'internal' ? internalError : reply);
     }
   }
 
   async #carryOut(command: Command): Promise<Completion> {
-    this.#tag = command.tag;
-    const args = new ArgumentReader(command.arguments, this.enabled.utf8);
+    const context = this.#context;
+    context.tag = command.tag;
+    const args = new ArgumentReader(command.arguments, context.enabled.utf8);
     const definition = findCommand(command.name, args);
-    if (definition === undefined || definition.level > this.store.formatLevel) throw new SyntaxFault('Unknown command');
-    const how = this.#continuity.wasSaidBefore(this.#answeredBytes)
-      ? saidAgain(this.store, definition, this.once)
-      : 'run';
-    if (how === 'unknown' || (how === 'run' && this.isLate && mayRemoveMore(this, definition))) {
+    if (definition === undefined || definition.level > context.store.formatLevel)
+      throw new SyntaxFault('Unknown command');
+    const how = saidAgain(context, definition, this.#continuity.wasSaidBefore);
+    if (how === 'unknown') {
       await this.#endUnsure(definition.name);
       throw new SessionEnded('The client has to look');
     }
-    const run = definition.prepare(args, this.limits);
-    if (definition.needsSelected && this.#selected === undefined) throw new SyntaxFault('Select a folder first');
-    const completion = await run(this, how === 'done');
-    if (definition.announcement !== 'nothing') await tellNews(this, definition.announcement === 'all');
+    const run = definition.prepare(args, context.limits);
+    if (definition.needsSelected && context.selected === undefined) throw new SyntaxFault('Select a folder first');
+    const completion = await run(context, how === 'done');
+    if (definition.announcement !== 'nothing') await tellNews(context, definition.announcement === 'all');
     return { text: `${definition.name} completed`, ...completion };
   }
 
@@ -376,16 +278,16 @@ export class ImapSession implements SessionContext {
   async #complete(command: Command, completion: Completion): Promise<void> {
     if (completion.next === 'idle') return this.#beginIdle(command.tag);
     if (completion.next === 'compress') return this.#beginCompression(command.tag);
-    this.out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
+    this.#out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
     if (completion.next !== 'logout') return this.#endAnswer();
     // The front end would go on with a session that ends at rest.
-    await this.out.flush();
+    await this.#out.flush();
     this.#end();
   }
 
   async #refuse(tag: string, reply: Reply): Promise<void> {
-    this.out.text(tagged(tag, reply.status, reply.text, reply.code));
-    if (reply.status === 'BAD' && ++this.#badCommands >= this.limits.badCommands) {
+    this.#out.text(tagged(tag, reply.status, reply.text, reply.code));
+    if (reply.status === 'BAD' && ++this.#consecutiveBadCommands >= this.#context.limits.badCommands) {
       return this.#bye('Too many bad commands');
     }
     await this.#endAnswer();
@@ -393,12 +295,12 @@ export class ImapSession implements SessionContext {
 
   /** What the client has said already behind the command, it says again to whoever goes on. */
   #endAnswer(): Promise<void> {
-    return this.out.flush(this.#reader.isBetweenCommands ? this.#rest() : undefined);
+    return this.#out.flush(this.#reader.isBetweenCommands ? this.#rest() : undefined);
   }
 
   async #bye(text: string): Promise<void> {
-    this.out.text(untagged('BYE', text));
-    await this.out.flush();
+    this.#out.text(untagged('BYE', text));
+    await this.#out.flush();
     this.#end();
   }
 
@@ -406,8 +308,8 @@ export class ImapSession implements SessionContext {
   async #beginCompression(tag: string): Promise<void> {
     if (!this.#reader.isAtRest || this.#rest() === undefined)
       return this.#refuse(tag, { status: 'BAD', code: undefined, text: 'Wait for the answer to COMPRESS' });
-    this.enabled.compressed = true;
-    this.out.text(tagged(tag, 'OK', 'DEFLATE active'));
+    this.#context.enabled.compressed = true;
+    this.#out.text(tagged(tag, 'OK', 'DEFLATE active'));
     await this.#endAnswer();
     // So that no further answer gets into the same frame.
     this.#tellRest();
@@ -416,18 +318,18 @@ export class ImapSession implements SessionContext {
   /** IDLE (RFC 2177): from here on, changes are told as they come. */
   async #beginIdle(tag: string): Promise<void> {
     this.#idleTag = tag;
-    this.out.text('+ Idling\r\n');
+    this.#out.text('+ Idling\r\n');
     await this.#endAnswer();
   }
 
   /** Not within a command, nor before those that were said to another copy, whose numbers an expunge would change. */
   get #isListening(): boolean {
     if (this.#idleTag !== undefined) return true;
-    return this.notifier.isOn && this.#reader.isBetweenCommands && !this.#continuity.wasMoreSaid(this.#answeredBytes);
+    return this.#context.notifier.isOn && this.#reader.isBetweenCommands && !this.#continuity.wasMoreSaid;
   }
 
   #tellUnasked(): Promise<void> {
-    return tellNews(this, this.#idleTag === undefined ? 'unasked' : true);
+    return tellNews(this.#context, this.#idleTag === undefined ? 'unasked' : true);
   }
 
   /** Events of one moment are told together: the turn begins when the code that caused them is done. */
@@ -437,17 +339,17 @@ export class ImapSession implements SessionContext {
     void this.#turn(async () => {
       this.#wakeIsDue = false;
       if (!this.#isListening) return;
-      if (this.#selected?.isLost === true) return this.#bye('The selected folder was deleted');
-      const digest = this.notifier.atRest()?.digest;
+      if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
+      const digest = this.#context.notifier.atRest()?.digest;
       await this.#tellUnasked();
-      if (this.out.pendingBytes === 0 && digest !== this.notifier.atRest()?.digest) this.#tellRest();
+      if (this.#out.pendingBytes === 0 && digest !== this.#context.notifier.atRest()?.digest) this.#tellRest();
       await this.#endAnswer();
     });
   }
 
   /** False when more bytes are needed. */
   async #onIdleLine(tag: string): Promise<boolean> {
-    const line = this.#reader.nextRawLine(this.limits.idleLineBytes);
+    const line = this.#reader.nextRawLine(this.#context.limits.idleLineBytes);
     if (line === undefined) return false;
     this.#idleTag = undefined;
     if (line === 'tooLong') {
@@ -455,8 +357,8 @@ export class ImapSession implements SessionContext {
     } else if (line.toString('latin1').toUpperCase() !== 'DONE') {
       await this.#refuse(tag, { status: 'BAD', code: undefined, text: 'DONE ends IDLE' });
     } else {
-      await tellNews(this, true);
-      this.out.text(tagged(tag, 'OK', 'IDLE completed'));
+      await tellNews(this.#context, true);
+      this.#out.text(tagged(tag, 'OK', 'IDLE completed'));
       await this.#endAnswer();
     }
     return true;
@@ -470,19 +372,20 @@ export class ImapSession implements SessionContext {
   /** An untagged OK may come at any time (RFC 3501 7.1), but between answers and never inside of one. */
   #giveSignOfLife(): void {
     const line = untagged('OK', 'Still here');
-    if (this.#openTurns > 0) this.out.interject(line).catch((error: unknown) => this.#fail(error));
+    if (this.#openTurns > 0) this.#out.interject(line).catch((error: unknown) => this.#fail(error));
     else if (this.#isListening) {
       void this.#turn(async () => {
-        this.out.text(line);
-        await this.out.flush();
+        this.#out.text(line);
+        await this.#out.flush();
       });
     }
   }
 
   #logFailure(error: unknown, during: string): void {
     const stack = error instanceof Error ? error.stack : undefined;
-    this.logger.error({ mailboxId: this.account.mailboxId, during, reason: messageOf(error), stack }, 'imap.failed');
+    this.#context.logger.error(
+      { mailboxId: this.#context.account.mailboxId, during, reason: messageOf(error), stack },
+      'imap.failed',
+    );
   }
 }
-
-const internalError: Reply = { status: 'NO', code: 'SERVERBUG', text: 'Internal error' };

@@ -1,7 +1,7 @@
 /** The items of STATUS (RFC 3501 6.3.10), for STATUS itself and for LIST ... RETURN (STATUS (...)) (RFC 5819). */
 import type { Folder } from '../../store/mail-store.ts';
 import { appendLimitBytes } from '../limits.ts';
-import type { SessionContext } from './command.ts';
+import type { SessionContext } from './session-context.ts';
 import { printFolderName } from './syntax/folder-name.ts';
 import { enableCondstore } from './syntax/modseq.ts';
 import { printMailboxId } from './syntax/object-ids.ts';

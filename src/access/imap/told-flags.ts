@@ -5,8 +5,8 @@
  * A session that goes on after a takeover begins with none, so its client may hear the same list once more.
  */
 import { ALL_FLAGS, addKeywords, flagNames, isKeyword } from '../../mail/flags.ts';
-import type { SessionContext } from './command.ts';
 import type { SelectedFolder } from './selected-folder.ts';
+import type { SessionContext } from './session-context.ts';
 import { list, untagged } from './wire/print.ts';
 
 export class ToldFlags {

@@ -5,7 +5,9 @@
  * nothing, and a script that was to go and is gone is answered OK. With further commands behind it that may have been
  * done too, it could undo them: then the client has to look.
  */
+
 import { isUtf8 } from 'node:buffer';
+import * as v from 'valibot';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { ScriptError } from '../../mail/sieve/script-error.ts';
@@ -13,7 +15,10 @@ import { findScript, type NamedScript } from '../../mail/sieve/script-set.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { manageSieveLimits } from '../limits.ts';
 import type { Answer, CommandInterpreter, Outcome } from '../sessions/dialogue.ts';
+import { Dialogue, type DialogueParts } from '../sessions/dialogue.ts';
+import { resumedState, type SessionProtocol } from '../sessions/session-protocol.ts';
 import { type Argument, type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
+import { manageSieveProtocol as front } from './managesieve-protocol.ts';
 import { capabilities, literal, noop, response, string } from './words.ts';
 
 /** What these problems say is written for the owner of the scripts. RFC 5804 1.3 has the codes. */
@@ -34,7 +39,7 @@ const DONE = response('OK', 'Done');
 const NOT_UNDERSTOOD = response('NO', 'Unknown command, or wrong arguments');
 const TOO_LARGE = response('NO', `A script may have ${sieveLimits.scriptBytes / 1024} KiB`, 'QUOTA/MAXSIZE');
 
-export class ManageSieveSpeaker implements CommandInterpreter<SieveCommand> {
+class ManageSieveSpeaker implements CommandInterpreter<SieveCommand> {
   readonly input = new SieveCommandReader(manageSieveLimits.afterLogin);
   readonly internalError = response('NO', 'Internal error');
   readonly #account: Account;
@@ -136,4 +141,19 @@ function scriptIn(argument: Argument | undefined): string {
   const text = argument.toString();
   if (isUtf8(argument)) return text;
   throw new ScriptError('the text is not UTF-8', text.slice(0, text.indexOf('\ufffd')).split('\n').length);
+}
+
+const sessionAtRest = v.strictObject({});
+
+export function manageSieveSessions({ clock, logger }: DialogueParts): SessionProtocol {
+  const { inactivityMs } = manageSieveLimits;
+  return {
+    front,
+    open: (link) => {
+      const words = resumedState(sessionAtRest, link) === undefined ? response('OK', 'Logged in') : undefined;
+      const speaker = new ManageSieveSpeaker(link.account);
+      const session = new Dialogue({ clock, logger, link, speaker, front, inactivityMs });
+      return { session, begun: session.begin(words) };
+    },
+  };
 }

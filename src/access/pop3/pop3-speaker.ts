@@ -2,19 +2,25 @@
  * The commands of a POP3 client that has logged in (RFC 1939 5 to 7). Only QUIT changes the mailbox, so every command
  * can be said again to another copy.
  */
+import * as v from 'valibot';
 import { isProblem } from '../../base/problem.ts';
+import { list, text } from '../../base/wire/schemas.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { pop3Limits } from '../limits.ts';
 import type { Answer, CommandInterpreter, Outcome } from '../sessions/dialogue.ts';
+import { Dialogue, type DialogueParts } from '../sessions/dialogue.ts';
+import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
 import { CommandLines, numbersOf, type Pop3Line } from './command-lines.ts';
-import type { Maildrop, NumberedMessage } from './maildrop.ts';
+import { Maildrop, maildropAtRest, type NumberedMessage } from './maildrop.ts';
 import { MessageLines } from './message-lines.ts';
+import { mechanismsIn } from './pop3-greeting.ts';
+import { pop3Protocol as front } from './pop3-protocol.ts';
 import { capabilities, END_OF_LIST, ok, pop3Words, refused } from './words.ts';
 
 const NO_SUCH_MESSAGE = refused('No such message');
 
-export class Pop3Speaker implements CommandInterpreter<Pop3Line> {
+class Pop3Speaker implements CommandInterpreter<Pop3Line> {
   readonly input = new CommandLines();
   readonly internalError = refused('Internal error', 'SYS/TEMP');
   readonly #account: Account;
@@ -136,4 +142,28 @@ export class Pop3Speaker implements CommandInterpreter<Pop3Line> {
     }
     return 'last';
   }
+}
+
+const sessionAtRest = v.strictObject({ maildrop: maildropAtRest, mechanisms: list(text(64), 16) });
+
+export function pop3Sessions({ clock, logger }: DialogueParts): SessionProtocol {
+  return {
+    front,
+    open: (link) => {
+      const before = resumedState(sessionAtRest, link);
+      const maildrop = Maildrop.open(link.account, before?.maildrop);
+      if (maildrop === undefined) return turnedAway(link);
+      const speaker = new Pop3Speaker(link.account, maildrop, before?.mechanisms ?? mechanismsIn(link.tag));
+      const session = new Dialogue({ clock, logger, link, speaker, front, inactivityMs: pop3Limits.inactivityMs });
+      return { session, begun: session.begin(before === undefined ? ok('Logged in') : undefined) };
+    },
+  };
+}
+
+/** Under other numbers a DELE would hit another message. */
+function turnedAway({ send, close }: SessionLink): ReturnType<SessionProtocol['open']> {
+  const nothing = (): Promise<void> => Promise.resolve();
+  const words = Buffer.from(front.farewell('The inbox has changed, log in again'));
+  const session = { feed: nothing, bye: nothing, disconnected: () => undefined };
+  return { session, begun: send([words], () => undefined).then(close) };
 }

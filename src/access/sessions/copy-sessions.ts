@@ -10,6 +10,7 @@ import { present } from '../../base/assert.ts';
 import { Mutex } from '../../base/async/mutex.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import { KIB } from '../../base/units.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { count } from '../../base/wire/schemas.ts';
 import type { CopyHello } from '../../copy-api/copy-protocol.ts';
@@ -42,7 +43,7 @@ const helloSchema = v.looseObject({
 });
 
 /** Bytes of a client that wait while its session works. */
-const MAX_WAITING_BYTES = 256 * 1024;
+const MAX_WAITING_BYTES = 256 * KIB;
 
 export interface CopySessionsOptions
   extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher' | 'domainAdministrators'> {

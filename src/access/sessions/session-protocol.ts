@@ -17,7 +17,7 @@ export interface ResumeState {
 }
 
 /** A session's way to its client. */
-export interface SessionLink {
+export interface SessionLink<State = ResumeState> {
   readonly account: Account;
   /** With the protocol's own fields unchecked. */
   readonly hello: CopyHello;
@@ -30,10 +30,10 @@ export interface SessionLink {
    * Resolves when there is room, or the client is gone. The parts stay as they are until `taken` is called.
    * `rest`: as soon as the client has them, another copy can go on by it.
    */
-  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ResumeState) => Promise<void>;
+  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: State) => Promise<void>;
   readonly close: () => void;
   /** For a state that comes without an answer. Absent with `connectionId`: the front end cannot use one. */
-  readonly onRest?: (rest: ResumeState) => void;
+  readonly onRest?: (rest: State) => void;
   /** 16 bytes, the same for the sessions that go on with this one. */
   readonly connectionId?: Buffer;
 }

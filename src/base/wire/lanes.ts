@@ -12,7 +12,9 @@
  * A frame of the carrier: kind u8 · lane u32 · for `data` the frame, for `close` why, else how many bytes u32.
  * The side that opened the carrier opens lanes, and numbers them.
  */
+
 import { hold } from '../discard.ts';
+import { KIB } from '../units.ts';
 import { DrainWaiters } from './drain-waiters.ts';
 import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
 
@@ -21,20 +23,20 @@ const KIND = { open: 0, data: 1, close: 2, credit: 3, receipt: 4 } as const;
 
 export const laneLimits = {
   /** Under way on one lane, until its receiver has taken some of it. */
-  windowBytes: 256 * 1024,
+  windowBytes: 256 * KIB,
   /** The same towards the side that opened it. With less, a long answer stands still for a sixth of its time. */
-  answerWindowBytes: 768 * 1024,
+  answerWindowBytes: 768 * KIB,
   /** So much is taken before the sender is told. */
-  creditBytes: 64 * 1024,
+  creditBytes: 64 * KIB,
   /** Of one lane, above which `drained` waits. */
-  highWaterBytes: 256 * 1024,
+  highWaterBytes: 256 * KIB,
   /** More than this does not wait in the carrier: there nobody takes turns any more. */
-  carrierBytes: 512 * 1024,
+  carrierBytes: 512 * KIB,
   /** On their way in the carrier: so many windows of one lane. */
   carrierWindows: 2,
   /** So much arrives before the sender is told. */
-  receiptBytes: 128 * 1024,
-  shortFrameBytes: 4 * 1024,
+  receiptBytes: 128 * KIB,
+  shortFrameBytes: 4 * KIB,
   maxReasonBytes: 1_024,
 };
 

@@ -171,18 +171,10 @@ function encodeFrame(kind: number, id: number, method: string | undefined, body:
 }
 
 function encodeProblem(error: unknown): Buffer {
-  const writer = new ByteWriter();
-  if (isProblem(error))
-    return writer
-      .string(error.code)
-      .string(error.message)
-      .u8(error.temporary ? 1 : 0)
-      .finish();
-  return writer
-    .string('Internal')
-    .string(`Cannot answer: internal error (${messageOf(error).slice(0, 200)})`)
-    .u8(1)
-    .finish();
+  const { code, message, temporary } = isProblem(error)
+    ? error
+    : temporaryProblem('Internal', `Cannot answer: internal error (${messageOf(error).slice(0, 200)})`);
+  return new ByteWriter().string(code).string(message).u8(Number(temporary)).finish();
 }
 
 function decodeProblem(body: Buffer): Problem {

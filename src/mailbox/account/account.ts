@@ -100,6 +100,7 @@ export interface ScopedAnnotations {
 }
 
 type FolderRef = Pick<Folder, 'id' | 'mailboxId'>;
+type Filing = { source: FolderRef; uids: UidSet; target: Folder; once: IdempotencyKey | undefined };
 
 /** Whatever needs a right fails with Problem('NotPermitted'); changes also as MailStore has it. */
 export class Account {
@@ -337,15 +338,7 @@ export class Account {
     return this.#file('move', { source, uids, target, once });
   }
 
-  async #file(
-    how: 'copy' | 'move',
-    {
-      source,
-      uids,
-      target,
-      once,
-    }: { source: FolderRef; uids: UidSet; target: Folder; once: IdempotencyKey | undefined },
-  ): Promise<CopyResult> {
+  async #file(how: 'copy' | 'move', { source, uids, target, once }: Filing): Promise<CopyResult> {
     this.demand(source, how === 'move' ? 'rte' : 'r');
     this.demand(target, 'i');
     const result = await this.#store[how](source.id, uids, target.id, { keeps: this.settableFlags(target), once });

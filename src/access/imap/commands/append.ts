@@ -10,8 +10,9 @@ import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date
 import type { MessagePlace, NewMessage } from '../../../store/mail-store.ts';
 import { refuseSaidBefore } from '../../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../../limits.ts';
-import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import type { SessionContext } from '../session-context.ts';
 import { printUids } from '../syntax/copy-uid.ts';
 import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
 import { type Flags, readFlagList } from '../syntax/read-flags.ts';

@@ -1,8 +1,9 @@
 /** CREATE (RFC 3501 6.3.3), with a special use (RFC 6154 3). */
 import { SPECIAL_USES, specialUseCalled } from '../../../mail/mailbox-name.ts';
 import type { Folder, SpecialUse } from '../../../store/mail-store.ts';
-import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import type { SessionContext } from '../session-context.ts';
 import { newFolderName, readFolderName, spellingToKeep, tellRespelled } from '../syntax/folder-name.ts';
 import { mailboxIdCode } from '../syntax/object-ids.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';

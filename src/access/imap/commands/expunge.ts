@@ -2,8 +2,8 @@
 import { UidSet } from '../../../mail/uid-set.ts';
 import { defineCommand, nothing } from '../command.ts';
 import { readMessageSet, resolveMessages } from '../message-set.ts';
-import { refuseReadOnly } from '../read-only.ts';
 import { afterRemoval } from '../resync.ts';
+import { refuseReadOnly } from '../selected-folder.ts';
 
 export const expunge = defineCommand({
   name: 'EXPUNGE',

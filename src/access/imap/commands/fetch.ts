@@ -9,7 +9,7 @@ import { resolve, UidSet } from '../../../mail/uid-set.ts';
 import { changedPages, ownModseq } from '../../../mailbox/account/folder-changes.ts';
 import { messageRows } from '../../../mailbox/account/message-rows.ts';
 import type { MessageRow } from '../../../store/mail-store.ts';
-import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type CommandDefinition, type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { type FetchItem, readFetchItems } from '../fetch/fetch-items.ts';
 import { printPreview, printShortPreview } from '../fetch/fetch-preview.ts';
@@ -20,6 +20,7 @@ import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from
 import { SessionEnded } from '../output.ts';
 import { tellVanished } from '../resync.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
+import type { SessionContext } from '../session-context.ts';
 import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
 import { printFlags } from '../syntax/print-flags.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';

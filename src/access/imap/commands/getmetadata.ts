@@ -1,8 +1,9 @@
 /** GETMETADATA (RFC 5464 4.2), with MAXSIZE and DEPTH. Entries that are not there are not told. */
 import type { Annotation } from '../../../store/mailbox-keeping.ts';
 import type { SessionLimits } from '../../limits.ts';
-import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type Completion, defineCommand } from '../command.ts';
 import type { Output } from '../output.ts';
+import type { SessionContext } from '../session-context.ts';
 import { printFolderName, readFolderName } from '../syntax/folder-name.ts';
 import { annotationsAt, readEntry } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';

@@ -4,7 +4,8 @@
  */
 import { compileListPattern } from '../../../mail/list-pattern.ts';
 import { listFolders } from '../../../mailbox/account/folder-list.ts';
-import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type Completion, defineCommand } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import { decodeName, printListed } from '../syntax/folder-name.ts';
 
 async function run(session: SessionContext, pattern: string): Promise<Completion> {

@@ -2,8 +2,8 @@
 import { UidSet } from '../../../mail/uid-set.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
 import { type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
-import { refuseReadOnly } from '../read-only.ts';
 import { afterRemoval } from '../resync.ts';
+import { refuseReadOnly } from '../selected-folder.ts';
 import { copyUid } from '../syntax/copy-uid.ts';
 import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
 import { untagged } from '../wire/print.ts';

@@ -1,7 +1,8 @@
 /** SETACL and DELETEACL (RFC 4314 3.1, 3.2). The owner's rights stay as they are: all of them. */
 import type { Folder } from '../../../store/mail-store.ts';
-import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import type { SessionContext } from '../session-context.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 import { changedRights, granteeOf, inactiveNamed, parseRights, type RightsChange } from '../syntax/rights-words.ts';
 

@@ -1,7 +1,8 @@
 /** SETMETADATA (RFC 5464 4.3): all of the entries or none; NIL takes one away. */
 import type { SessionLimits } from '../../limits.ts';
-import { type Completion, defineCommand, type SessionContext } from '../command.ts';
+import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import type { SessionContext } from '../session-context.ts';
 import { readFolderName } from '../syntax/folder-name.ts';
 import { annotatedFolder, readEntry, scopeOf } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';

@@ -1,6 +1,6 @@
 /** The item PREVIEW (RFC 8970). */
 import { previewOf } from '../../../mail/search/preview.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { string } from '../wire/print.ts';
 import { SyntaxFault } from '../wire/token.ts';

@@ -9,7 +9,7 @@ import { MAX_HEADER_BYTES } from '../../../mail/limits.ts';
 import { canDecode, decodedPart } from '../../../mail/message/decoded-part.ts';
 import { chooseFields } from '../../../mail/message/header.ts';
 import { type ByteRange, findSection, sectionRange } from '../../../mail/message/section.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
 import type { SectionItem } from './fetch-items.ts';
 import type { FetchedMessage } from './fetched-message.ts';

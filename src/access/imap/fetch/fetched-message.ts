@@ -7,7 +7,7 @@ import type { MailQueries } from '../../../mailbox/account/account.ts';
 import { type ObjectKey, objectIdOf } from '../../../mailbox/account/object-ids.ts';
 import type { TimeSlice } from '../../../mailbox/account/time-slice.ts';
 import type { Folder, KeptStructure, MessageRow } from '../../../store/mail-store.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
 import type { KnownStructures } from './known-structures.ts';
 import { printBody } from './print-structure.ts';

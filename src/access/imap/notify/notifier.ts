@@ -8,8 +8,8 @@
 import { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { notifyLimits } from '../../limits.ts';
-import type { SessionContext } from '../command.ts';
 import type { NotifyAtRest } from '../session-at-rest.ts';
+import type { SessionContext } from '../session-context.ts';
 import { printFolderName } from '../syntax/folder-name.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
 import { ArgumentReader, type Spelled } from '../wire/arguments.ts';

@@ -1,6 +1,6 @@
 /** The LIST and METADATA lines that lead a client from one outline to the next (RFC 5465 5.4 to 5.9). */
 import { parentNames } from '../../../mail/mailbox-name.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import { printFolderName, printListed, printOldName, specialUseOf } from '../syntax/folder-name.ts';
 import { astring } from '../wire/print.ts';
 import type { Metadata, Outline, Place } from './outline.ts';

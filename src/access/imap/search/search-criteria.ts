@@ -2,9 +2,9 @@
 import { CHARSET_NAMES, charsetNamed } from '../../../mail/search/charset-name.ts';
 import type { SearchKey } from '../../../mail/search/search.ts';
 import { ownModseq } from '../../../mailbox/account/folder-changes.ts';
-import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import type { Numbering } from '../message-set.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { list } from '../wire/print.ts';
 import { type PendingKey, readSearchKeys } from './search-keys.ts';

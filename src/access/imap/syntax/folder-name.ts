@@ -2,8 +2,8 @@
 import { isProblem } from '../../../base/problem.ts';
 import { decodeModifiedUtf7, encodeModifiedUtf7, isAscii, writtenMailboxName } from '../../../mail/mailbox-name.ts';
 import type { Folder, SpecialUse } from '../../../store/mail-store.ts';
-import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring, quoted } from '../wire/print.ts';
 

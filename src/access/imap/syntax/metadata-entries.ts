@@ -6,7 +6,7 @@ import type { AnnotationScope } from '../../../mailbox/account/account.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import type { Annotation } from '../../../store/mailbox-keeping.ts';
 import type { SessionLimits } from '../../limits.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 import { existingFolder } from './folder-name.ts';

@@ -3,7 +3,7 @@
  * change that it is told of says its UID and its MODSEQ, until it disconnects.
  */
 import type { MessageRow } from '../../../store/mail-store.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { untagged } from '../wire/print.ts';
 

@@ -4,7 +4,7 @@
  */
 import { UNLIMITED } from '../../../settings/setting.ts';
 import type { MailboxQuota } from '../../../store/mailbox-keeping.ts';
-import type { SessionContext } from '../command.ts';
+import type { SessionContext } from '../session-context.ts';
 import { astring, line, list } from '../wire/print.ts';
 
 /** STORAGE is counted in units of 1024 octets (RFC 9208 5.1). */

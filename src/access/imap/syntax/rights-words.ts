@@ -5,8 +5,8 @@
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { ALL_RIGHTS, ANYONE, type InactiveRights } from '../../../store/mailbox-keeping.ts';
-import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import type { SessionContext } from '../session-context.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
 const OLD_RIGHTS: ReadonlyMap<string, string> = new Map([

@@ -7,7 +7,9 @@
  * of a non-synchronising literal that the client has already sent behind it are dropped exactly, or the connection
  * ends; they are never read as commands.
  */
+
 import { assert } from '../../../base/assert.ts';
+import { KIB } from '../../../base/units.ts';
 import type { CommandLimits } from '../../limits.ts';
 import { GrowingBytes } from '../../wire/growing-bytes.ts';
 import { InputQueue } from '../../wire/input-queue.ts';
@@ -43,7 +45,7 @@ const TOKENS_BEFORE_MESSAGE = new Map([
   ['REPLACE', 4],
   ['UID REPLACE', 5],
 ]);
-const PIECE_BYTES = 128 * 1024;
+const PIECE_BYTES = 128 * KIB;
 
 export class CommandReader {
   readonly #limits: CommandLimits;

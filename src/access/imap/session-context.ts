@@ -1,0 +1,111 @@
+/** The state of an IMAP session that commands work on: the account, the selected folder and the output. */
+import { assert } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Account, MailQueries } from '../../mailbox/account/account.ts';
+import { viewAt } from '../../mailbox/account/folder-changes.ts';
+import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
+import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
+import { type SessionLimits, sessionLimits } from '../limits.ts';
+import type { Continuity } from './continuity.ts';
+import type { KnownStructures } from './fetch/known-structures.ts';
+import { Notifier } from './notify/notifier.ts';
+import type { Output } from './output.ts';
+import type { RecentRegistry } from './recent.ts';
+import { SelectedFolder } from './selected-folder.ts';
+import { type EnabledExtensions, enabledIn, type SessionAtRest } from './session-at-rest.ts';
+import type { Upload } from './upload.ts';
+
+export interface SessionContextOptions {
+  readonly account: Account;
+  /** `recent` and `structures` are shared by all sessions on the store. */
+  readonly recent: RecentRegistry;
+  readonly structures: KnownStructures;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly limits?: SessionLimits;
+  /** Front ends of earlier versions do not support COMPRESS. */
+  readonly frontCompresses?: boolean;
+}
+
+interface SessionParts extends Pick<SessionContext, 'out' | 'upload'> {
+  readonly continuity: Pick<Continuity, 'once' | 'wasMoreSaid'>;
+  /** Called when the selected folder, or one that NOTIFY watches, changes. */
+  readonly onChange: () => void;
+}
+
+export class SessionContext {
+  readonly account: Account;
+  readonly store: MailQueries;
+  readonly slice: TimeSlice;
+  readonly recent: RecentRegistry;
+  readonly structures: KnownStructures;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly limits: SessionLimits;
+  readonly frontCompresses: boolean;
+  readonly out: Output;
+  readonly upload: Pick<Upload, 'withFile'>;
+  readonly notifier: Notifier;
+  readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
+  /** The tag of the current command. */
+  tag = '';
+  readonly #parts: SessionParts;
+  #selected: SelectedFolder | undefined;
+
+  constructor(options: SessionContextOptions, parts: SessionParts) {
+    this.account = options.account;
+    this.store = options.account.store;
+    this.slice = options.account.slice;
+    this.recent = options.recent;
+    this.structures = options.structures;
+    this.clock = options.clock;
+    this.logger = options.logger;
+    this.limits = options.limits ?? sessionLimits;
+    this.frontCompresses = options.frontCompresses ?? false;
+    this.out = parts.out;
+    this.upload = parts.upload;
+    this.notifier = new Notifier(this, parts.onChange);
+    this.#parts = parts;
+  }
+
+  /** Lets the store recognise the current command if it is replayed. Undefined if the store could not. */
+  get once(): IdempotencyKey | undefined {
+    return this.#parts.continuity.once;
+  }
+
+  /** Whether commands after the current one were sent to the previous copy too, which may have executed them. */
+  get isLate(): boolean {
+    return this.#parts.continuity.wasMoreSaid;
+  }
+
+  get selected(): SelectedFolder | undefined {
+    return this.#selected;
+  }
+
+  /** For commands that are defined with `needsSelected`. */
+  selectedFolder(): SelectedFolder {
+    assert(this.#selected !== undefined, 'The command table says that a folder is selected');
+    return this.#selected;
+  }
+
+  select(folder: SelectedFolder | undefined): void {
+    this.#selected?.leave();
+    this.#selected = folder;
+    folder?.onChange(this.#parts.onChange);
+  }
+
+  /** Takes over the previous session's state. False if the client's view of its folder cannot be rebuilt. */
+  restore(state: SessionAtRest): boolean {
+    Object.assign(this.enabled, enabledIn(state));
+    if (state.notify !== undefined) this.notifier.goOn(state.notify);
+    if (state.folder === null) return true;
+    const folder = this.store.folderById(state.folder.id);
+    const known = folder && viewAt(this.store, folder, state.folder);
+    if (folder === undefined || known === undefined) return false;
+    this.select(
+      new SelectedFolder(this, { folder, readOnly: state.folder.readOnly, saved: state.folder.saved, known }),
+    );
+    return true;
+  }
+}
