@@ -12,7 +12,7 @@ import { Copy } from '../replication/copy.ts';
 import { CopyHosts } from '../replication/copy-hosts.ts';
 import type { CopyOptions, Serving } from '../replication/copy-options.ts';
 import { replicationLimits } from '../replication/limits.ts';
-import type { ReturnMail } from '../replication/passive/quarantine.ts';
+import type { ReturnMail } from '../replication/passive/mail-return.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import { CopyListener, type Sessions } from './copy-listener.ts';
 

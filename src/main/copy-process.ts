@@ -40,7 +40,6 @@ import { notedArchive } from '../processes/copy/copy-archive.ts';
 import type { CopyArguments } from '../processes/copy/copy-arguments.ts';
 import { ServiceLink } from '../processes/copy/copy-ipc.ts';
 import { CopyMaintenance } from '../processes/copy/maintenance/copy-maintenance.ts';
-import { folderMissing, storageMissing } from '../processes/copy/missing-folder.ts';
 import { ThreadSearchReader } from '../processes/copy/search-reader.ts';
 import { belongsTo, gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
@@ -50,10 +49,6 @@ import { takeSnapshot } from '../store/snapshot.ts';
 
 export async function runCopy(args: CopyArguments): Promise<void> {
   tuneGarbageCollection('copy');
-  await serveCopy(args);
-}
-
-async function serveCopy(args: CopyArguments): Promise<void> {
   const { config, storageGroup, folder: root } = args;
   const logger = pinoLogger({ host: args.copy, role: 'copy', storageGroup });
   const stop = (reason: string): void => {
@@ -147,9 +142,14 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
   const { copy, dataFolder, storageGroup, shared } = args;
   const missing = (why: string): Problem => new Problem('FolderMissing', `Cannot open the copy ${copy}: ${why}.`);
   const isElsewhere = root !== hostFiles.copy(dataFolder, storageGroup);
-  // On shared storage the first host makes it.
-  if (isElsewhere && shared === null && !existsSync(root)) throw missing(folderMissing(root));
-  if (shared?.hasLog === true && !hasLog(root)) throw missing(storageMissing(root));
+  // Recreating the folder of an unmounted disk would fill another disk. On shared storage, the first host creates it.
+  if (isElsewhere && shared === null && !existsSync(root)) {
+    const advice = 'mount its disk. If its files are lost, recreate the folder, and it is reseeded';
+    throw missing(`its folder ${root} is not there: ${advice}`);
+  }
+  if (shared?.hasLog === true && !hasLog(root)) {
+    throw missing(`no log is in ${root}, although mail was stored there: mount the shared storage on this host`);
+  }
   const common = { clock: machineClock, logger };
   // Other hosts may hold locks on shared storage long after they have died; an earlier process of this one holds this.
   if (shared !== null) await takeFolder({ folder: hostFiles.copy(dataFolder, storageGroup), dataFolder, ...common });

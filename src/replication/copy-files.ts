@@ -8,34 +8,28 @@
 
 import { assert, present } from '../base/assert.ts';
 import { Mutex } from '../base/async/mutex.ts';
-import { formatLsn } from '../base/lsn.ts';
 import { temporaryProblem } from '../base/problem.ts';
-import type { LogDevice } from '../log/disk.ts';
 import { removeEmptyLog } from '../log/divergence.ts';
 import { LOG_FOLDER } from '../log/folder.ts';
-import { readFrame } from '../log/record.ts';
-import { TransactionLog } from '../log/transaction-log.ts';
+import type { TransactionLog } from '../log/transaction-log.ts';
 import { Packs } from '../store/bodies/packs.ts';
 import { WAL_RESTART } from '../store/commit.ts';
 import { Database } from '../store/database/database.ts';
 import type { ContentIndex } from '../store/index/content-index.ts';
-import { type RecordFormats, recordFormats } from '../store/record-formats.ts';
+import type { RecordFormats } from '../store/record-formats.ts';
 import { Replayer } from '../store/replay.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { BackupNote } from './backup/backup-note.ts';
+import { CopyLog, type TailPlace } from './copy-log.ts';
 import type { CopyOptions } from './copy-options.ts';
-import { putTailAside, QUARANTINE, type Tail } from './divergent-tails.ts';
+import { QUARANTINE } from './divergent-tails.ts';
 import { EpochFile } from './epoch-file.ts';
-import { checkIsKnown } from './format-gate.ts';
 import { replicationLimits } from './limits.ts';
-import { openUpToDamage } from './maintenance/damaged-rest.ts';
 import { DatabaseCheckpoints } from './maintenance/database-checkpoints.ts';
 import { LackNote } from './maintenance/lack-note.ts';
 import { countUnneeded, type LogNeed } from './maintenance/log-keeping.ts';
 import { databaseAhead, databaseIsAhead, decideContinuation, type SharedEnd } from './passive/continuation.ts';
-import { PendingRecords } from './passive/pending-records.ts';
-import { ReplaySlice } from './passive/replay-slice.ts';
-import { splitFrames } from './passive/split-frames.ts';
+import { LogApplier } from './passive/log-applier.ts';
 import type { SeedSnapshot } from './seeding/seed-manifest.ts';
 import { finishSeed } from './seeding/seed-place.ts';
 import { seededSignature } from './seeding/seeded-note.ts';
@@ -62,8 +56,6 @@ export interface CopyFilesOptions extends Pick<CopyOptions, SharedOptions> {
   readonly onPutAside?: () => void;
 }
 
-type TailPlace = Pick<Tail, 'folder' | 'returns' | 'fork' | 'forkUids'>;
-
 export interface Store {
   readonly database: Database;
   readonly packs: Packs;
@@ -76,22 +68,32 @@ export class CopyFiles {
   /** May change while the copy lives. */
   circularLogging: boolean;
   readonly #options: CopyFilesOptions;
-  #log: TransactionLog | undefined;
-  #device: LogDevice | undefined;
+  readonly #log: CopyLog;
+  readonly #applier: LogApplier;
   #store: Store | undefined;
   /** Of a passive copy; an active one's database is written by its mounted storage group. */
   #storeSignature: Buffer | undefined;
   #replayer: Replayer | undefined;
   readonly #lack: LackNote;
-  readonly #pending = new PendingRecords();
-  #appliedGeneration = 0;
-  #unreadUpToLsn = 0;
   readonly #checkpoints: DatabaseCheckpoints;
   readonly #mutex = new Mutex();
 
   constructor(options: CopyFilesOptions) {
     this.#options = options;
     this.#lack = new LackNote(options.storage.disk);
+    this.#log = new CopyLog(options, {
+      lack: this.#lack,
+      replayFromLsn: () => this.#store?.database.committedLsn,
+      onOpened: ({ generation }) => {
+        this.#applier.generation = generation;
+      },
+    });
+    this.#applier = new LogApplier({
+      ...options,
+      log: () => this.log,
+      appliedLsn: () => this.appliedLsn,
+      replayer: () => this.#passive(),
+    });
     this.epochs = new EpochFile(options.storage.disk);
     this.backups = new BackupNote(options.storage.disk);
     this.circularLogging = options.circularLogging;
@@ -114,40 +116,19 @@ export class CopyFiles {
     await storage.disk.syncFolder('');
     await this.epochs.load();
     await this.backups.load();
-    await this.#openLogOrRest();
+    await this.#log.openUpToDamage();
     await this.#lack.load();
     this.#openStore(this.log.signature ?? (await seededSignature(storage.disk)));
     await this.#checkWhatIsToReplay();
     this.#checkDatabase();
   }
 
-  /** Of the old files it checks those that the database has to replay, where that is open. */
-  async #openLog(): Promise<void> {
-    const { storage, clock: namingClock, onLogFailed: onFailed, logBounds } = this.#options;
-    this.#device = storage.openDevice();
-    const checks = {
-      newestFiles: logBounds?.checkedLogFiles ?? replicationLimits.checkedLogFiles,
-      fromLsn: this.#store?.database.committedLsn ?? Number.POSITIVE_INFINITY,
-    };
-    const place = { disk: storage.disk, device: this.#device, folder: LOG_FOLDER, checks };
-    const opened = await TransactionLog.open({ ...this.#options, ...place, ifMissing: 'empty', namingClock, onFailed });
-    this.#log = opened.log;
-    this.#unreadUpToLsn = opened.recovered.unreadUpToLsn;
-    this.#appliedGeneration = this.#log.generation;
-  }
-
-  #openLogOrRest(): Promise<void> {
-    const { storage, logger } = this.#options;
-    const place = { disk: storage.disk, folder: LOG_FOLDER, lack: this.#lack, logger };
-    return openUpToDamage({ ...place, open: () => this.#openLog(), close: () => this.#closeLog() });
-  }
-
   /** Only the log says which database is its own, so how far back that stands is known when the log is open already. */
   async #checkWhatIsToReplay(): Promise<void> {
-    if (this.#unreadUpToLsn === 0 || this.committedLsn > this.#unreadUpToLsn) return;
+    if (this.#log.unreadUpToLsn === 0 || this.committedLsn > this.#log.unreadUpToLsn) return;
     try {
-      await this.#closeLog();
-      await this.#openLogOrRest();
+      await this.#log.close();
+      await this.#log.openUpToDamage();
     } catch (error) {
       await this.#close();
       throw error;
@@ -188,22 +169,15 @@ export class CopyFiles {
     this.#store?.packs.close();
     this.#store = undefined;
     this.#replayer = undefined;
-    await this.#closeLog();
-  }
-
-  async #closeLog(): Promise<void> {
-    await this.#log?.close();
-    this.#log = undefined;
-    await this.#device?.close();
-    this.#device = undefined;
+    await this.#log.close();
   }
 
   get log(): TransactionLog {
-    return present(this.#log, 'The copy is open');
+    return present(this.#log.current, 'The copy is open');
   }
 
   get isOpen(): boolean {
-    return this.#log !== undefined;
+    return this.#log.current !== undefined;
   }
 
   /**
@@ -216,30 +190,29 @@ export class CopyFiles {
 
   /** Creation time of the log file that records go to; null without one. */
   get fileCreatedMs(): number | null {
-    return this.#log?.fileCreatedMs ?? null;
+    return this.#log.current?.fileCreatedMs ?? null;
   }
 
   /** A snapshot of an active copy for another one's seed. */
   takeSnapshot(): Promise<SeedSnapshot> {
-    const { packs } = present(this.#store, 'A copy with a log has a database');
-    return this.#options.storage.takeSnapshot(packs, this.signature);
+    return this.#options.storage.takeSnapshot(this.openStore.packs, this.signature);
   }
 
   /** Of the log stream. A copy that was just seeded has no log yet, and its database knows the stream. */
   get signature(): string {
-    return (this.#log?.signature ?? (this.#store && this.#storeSignature))?.toString('hex') ?? '';
+    return (this.#log.current?.signature ?? (this.#store && this.#storeSignature))?.toString('hex') ?? '';
   }
 
   get endLsn(): number {
-    return this.#log?.endLsn ?? 0;
+    return this.#log.current?.endLsn ?? 0;
   }
 
   get durableLsn(): number {
-    return this.#log?.durableLsn ?? 0;
+    return this.#log.current?.durableLsn ?? 0;
   }
 
   get generation(): number {
-    return this.#log?.generation ?? 0;
+    return this.#log.current?.generation ?? 0;
   }
 
   get appliedLsn(): number {
@@ -271,11 +244,11 @@ export class CopyFiles {
   }
 
   get appliedGeneration(): number {
-    return this.appliedLsn >= this.endLsn ? this.generation : this.#appliedGeneration;
+    return this.appliedLsn >= this.endLsn ? this.generation : this.#applier.generation;
   }
 
   get epochSeen(): number {
-    return Math.max(this.epochs.floor, this.#log?.epoch ?? 0);
+    return Math.max(this.epochs.floor, this.#log.current?.epoch ?? 0);
   }
 
   /** Hands the database over to a mounted storage group, until `returnToCommitted`. */
@@ -323,33 +296,16 @@ export class CopyFiles {
   async #forgetEmptyLog(): Promise<void> {
     const { storage, logger } = this.#options;
     // The database of a seed stays open: it says from where the records are wanted.
-    await (this.appliedLsn > 0 ? this.#closeLog() : this.#close());
-    await this.#whileClosed(() => removeEmptyLog(storage.disk, LOG_FOLDER));
+    await (this.appliedLsn > 0 ? this.#log.close() : this.#close());
+    await this.#log.whileClosed(() => removeEmptyLog(storage.disk, LOG_FOLDER));
     logger.warn({}, 'a log without any record was removed: it begins with that of the active copy');
   }
 
-  async #cutLog(lsn: number, place: TailPlace): Promise<void> {
-    const { storage, logger } = this.#options;
+  #cutLog(lsn: number, place: TailPlace): Promise<void> {
     if (this.appliedLsn > lsn) this.#passive().rollback();
     if (this.appliedLsn > lsn && this.endLsn > lsn) throw databaseIsAhead(lsn);
-    this.#pending.clear();
-    await this.#closeLog();
-    const tail = { ...place, behindLsn: lsn, isDamaged: false };
-    const report = await this.#whileClosed(() => putTailAside(storage.disk, LOG_FOLDER, tail));
-    logger.warn(
-      { lsn: formatLsn(lsn), files: report.quarantined, quarantineFolder: report.quarantineFolder },
-      'records that the active copy does not have were quarantined',
-    );
-    this.#options.onPutAside?.();
-  }
-
-  /** The log is open again behind it, also when `work` failed: whoever opens it finishes a cut that was decided. */
-  async #whileClosed<T>(work: () => Promise<T>): Promise<T> {
-    try {
-      return await work();
-    } finally {
-      await this.#openLog();
-    }
+    this.#applier.pending.clear();
+    return this.#log.cut(lsn, place);
   }
 
   /** The first record of an epoch under which this copy is active. `applyAll` follows. */
@@ -364,15 +320,7 @@ export class CopyFiles {
 
   /** As FollowedCopy has it. Problem('LogMismatch' | 'Malformed' | 'UnknownRecordKind') */
   appendFrames(frames: Buffer, onApplied?: () => void): number {
-    const { formats = recordFormats } = this.#options;
-    let lsn = this.log.endLsn;
-    for (const frame of splitFrames(frames)) {
-      checkIsKnown(readFrame(frame).kind, formats);
-      lsn = this.log.appendFrame(frame);
-      this.#pending.push({ lsn, generation: this.log.generation, frame });
-    }
-    this.#pending.endBatch(onApplied);
-    return lsn;
+    return this.#applier.append(frames, onApplied);
   }
 
   // ── applying ─────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -387,50 +335,7 @@ export class CopyFiles {
 
   /** What is durable here, up to `committedLsn`, in slices that let other work through. One at a time. */
   applyUpTo(committedLsn: number): Promise<void> {
-    return this.takeTurn(() => this.#apply(committedLsn));
-  }
-
-  async #apply(committedLsn: number): Promise<void> {
-    if (this.#store === undefined) return;
-    const limit = Math.min(committedLsn, this.log.durableLsn);
-    if (this.appliedLsn >= limit) return;
-    this.#pending.dropUpTo(this.appliedLsn);
-    const { first } = this.#pending;
-    if (first === undefined || first.lsn > this.appliedLsn + 1) await this.#applyFromLog(limit);
-    await this.#applyPending(limit);
-  }
-
-  async #applyPending(limit: number): Promise<void> {
-    const slice = new ReplaySlice(this.#options);
-    while (this.#pending.first !== undefined && this.#pending.first.lsn <= limit) {
-      this.#pending.take(
-        limit,
-        () => slice.isOver(),
-        ({ frame, generation }) => this.#applyFrame(frame, generation),
-      );
-      if (slice.isOver()) await slice.rest();
-    }
-  }
-
-  async #applyFromLog(limit: number): Promise<void> {
-    const slice = new ReplaySlice(this.#options);
-    let generation = this.#appliedGeneration;
-    const { reader, firstGeneration } = this.log;
-    const items = this.appliedLsn === 0 ? reader.readFile(firstGeneration) : reader.readFrom(this.appliedLsn);
-    for await (const item of items) {
-      if (item.type === 'file') {
-        generation = item.generation;
-        continue;
-      }
-      if (item.lsn > limit) return;
-      this.#applyFrame(item.frame, generation);
-      if (slice.isOver()) await slice.rest();
-    }
-  }
-
-  #applyFrame(frame: Buffer, generation: number): void {
-    this.#passive().apply(readFrame(frame));
-    this.#appliedGeneration = generation;
+    return this.takeTurn(() => this.#store && this.#applier.applyUpTo(committedLsn));
   }
 
   // ── the database and its log ─────────────────────────────────────────────────────────────────────────────────────
@@ -471,9 +376,9 @@ export class CopyFiles {
   /** The database as it was last committed, replayed from there on: what was applied behind it may be withdrawn. */
   async returnToCommitted(): Promise<void> {
     await this.#mutex.idle;
-    this.#pending.clear();
+    this.#applier.pending.clear();
     // A first activation that fails leaves a log and no database yet. That would count as damage (`isComplete`).
-    if (this.#store === undefined) this.#openStore(this.#log?.signature);
+    if (this.#store === undefined) this.#openStore(this.#log.current?.signature);
     else this.#replayer = new Replayer(this.#store);
   }
 

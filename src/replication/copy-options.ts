@@ -15,7 +15,7 @@ import type { CopyHosts } from './copy-hosts.ts';
 import type { CopyStorage } from './copy-storage.ts';
 import type { CopyDamage } from './maintenance/copy-repair.ts';
 import type { LogBounds } from './maintenance/log-keeping.ts';
-import type { ReturnMail } from './passive/quarantine.ts';
+import type { ReturnMail } from './passive/mail-return.ts';
 
 export interface CopyOptions {
   readonly host: string;

@@ -3,7 +3,6 @@ import { epochOf } from '../base/lsn.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { CopyHistory } from './history/copy-history.ts';
-import { fileFacts } from './maintenance/log-marks.ts';
 import type { Follower } from './passive/follower.ts';
 
 export interface CopySituation {
@@ -26,14 +25,17 @@ export function viewOf(situation: CopySituation): CopyView {
   const applyFailure = situation.follower?.applyFailure ?? null;
   const progress = follower?.progress ?? null;
   const isPassive = state === 'passive';
-  const { generation } = files;
+  const { generation, epochSeen, endLsn, durableLsn } = files;
   const { ownSeed } = situation;
   const followerFailure = ownSeed === undefined ? (follower?.failure ?? null) : ownSeed.failure;
   const failedMessage = failure ?? applyFailure ?? (isPassive ? (files.epochs.failure ?? followerFailure) : null);
   const hold = isPassive ? (situation.follower?.hold ?? null) : null;
   return {
     state: failedMessage !== null && isPassive ? 'failed' : state,
-    ...fileFacts(files),
+    epochSeen,
+    endLsn,
+    durableLsn,
+    restored: files.isRestored,
     logEpoch: epochOf(files.endLsn),
     verifiedEpoch: history.verifiedEpoch,
     ...(history.fork && { fork: history.fork }),

@@ -8,18 +8,14 @@
  */
 import { Mutex } from '../base/async/mutex.ts';
 import type { Cancel } from '../base/clock.ts';
-import { isProblem, messageOf, Problem } from '../base/problem.ts';
+import { messageOf, Problem } from '../base/problem.ts';
 import type { Channel } from '../base/wire/network.ts';
 import type { ActivationGrant, Comparison, ComparisonRequest, CopyControl, CopyView } from '../cluster/copy-control.ts';
-import { LeaseHolder } from '../cluster/lease.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
-import { StorageGroup } from '../store/storage-group.ts';
-import { ActiveCopy } from './active/active-copy.ts';
-import { commitServed } from './active/commit-served.ts';
-import { EarlyFollowers } from './active/early-followers.ts';
+import { ActiveRole } from './active/active-role.ts';
 import { roleOf } from './archive/copy-role.ts';
 import { CopyFiles } from './copy-files.ts';
-import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
+import type { CopyOptions, CopySettings } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
 import { viewOf } from './copy-view.ts';
 import { enterEpoch } from './epoch-start.ts';
@@ -27,22 +23,18 @@ import { checkReads } from './format-gate.ts';
 import { completeLog } from './history/complete-log.ts';
 import { CopyHistory } from './history/copy-history.ts';
 import { replicationLimits } from './limits.ts';
-import { type CopyCondition, obstacleOf, seedNeedOf } from './maintenance/copy-condition.ts';
+import { obstacleOf, seedNeedOf } from './maintenance/copy-condition.ts';
 import { CopyHousekeeping } from './maintenance/copy-housekeeping.ts';
-import type { CopyRepair } from './maintenance/copy-repair.ts';
-import { DeletedItemPurge } from './maintenance/deleted-item-purge.ts';
 import { explainLogFiles, type LogFileNeed } from './maintenance/explain-truncation.ts';
 import { type LogMarks, logMarksOf } from './maintenance/log-marks.ts';
-import { migrate } from './maintenance/migrate.ts';
 import { othersNeeds } from './maintenance/others-needs.ts';
-import { selfRepair } from './maintenance/self-repair.ts';
+import { SelfRepair } from './maintenance/self-repair.ts';
 import { followedCopy, helloOf } from './passive/followed-copy.ts';
 import { Follower } from './passive/follower.ts';
 import { Quarantine } from './passive/quarantine.ts';
 import { ReplayLag } from './passive/replay-lag.ts';
 import type { ReplicationHello } from './protocol.ts';
 import { CopySeeding, type SeedOrder } from './seeding/copy-seeding.ts';
-import type { OwnSeed } from './seeding/own-seed.ts';
 
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
@@ -50,31 +42,20 @@ export class Copy implements CopyControl {
   readonly upkeep: CopyHousekeeping;
   readonly parts: CopyParts;
   readonly history: CopyHistory;
+  readonly quarantine: Quarantine;
   readonly #files: CopyFiles;
   readonly #seeding: CopySeeding;
-  readonly #repair: CopyRepair;
-  readonly #ownSeed: OwnSeed;
-  #settings: CopySettings;
-  /** The problem that this copy cannot be opened for. */
-  #openProblem: Problem | undefined;
-  /** What the scrub found in the database. */
-  #databaseDamage: string | undefined;
-  readonly #lease: LeaseHolder;
+  readonly #selfRepair: SelfRepair;
+  readonly #role: ActiveRole;
   readonly #lag: ReplayLag;
-  readonly #early = new EarlyFollowers(() => this.#options.clock);
+  #settings: CopySettings;
   #state: CopyView['state'] = 'starting';
-  #failure: string | null = null;
   #follower: Follower | undefined;
-  #active: ActiveCopy | undefined;
-  #serving: Serving | undefined;
   #suspended: string | null = null;
   #isSeeding = false;
-  #draining = false;
   /** Steps run one after the other: activate, step down, suspend, commit. */
   readonly #steps = new Mutex();
   #cancelTimer: Cancel | undefined;
-  readonly quarantine: Quarantine;
-  #purge: DeletedItemPurge | undefined;
 
   constructor(options: CopyOptions) {
     this.#options = options;
@@ -84,7 +65,7 @@ export class Copy implements CopyControl {
       ...options,
       committedLsn: () => this.#active?.committedLsn ?? 0,
       onDatabaseUnreadable: (what) => this.databaseDamaged(what, false),
-      onLogFailed: (failure) => this.#logFailed(failure),
+      onLogFailed: (failure) => this.#role.logFailed(failure),
       onPutAside: () => this.quarantine.look(),
     });
     this.history = new CopyHistory({ ...options, files: this.#files, active: () => this.#active });
@@ -93,11 +74,11 @@ export class Copy implements CopyControl {
       files: this.#files,
       active: () => this.#active,
       role: () => roleOf({ ...options, files: this.#files, active: this.#active, follower: this.#follower }),
-      obstacle: () => obstacleOf({ ...this.#condition, failure: this.#failure, isSeeding: this.#isSeeding }),
-      mounted: () => this.#serving?.store,
+      obstacle: () => obstacleOf({ ...this.#selfRepair.condition, failure: this.#failure, isSeeding: this.#isSeeding }),
+      mounted: () => this.#role.serving?.store,
       seed: () => this.#seeding.report,
       quarantine: () => this.quarantine,
-      servedMs: () => this.#purge?.servedMs ?? null,
+      servedMs: () => this.#role.servedMs,
     });
     this.quarantine = new Quarantine({
       ...options,
@@ -117,15 +98,34 @@ export class Copy implements CopyControl {
         return this.#active.holdLog(host, lsn);
       },
     });
-    ({ repair: this.#repair, ownSeed: this.#ownSeed } = selfRepair(options, {
+    this.#selfRepair = new SelfRepair(options, {
       files: this.#files,
       seeding: this.#seeding,
-      condition: () => this.#condition,
+      status: () => ({
+        state: this.#state,
+        isSuspended: this.isSuspended,
+        follower: this.#follower,
+        seedsItself: this.#settings.seedsItself,
+      }),
       replaceFiles: (work, isNew) => this.#replaceFiles(work, isNew),
       isShortOfRoom: () => this.upkeep.room.isShort,
-    }));
-    this.#lease = new LeaseHolder(options);
+    });
+    this.#role = new ActiveRole(options, {
+      files: this.#files,
+      history: this.history,
+      upkeep: this.upkeep,
+      stepDown: (epoch, reason) => this.stepDown(epoch, reason),
+      truncateLog: () => this.#truncateLog(),
+    });
     this.#lag = new ReplayLag({ ...options, files: this.#files, lag: () => this.#settings.standby });
+  }
+
+  get #active() {
+    return this.#role.active;
+  }
+
+  get #failure(): string | null {
+    return this.#selfRepair.openProblem?.message ?? null;
   }
 
   /** Opens what is on the disk. A copy that cannot be opened is `failed` and says why; it never throws for that. */
@@ -144,15 +144,10 @@ export class Copy implements CopyControl {
       await this.#files.open();
       await this.upkeep.room.look();
       this.#state = 'passive';
-      this.#failure = null;
-      this.#openProblem = undefined;
+      this.#selfRepair.openProblem = undefined;
     } catch (error) {
-      if (!isProblem(error)) throw error;
-      const { code, message: reason } = error;
-      if (this.#openProblem?.code !== code) this.#options.logger.error({ code, reason }, 'this copy cannot be opened');
+      this.#selfRepair.openFailed(error);
       this.#state = 'failed';
-      this.#failure = reason;
-      this.#openProblem = error;
     }
   }
 
@@ -181,8 +176,8 @@ export class Copy implements CopyControl {
       failure: this.#failure,
       isSuspended: this.isSuspended,
       isSeeding: this.#isSeeding,
-      isDatabaseDamaged: this.#databaseDamage !== undefined,
-      ownSeed: seedNeedOf(this.#condition) && this.#ownSeed,
+      isDatabaseDamaged: this.#selfRepair.databaseDamage !== undefined,
+      ownSeed: seedNeedOf(this.#selfRepair.condition) && this.#selfRepair.ownSeed,
     });
   }
 
@@ -224,7 +219,7 @@ export class Copy implements CopyControl {
   }
 
   unfence(epoch: number): Promise<void> {
-    this.#early.sendAway();
+    this.#role.early.sendAway();
     return this.#files.epochs.withdraw(epoch);
   }
 
@@ -233,7 +228,7 @@ export class Copy implements CopyControl {
   }
 
   leaseHeldUntil(untilMs: number, epoch: number, wallOffsetMs: number, sentMs?: number): void {
-    this.#lease.heldUntil(untilMs, epoch, wallOffsetMs, sentMs);
+    this.#role.lease.heldUntil(untilMs, epoch, wallOffsetMs, sentMs);
     this.#active?.leaseRenewed();
   }
 
@@ -247,7 +242,7 @@ export class Copy implements CopyControl {
   }
 
   stepDown(epoch: number, reason: string): Promise<void> {
-    this.#lease.drop();
+    this.#role.lease.drop();
     if (this.#active !== undefined && this.#active.epoch <= epoch) this.#active.end(reason);
     return this.#steps.run(async () => {
       if (this.#active !== undefined && this.#active.epoch > epoch) return;
@@ -257,14 +252,12 @@ export class Copy implements CopyControl {
     });
   }
 
-  async drain(target: string, timeoutMs: number): Promise<boolean> {
-    if (this.#active?.hasEnded !== false) return false;
-    this.#draining = true;
-    return this.#active.drainedTo(target, timeoutMs);
+  drain(target: string, timeoutMs: number): Promise<boolean> {
+    return this.#role.drain(target, timeoutMs);
   }
 
   resume(epoch: number): void {
-    if (this.#active?.epoch === epoch) this.#draining = false;
+    this.#role.resume(epoch);
   }
 
   // ── what an administrator asks ───────────────────────────────────────────────────────────────────────────────────
@@ -298,7 +291,7 @@ export class Copy implements CopyControl {
 
   /** An administrator's word comes first; what has come so far is kept. */
   #stopOwnSeed(): void {
-    if (this.#ownSeed.isRunning) this.#seeding.stop();
+    if (this.#selfRepair.ownSeed.isRunning) this.#seeding.stop();
   }
 
   #replaceFiles(work: () => Promise<void>, isNew = true): Promise<void> {
@@ -308,7 +301,7 @@ export class Copy implements CopyControl {
       try {
         await this.#stopFollowing('this copy is reseeded');
         await work();
-        this.#databaseDamage = undefined;
+        this.#selfRepair.databaseDamage = undefined;
         if (isNew) await this.#files.epochs.resetIfDamaged();
       } finally {
         this.#isSeeding = false;
@@ -322,36 +315,11 @@ export class Copy implements CopyControl {
 
   /** Found beside the serving, or by a single read (not `isProven`). An active copy with an heir hands over first. */
   databaseDamaged(reason: string, isProven = true): void {
-    const heir = this.#active?.inSync.find((copy) => this.#options.copies.mayInherit(copy));
-    const isAlone = this.#active !== undefined && heir === undefined;
-    if (!this.#repair.mayRepair || (isAlone && !isProven)) return;
-    this.#databaseDamage = reason;
-    if (heir !== undefined) this.#active?.lose(`its database is damaged, and ${heir} has everything: ${reason}`);
+    this.#selfRepair.databaseDamaged(reason, isProven, this.#active);
   }
-
-  get #condition(): CopyCondition {
-    return {
-      state: this.#state,
-      isSuspended: this.isSuspended,
-      openProblem: this.#openProblem,
-      follower: this.#follower,
-      databaseDamage: this.#databaseDamage,
-      files: this.#files,
-      seedsItself: this.#settings.seedsItself,
-    };
-  }
-
-  // ── channels of other copies ─────────────────────────────────────────────────────────────────────────────────────
 
   accept(channel: Channel, hello: ReplicationHello): void {
-    const active = this.#active;
-    if (active !== undefined) {
-      active.subscribe(channel, hello);
-      // The next epoch must exceed that copy's, which a rolled-back register lacks. The view reports a failed write.
-      if (active.hasEnded) this.#files.epochs.use(hello.ends.at(-1)?.epoch ?? 0).catch(() => undefined);
-      return;
-    }
-    this.#early.accept(channel, hello, this.#files.isOpen && this.#files.epochSeen > this.#files.log.epoch);
+    this.#role.accept(channel, hello);
   }
 
   /** Another copy asks for a seed: the log behind the snapshot is kept until it is through. */
@@ -359,8 +327,6 @@ export class Copy implements CopyControl {
     if (this.#active === undefined) return channel.close('this copy is not active');
     this.#seeding.serve(channel, copy);
   }
-
-  // ── passive ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   #startFollowing(): void {
     this.#state = 'passive';
@@ -386,11 +352,9 @@ export class Copy implements CopyControl {
   /** Of the copy that takes mail now, as far as this one knows. */
   #activeHost(): string | undefined {
     const { following, source } = this.#follower?.state ?? {};
-    if (this.#serving !== undefined) return this.#options.host;
+    if (this.#role.serving !== undefined) return this.#options.host;
     return following === true ? (source ?? undefined) : undefined;
   }
-
-  // ── active ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   async #activate(grant: ActivationGrant): Promise<void> {
     if (grant.epoch < this.#files.epochSeen || this.#state === 'failed' || this.#state === 'stopped') {
@@ -402,72 +366,25 @@ export class Copy implements CopyControl {
     checkReads(this.#options.formats, grant.formatLevel);
     await this.#endServing('it is activated again');
     await this.#stopFollowing('this copy becomes active');
-    const files = this.#files;
-    const gap = await enterEpoch(files, grant, this.#options);
+    const gap = await enterEpoch(this.#files, grant, this.#options);
     this.history.activated(grant);
-    const active = new ActiveCopy({
-      ...this.#options,
-      ...grant,
-      copies: this.#options.copies,
-      log: files.log,
-      lease: this.#lease,
-      isDraining: () => this.#draining,
-      shortage: () => this.upkeep.room.shortage,
-      onLost: (reason) => this.#onLost(grant.epoch, reason),
+    await this.#role.start(grant, gap, () => {
+      this.#state = 'active';
     });
-    this.#draining = false;
-    this.#purge = new DeletedItemPurge(this.#options);
-    this.#active = active;
-    this.#state = 'active';
-    const store = new StorageGroup({ ...files.mount(), journal: active, ...this.#options });
-    this.#serving = { store, epoch: grant.epoch, ...gap, mode: grant.mode };
-    const { epoch, inSync } = grant;
-    this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
-    this.#early.passOn((channel, hello) => active.subscribe(channel, hello));
-    this.#options.onServing(this.#serving);
-    await migrate(store, this.#options.onFatal);
-  }
-
-  /** Those who wait for the log learn it too, but it may fail while nobody waits. */
-  #logFailed(failure: Error): void {
-    if (this.#active?.hasEnded === false) this.#active.lose(`the log failed: ${failure.message}`);
-    else this.#options.onFatal(failure);
-  }
-
-  #onLost(epoch: number, reason: string): void {
-    const { logger, requests, storageGroup, onFatal } = this.#options;
-    logger.error({ epoch, reason }, 'this copy stops serving');
-    // It steps down only when its service answers, which may take long.
-    if (this.#active !== undefined) this.upkeep.archiving.servedUpTo(this.#active.committedLsn);
-    const failure = this.#files.log.failure;
-    requests.giveUpLease(storageGroup, epoch, reason).then(
-      () => (failure === undefined ? this.stepDown(epoch, reason).catch(onFatal) : onFatal(failure)),
-      (error: unknown) => onFatal(failure ?? error),
-    );
   }
 
   async #endServing(reason: string): Promise<void> {
-    const active = this.#active;
-    if (active === undefined) return;
-    active.end(reason);
-    this.#serving?.store.stop(reason);
-    this.upkeep.archiving.servedUpTo(active.committedLsn);
-    this.history.noteCommitted(active.committedLsn);
-    this.#active = undefined;
-    this.#serving = undefined;
-    this.#options.onServing(undefined);
+    if (!this.#role.end(reason)) return;
     await this.#files.returnToCommitted();
     this.#state = 'passive';
   }
-
-  // ── from time to time ────────────────────────────────────────────────────────────────────────────────────────────
 
   #planTimer(): void {
     this.#cancelTimer = this.#options.clock.after(replicationLimits.databaseCommitIntervalMs, () => {
       this.#steps
         .run(() => this.#commitDatabase())
-        .then(() => this.#repair.step())
-        .then(() => this.#ownSeed.step())
+        .then(() => this.#selfRepair.repair.step())
+        .then(() => this.#selfRepair.ownSeed.step())
         .then(() => this.quarantine.step())
         .then(() => this.#planTimer(), this.#options.onFatal);
     });
@@ -479,12 +396,11 @@ export class Copy implements CopyControl {
     this.upkeep.archiving.look();
     void this.history.save();
     this.#follower?.look();
-    const [serving, active, files] = [this.#serving, this.#active, this.#files];
+    const { serving, active } = this.#role;
     if (serving !== undefined && active !== undefined) {
-      const truncateLog = (): Promise<number> => this.#truncateLog();
-      await commitServed(this.#options, { files, serving, active, purge: this.#purge, truncateLog });
+      await this.#role.commitDatabase(serving, active);
     } else if (this.#suspended === null) {
-      await files.commitDatabase();
+      await this.#files.commitDatabase();
       await this.#truncateLog();
     }
   }

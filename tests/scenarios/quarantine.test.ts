@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
 import { Problem } from '../../src/base/problem.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
-import type { ReturnMail } from '../../src/replication/passive/quarantine.ts';
+import type { ReturnMail } from '../../src/replication/passive/mail-return.ts';
 import { ADDRESS } from '../../src/sim/client.ts';
 import { stopProcess } from '../../src/sim/faults/hang-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';

@@ -7,11 +7,13 @@
  * until then (content-index-files.ts). Everything else that goes wrong (a full disk, a database that cannot
  * be opened) is tried again after a while.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import type { BodyPlace } from '../../store/bodies/packs.ts';
 import { openReader } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
@@ -27,7 +29,7 @@ const STRETCH_MS = 15;
 const MICROSECONDS = 1_000;
 const NANOSECONDS = 1_000_000n;
 const STATUS_INTERVAL_MS = 250;
-const SWEEP_INTERVAL_MS = 10 * 60_000;
+const SWEEP_INTERVAL_MS = 10 * MINUTE_MS;
 const RETRY_MS = 10_000;
 /** So many failures one after the other, and the file is not trusted any more. */
 const FAILURES_BEFORE_REBUILD = 3;

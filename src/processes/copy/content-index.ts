@@ -6,11 +6,13 @@
  * The thread holds 12 MB, so it ends after a while without work. The next commit or question starts another one, which
  * goes on from there.
  */
+
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { databaseIn } from '../../platform/disk/database-location.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { ContentIndex, ContentIndexStatus, FolderMatches, TextQuery } from '../../store/index/content-index.ts';
@@ -24,7 +26,7 @@ export const INDEX_REST_AFTER_MS = 30_000;
 const CLOSE_LIMIT_MS = 5_000;
 /** Doubled with every death without a success between. */
 const RESTART_FIRST_MS = 5_000;
-const RESTART_MAX_MS = 10 * 60_000;
+const RESTART_MAX_MS = 10 * MINUTE_MS;
 /** Only those of the transaction under way matter: once it is committed, the index knows them as unread. */
 const MAX_TOO_LARGE = 256;
 

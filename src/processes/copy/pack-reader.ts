@@ -2,15 +2,17 @@
  * Bodies for a reader beside the serving thread: whatever a committed row names has been written and synced. Of a large
  * one only the ranges are read that somebody looks at. Most of it is attachments, in which nobody searches.
  */
+
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
+import { KIB } from '../../base/units.ts';
 import type { MessageBytes } from '../../mail/message/message-bytes.ts';
 import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
 
 /** What is longer is freed as soon as it is done with. A thread that has nothing to do collects no garbage. */
-const LARGE_BYTES = 256 * 1024;
+const LARGE_BYTES = 256 * KIB;
 
 export class PackReader {
   readonly #folder: string;

@@ -2,14 +2,16 @@
  * The file with an archive's key. People keep it in a password manager, mail it to themselves and type it from paper.
  * So the key is one line with a checksum, and is found whatever stands around it and however the text is encoded.
  */
+
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { KIB } from '../../base/units.ts';
 
 const KEY_BYTES = 32;
 const LABEL = 'holdfast-archive-key-';
 const KEY_LINE = /holdfast-?archive-?key-?([0-9a-f]{64})-?([0-9a-f]{8})/;
-export const MAX_KEY_FILE_BYTES = 64 * 1024;
+export const MAX_KEY_FILE_BYTES = 64 * KIB;
 
 export function newKey(random: Pick<Random, 'bytes'>): Buffer {
   return random.bytes(KEY_BYTES);

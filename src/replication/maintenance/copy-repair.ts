@@ -8,16 +8,22 @@
  * one, a database whose log reaches back to its first record is made from that. Either way only so often in a day: a
  * disk that goes on failing is for people.
  */
+
+import { encodeCheckedJson } from '../../base/checked-json.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';
+import { type Disk, joinName } from '../../log/disk.ts';
+import { LOG_FOLDER, listLogFiles } from '../../log/folder.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import { decodeSourceFrame, type ReplicationHello } from '../protocol.ts';
 import type { CopySeeding } from '../seeding/copy-seeding.ts';
-import { putLogAside } from './log-aside.ts';
+import { freshQuarantine, logFileNames } from '../seeding/seed-place.ts';
+import { SEEDED_FILE } from '../seeding/seeded-note.ts';
+import { noteLack } from './lack-note.ts';
 
 export interface CopyDamage {
   /** `opening`: nothing is known to be damaged, the disk only did not let the files be opened. */
@@ -158,4 +164,28 @@ export class CopyRepair {
       return false;
     }
   }
+}
+
+/**
+ * Quarantines a log that is unusable from its start, oldest file first. The copy then starts a new log at the position
+ * of its database, like a seeded copy, and a marker file keeps it from being activated until it has caught up. No
+ * `TransactionLog` may be open. Returns the quarantine folder.
+ */
+async function putLogAside(disk: Disk, reason: string): Promise<string> {
+  await noteLack(disk, 0, reason);
+  const names = (await logFileNames(disk)).sort();
+  const signature = (await listLogFiles(disk, LOG_FOLDER)).find(({ header }) => header !== undefined)?.header
+    ?.signature;
+  if (signature !== undefined) {
+    const seeded = { lsn: 0, signature: signature.toString('hex') };
+    await disk.writeAtomically(SEEDED_FILE, encodeCheckedJson(seeded));
+  }
+  const aside = await freshQuarantine(disk, 'damaged-log');
+  await disk.makeFolder(aside);
+  for (const name of names) {
+    await disk.rename(joinName(LOG_FOLDER, name), joinName(aside, name));
+    await disk.syncFolder(aside);
+    await disk.syncFolder(LOG_FOLDER);
+  }
+  return aside;
 }

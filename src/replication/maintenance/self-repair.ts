@@ -1,4 +1,6 @@
-/** Wires the two ways in which a copy recovers without an administrator: repairing a damaged part, and reseeding. */
+/** Tracks what is wrong with a copy, and recovers without an administrator by repairing a damaged part or reseeding. */
+import { isProblem, type Problem } from '../../base/problem.ts';
+import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyOptions } from '../copy-options.ts';
 import { helloOf } from '../passive/followed-copy.ts';
@@ -7,30 +9,65 @@ import { OwnSeed } from '../seeding/own-seed.ts';
 import { type CopyCondition, damageOf, seedNeedOf } from './copy-condition.ts';
 import { CopyRepair, type CopyRepairOptions } from './copy-repair.ts';
 
-export interface SelfRepairParts extends Pick<CopyRepairOptions, 'replaceFiles'> {
+interface SelfRepairParts extends Pick<CopyRepairOptions, 'replaceFiles'> {
   readonly files: CopyFiles;
   readonly seeding: CopySeeding;
-  readonly condition: () => CopyCondition;
+  readonly status: () => Pick<CopyCondition, 'state' | 'isSuspended' | 'follower' | 'seedsItself'>;
   readonly isShortOfRoom: () => boolean;
 }
 
-export function selfRepair(options: CopyOptions, parts: SelfRepairParts): { repair: CopyRepair; ownSeed: OwnSeed } {
-  const { files, seeding, condition, replaceFiles, isShortOfRoom } = parts;
-  const repair = new CopyRepair({
-    ...options,
-    seeding,
-    replaceFiles,
-    damage: () => damageOf(condition()),
-    hello: () => ({ ...helloOf(options, files, []), logSignature: '', seededLsn: 0 }),
-    logReachesBack: () => files.generation > 0 && files.log.firstReadableLsn === 0,
-    closeFiles: () => files.close(),
-    onMended: (what) => options.onMended?.(what),
-  });
-  const ownSeed = new OwnSeed({
-    ...options,
-    need: () => (isShortOfRoom() ? undefined : seedNeedOf(condition())),
-    isFollowing: () => condition().follower?.state.following === true,
-    seed: (order) => replaceFiles(() => seeding.receive(order, (line) => options.logger.info({ line }, 'seed')), true),
-  });
-  return { repair, ownSeed };
+export class SelfRepair {
+  readonly repair: CopyRepair;
+  readonly ownSeed: OwnSeed;
+  /** Why the copy cannot be opened. */
+  openProblem: Problem | undefined;
+  /** What the scrub or a read found in the database. */
+  databaseDamage: string | undefined;
+  readonly #options: CopyOptions;
+  readonly #parts: SelfRepairParts;
+
+  constructor(options: CopyOptions, parts: SelfRepairParts) {
+    this.#options = options;
+    this.#parts = parts;
+    const { files, seeding, replaceFiles, isShortOfRoom } = parts;
+    this.repair = new CopyRepair({
+      ...options,
+      seeding,
+      replaceFiles,
+      damage: () => damageOf(this.condition),
+      hello: () => ({ ...helloOf(options, files, []), logSignature: '', seededLsn: 0 }),
+      logReachesBack: () => files.generation > 0 && files.log.firstReadableLsn === 0,
+      closeFiles: () => files.close(),
+      onMended: (what) => options.onMended?.(what),
+    });
+    this.ownSeed = new OwnSeed({
+      ...options,
+      need: () => (isShortOfRoom() ? undefined : seedNeedOf(this.condition)),
+      isFollowing: () => this.condition.follower?.state.following === true,
+      seed: (order) =>
+        replaceFiles(() => seeding.receive(order, (line) => options.logger.info({ line }, 'seed')), true),
+    });
+  }
+
+  get condition(): CopyCondition {
+    const { openProblem, databaseDamage } = this;
+    return { ...this.#parts.status(), openProblem, databaseDamage, files: this.#parts.files };
+  }
+
+  /** Rethrows an error that is no Problem. A problem that repeats is logged once. */
+  openFailed(error: unknown): void {
+    if (!isProblem(error)) throw error;
+    const { code, message: reason } = error;
+    if (this.openProblem?.code !== code) this.#options.logger.error({ code, reason }, 'this copy cannot be opened');
+    this.openProblem = error;
+  }
+
+  /** An active copy hands over to an in-sync copy first. Without one, it ignores damage that is not proven. */
+  databaseDamaged(reason: string, isProven: boolean, active: ActiveCopy | undefined): void {
+    const heir = active?.inSync.find((copy) => this.#options.copies.mayInherit(copy));
+    const isAlone = active !== undefined && heir === undefined;
+    if (!this.repair.mayRepair || (isAlone && !isProven)) return;
+    this.databaseDamage = reason;
+    if (heir !== undefined) active?.lose(`its database is damaged, and ${heir} has everything: ${reason}`);
+  }
 }

@@ -11,8 +11,7 @@
 
 import { Signal } from '../../base/async/signal.ts';
 import { Throttle } from '../../base/async/throttle.ts';
-import type { Clock } from '../../base/clock.ts';
-import { sleep } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { type Channel, isSilenceReason, type Network } from '../../base/wire/network.ts';

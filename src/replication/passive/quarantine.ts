@@ -8,42 +8,19 @@
  * Nothing notes how far it came. Whether a message is back is asked of this copy's own database, which follows the
  * active one: when it has them all, they are also in the log of this copy, and the folder is settled.
  */
-import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import type { ForkFinding } from '../../cluster/register/rollback-findings.ts';
-import type { AppendedMessage } from '../../store/database/fact-fields.ts';
-import {
-  DivergentTail,
-  type MailPlace,
-  type TailChange,
-  type TailMessage,
-  type TailMessageState,
-} from '../../store/delivery/divergent-tail.ts';
-import type { Fact } from '../../store/facts.ts';
-import type { Delivery, DeliveryResult, ReturnedMessage } from '../../store/mail-store.ts';
-import type { MergedMessage } from '../../store/messages/message-facts.ts';
+import { DivergentTail, type TailMessage, type TailMessageState } from '../../store/delivery/divergent-tail.ts';
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { listTails, noteSettled, noteTail, readTail, type Tail, type TailCounts } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
-
-/** The mail service of the copy on one host, until it is closed. */
-export interface MailReturn {
-  /** Problems: nobody knows. */
-  deliver(delivery: Delivery): Promise<readonly DeliveryResult[]>;
-  /** To a folder. Problem('MailboxNotFound' | 'MailboxFull' | …) */
-  put(place: MailPlace, message: Omit<ReturnedMessage, 'structure'>): Promise<void>;
-  /** Gives the folder a new UIDVALIDITY, if it exists. */
-  renewUidValidity(place: MailPlace): Promise<void>;
-  close(): void;
-}
-
-/** Problem('Unreachable') */
-export type ReturnMail = (host: string) => Promise<MailReturn>;
+import { keyOf, type MailReturn, type Missing, partsOf, type ReturnMail, sendOne } from './mail-return.ts';
+import { isPremature, listQuarantinedChanges, type QuarantinedChange } from './quarantine-report.ts';
 
 export interface QuarantineOptions {
   readonly files: CopyFiles;
@@ -70,19 +47,6 @@ export interface QuarantineFacts extends TailCounts {
 }
 
 const NOTHING: Required<QuarantineFacts> = { messages: 0, tooOld: 0, placeless: 0, changes: 0, waiting: 0, aside: 0 };
-
-/** A record of a tail, for people. */
-export interface QuarantinedChange {
-  readonly folder: string;
-  readonly lsn: number;
-  readonly type: string;
-  readonly mailbox: string | null;
-  readonly mailFolder: string | null;
-  readonly what: string;
-  readonly state: 'There' | 'Removed' | 'TooOld' | 'Waiting' | 'Aside' | 'Lost';
-}
-
-type Missing = TailMessage & Extract<TailMessageState, { state: 'missing' }>;
 
 /** What this process knows of a tail that is not settled; one that begins again finds it out again. */
 interface Progress {
@@ -368,112 +332,19 @@ export class Quarantine {
     return tails.length;
   }
 
-  // ── for people ───────────────────────────────────────────────────────────────────────────────────────────────────
-
-  /**
-   * What is in all tails, by record; of each at most
-   * `replicationLimits.listedChanges`, and of all. Problem('CopyNotOpen' | …)
-   */
-  async changes(): Promise<readonly QuarantinedChange[]> {
-    const rows: QuarantinedChange[] = [];
-    for (const tail of await listTails(this.#options.storage.disk)) {
-      const found = await this.#survey(tail);
-      const messages: QuarantinedChange[] = [];
-      for (const message of found.messages) messages.push(await this.#messageRow(tail, found, message));
-      rows.push(...[...messages, ...(await this.#changeRows(tail, found))].sort((one, other) => one.lsn - other.lsn));
-      if (rows.length >= replicationLimits.listedChanges) break;
-    }
-    return rows.slice(0, replicationLimits.listedChanges);
-  }
-
-  async #messageRow(tail: Tail, found: DivergentTail, message: TailMessage): Promise<QuarantinedChange> {
-    const { lsn, sender, recipients, sizeBytes, folderId } = message;
-    const progress = this.#progress.get(tail.folder);
-    const isSeen = tail.settled !== undefined || progress?.seen.has(keyOf(message)) === true;
-    return await this.#ask((queries) => {
-      const known = found.stateOf(message, queries);
-      const state = isPremature(known, tail, queries) ? 'missing' : known.state;
-      const place = folderId === undefined ? undefined : found.placeOf(folderId, queries);
-      const refusal = progress?.refusals.get(keyOf(message));
-      const from = folderId === undefined ? `a message from <${sender}> was delivered` : 'a message was added';
-      return {
-        folder: tail.folder,
-        lsn,
-        type: folderId === undefined ? 'MessageDelivered' : 'MessagesAppended',
-        mailbox: place?.address ?? recipients.join(', '),
-        mailFolder: place?.folderName ?? null,
-        what: `${from}, ${sizeBytes} bytes${refusal === undefined ? '' : `; not taken: ${refusal}`}`,
-        state: state === 'missing' && !tail.returns ? 'Aside' : messageState(state, isSeen),
-      };
+  changes(): Promise<readonly QuarantinedChange[]> {
+    return listQuarantinedChanges({
+      disk: this.#options.storage.disk,
+      survey: (tail) => this.#survey(tail),
+      query: (read) => this.#ask(read),
+      progress: this.#progress,
     });
-  }
-
-  #changeRows({ folder }: Tail, found: DivergentTail): Promise<readonly QuarantinedChange[]> {
-    return this.#ask((queries) => found.changes.map((change) => ({ folder, ...changeRow(found, change, queries) })));
   }
 }
 
 /** A gap of UIDs does not help if the tail has skipped ahead too. */
 function mayShareUids({ fork, forkUids }: Tail, found: DivergentTail): boolean {
   return fork !== undefined && (forkUids === undefined || (forkUids === 'skipped' && found.skipsUids));
-}
-
-function changeRow(
-  found: DivergentTail,
-  { lsn, type, mailboxId, folderId, what }: TailChange,
-  queries: Queries,
-): Omit<QuarantinedChange, 'folder'> {
-  const place = folderId === undefined ? undefined : found.placeOf(folderId, queries);
-  const address = place?.address ?? (mailboxId === undefined ? undefined : found.addressOf(mailboxId, queries));
-  return { lsn, type, mailbox: address ?? null, mailFolder: place?.folderName ?? null, what, state: 'Lost' };
-}
-
-/** A database that has not replayed the log up to the tail lacks folders that nobody has removed. */
-function isPremature({ state }: TailMessageState, { behindLsn }: Tail, { tally }: Queries): boolean {
-  return state === 'placeless' && tally.appliedLsn < behindLsn;
-}
-
-function messageState(state: TailMessageState['state'], isSeen: boolean): QuarantinedChange['state'] {
-  if (state === 'removed') return 'Removed';
-  if (state === 'too-old') return 'TooOld';
-  if (state === 'placeless') return 'Lost';
-  return state === 'there' || isSeen ? 'There' : 'Waiting';
-}
-
-function keyOf({ lsn, index }: Pick<TailMessage, 'lsn' | 'index'>): string {
-  return `${lsn}:${index}`;
-}
-
-type TailPart = Extract<Fact, { type: 'MessageDelivered' }> | AppendedMessage | MergedMessage;
-
-/** The messages of a record, in the order that their index counts. */
-function partsOf(fact: Fact | undefined): readonly TailPart[] {
-  if (fact?.type === 'MessageDelivered') return [fact];
-  return fact?.type === 'MessagesAppended' || fact?.type === 'MessagesMerged' ? fact.messages : [];
-}
-
-/** Undefined when it was taken; otherwise why not. Problem when nobody knows. */
-async function sendOne(mail: MailReturn, message: Missing, part: TailPart): Promise<string | undefined> {
-  const { place, recipients, marks, deliveryId: returnId } = message;
-  try {
-    if ('targets' in part && place === undefined) {
-      if (recipients.length === 0) return 'Its mailbox is not in use, and the address belongs to another one.';
-      const results = await mail.deliver({ ...part, recipients });
-      return results.find((result) => result.outcome === 'refused')?.message;
-    }
-    const source = 'sender' in part ? { sender: part.sender, trace: part.trace } : { sender: null, trace: null };
-    const returned = { flags: 0, keywords: [], ...part, ...marks, returnId, source };
-    await mail.put(present(place, 'What was added is asked for where its place is known'), returned);
-    return undefined;
-  } catch (error) {
-    if (!isProblem(error) || isUnknown(error)) throw error;
-    return messageOf(error);
-  }
-}
-
-/** The copy may have taken it, or another one is active by now: the next attempt asks again. */
-function isUnknown(error: Problem): boolean {
-  return ['NotActive', 'OutcomeUnknown', 'TimedOut', 'ChannelClosed', 'Unreachable'].includes(error.code);
 }
 
 function sumOf(sum: Required<QuarantineFacts>, counts: Partial<QuarantineFacts>): Required<QuarantineFacts> {

@@ -12,7 +12,7 @@ import { mebibytes } from '../../base/byte-progress.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import { DAY_MS } from '../../base/units.ts';
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { Disk } from '../../log/disk.ts';
@@ -73,7 +73,7 @@ interface WantedRange extends FileRange {
 }
 
 /** A minute for each chunk that may come before the answer. */
-const ASK_TIMEOUT_MS = replicationLimits.seedChunksAtOnce * 60_000;
+const ASK_TIMEOUT_MS = replicationLimits.seedChunksAtOnce * MINUTE_MS;
 /** Taking the snapshot copies the database file; others may be before us. */
 const MANIFEST_TIMEOUT_MS = DAY_MS;
 

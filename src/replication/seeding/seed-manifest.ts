@@ -2,8 +2,10 @@
  * What a seed consists of, in words that both ends share. Its files are compared in blocks: a block whose checksum the
  * target finds at its place already, in what an earlier attempt left or in its own old file, is not sent again.
  */
+
 import * as v from 'valibot';
 import { sha256 } from '../../base/checksum.ts';
+import { KIB } from '../../base/units.ts';
 import { type Checked, decodeBody } from '../../base/wire/method.ts';
 import { count, list, matching } from '../../base/wire/schemas.ts';
 
@@ -44,7 +46,7 @@ export const READ = 'read';
 export const WAITING = 'waiting';
 
 export const DATABASE_FILE = 'database.sqlite';
-export const SEED_BLOCK_BYTES = 64 * 1024;
+export const SEED_BLOCK_BYTES = 64 * KIB;
 export const SUM_BYTES = 16;
 
 /** One after the other the checksums of the blocks that `bytes` consists of; the last one may be short. */

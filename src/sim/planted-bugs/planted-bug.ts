@@ -19,7 +19,7 @@ import type { ComparisonRules } from '../../cluster/votes/vote-comparison.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import type { Serving } from '../../replication/copy-options.ts';
 import type { CopyStorage } from '../../replication/copy-storage.ts';
-import type { ReturnMail } from '../../replication/passive/quarantine.ts';
+import type { ReturnMail } from '../../replication/passive/mail-return.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { QueueLimits } from '../../transport/limits.ts';
 import type { DiskTraits, SimulatedDisk } from '../machine/simulated-disk.ts';

@@ -8,7 +8,7 @@ export const maintenanceLimits = {
   /** Read by the scrub, so that it is hardly noticed. */
   scrubBytesPerSecond: 16 * MIB,
   /** Between two looks whether the copies can be compared. */
-  compareIntervalMs: 60_000,
+  compareIntervalMs: MINUTE_MS,
   /** An attempt to mend what is damaged that failed is repeated after this. */
   repairRetryMs: 30_000,
   /** Damaged bodies, log files and notes that are remembered for mending; the scrub finds the rest again. */

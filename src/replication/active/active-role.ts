@@ -1,0 +1,162 @@
+/**
+ * Starts and ends the service of a copy that is activated. It holds the lease, the journal (active-copy.ts) and the
+ * mounted storage group. copy.ts decides when each step runs.
+ */
+import { isProblem } from '../../base/problem.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import type { ActivationGrant } from '../../cluster/copy-control.ts';
+import { LeaseHolder } from '../../cluster/lease.ts';
+import { StorageGroup } from '../../store/storage-group.ts';
+import type { CopyFiles } from '../copy-files.ts';
+import type { CopyOptions, Serving } from '../copy-options.ts';
+import type { CopyHistory } from '../history/copy-history.ts';
+import type { CopyHousekeeping } from '../maintenance/copy-housekeeping.ts';
+import { DeletedItemPurge } from '../maintenance/deleted-item-purge.ts';
+import type { ReplicationHello } from '../protocol.ts';
+import { ActiveCopy } from './active-copy.ts';
+import { EarlyFollowers } from './early-followers.ts';
+import { publishHint } from './hints.ts';
+
+interface ActiveRoleParts {
+  readonly files: CopyFiles;
+  readonly history: Pick<CopyHistory, 'noteCommitted'>;
+  readonly upkeep: Pick<CopyHousekeeping, 'room' | 'archiving'>;
+  readonly stepDown: (epoch: number, reason: string) => Promise<void>;
+  /** Resolves with the number of files that were deleted. */
+  readonly truncateLog: () => Promise<number>;
+}
+
+export class ActiveRole {
+  readonly lease: LeaseHolder;
+  readonly early = new EarlyFollowers(() => this.#options.clock);
+  /** Both are undefined while the copy is passive. */
+  active: ActiveCopy | undefined;
+  serving: Serving | undefined;
+  readonly #options: CopyOptions;
+  readonly #parts: ActiveRoleParts;
+  #draining = false;
+  #purge: DeletedItemPurge | undefined;
+
+  constructor(options: CopyOptions, parts: ActiveRoleParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.lease = new LeaseHolder(options);
+  }
+
+  get servedMs(): number | null {
+    return this.#purge?.servedMs ?? null;
+  }
+
+  /** The log must be in the granted epoch already. `onActive` runs just before the storage group is mounted. */
+  start(grant: ActivationGrant, gap: Pick<Serving, 'lossy' | 'isUnverified'>, onActive: () => void): Promise<void> {
+    const { files } = this.#parts;
+    const active = new ActiveCopy({
+      ...this.#options,
+      ...grant,
+      copies: this.#options.copies,
+      log: files.log,
+      lease: this.lease,
+      isDraining: () => this.#draining,
+      shortage: () => this.#parts.upkeep.room.shortage,
+      onLost: (reason) => this.#onLost(grant.epoch, reason),
+    });
+    this.#draining = false;
+    this.#purge = new DeletedItemPurge(this.#options);
+    this.active = active;
+    onActive();
+    const store = new StorageGroup({ ...files.mount(), journal: active, ...this.#options });
+    this.serving = { store, epoch: grant.epoch, ...gap, mode: grant.mode };
+    const { epoch, inSync } = grant;
+    this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
+    this.early.passOn((channel, hello) => active.subscribe(channel, hello));
+    this.#options.onServing(this.serving);
+    return migrate(store, this.#options.onFatal);
+  }
+
+  accept(channel: Channel, hello: ReplicationHello): void {
+    const active = this.active;
+    if (active !== undefined) {
+      active.subscribe(channel, hello);
+      // The next epoch must exceed that copy's, which a rolled-back register lacks. The view reports a failed write.
+      if (active.hasEnded) this.#parts.files.epochs.use(hello.ends.at(-1)?.epoch ?? 0).catch(() => undefined);
+      return;
+    }
+    this.early.accept(
+      channel,
+      hello,
+      this.#parts.files.isOpen && this.#parts.files.epochSeen > this.#parts.files.log.epoch,
+    );
+  }
+
+  async drain(target: string, timeoutMs: number): Promise<boolean> {
+    if (this.active?.hasEnded !== false) return false;
+    this.#draining = true;
+    return this.active.drainedTo(target, timeoutMs);
+  }
+
+  resume(epoch: number): void {
+    if (this.active?.epoch === epoch) this.#draining = false;
+  }
+
+  /** Those who wait for the log learn it too, but it may fail while nobody waits. */
+  logFailed(failure: Error): void {
+    if (this.active?.hasEnded === false) this.active.lose(`the log failed: ${failure.message}`);
+    else this.#options.onFatal(failure);
+  }
+
+  #onLost(epoch: number, reason: string): void {
+    const { logger, requests, storageGroup, onFatal } = this.#options;
+    logger.error({ epoch, reason }, 'this copy stops serving');
+    // It steps down only when its service answers, which may take long.
+    if (this.active !== undefined) this.#parts.upkeep.archiving.servedUpTo(this.active.committedLsn);
+    const failure = this.#parts.files.log.failure;
+    requests.giveUpLease(storageGroup, epoch, reason).then(
+      () => (failure === undefined ? this.#parts.stepDown(epoch, reason).catch(onFatal) : onFatal(failure)),
+      (error: unknown) => onFatal(failure ?? error),
+    );
+  }
+
+  /** Returns false if the copy was not active. */
+  end(reason: string): boolean {
+    const active = this.active;
+    if (active === undefined) return false;
+    active.end(reason);
+    this.serving?.store.stop(reason);
+    this.#parts.upkeep.archiving.servedUpTo(active.committedLsn);
+    this.#parts.history.noteCommitted(active.committedLsn);
+    this.active = undefined;
+    this.serving = undefined;
+    this.#options.onServing(undefined);
+    return true;
+  }
+
+  /** Runs every second: migrates, purges, commits the database, publishes the hint and truncates the log. */
+  async commitDatabase(serving: Serving, active: ActiveCopy): Promise<void> {
+    const { files, truncateLog } = this.#parts;
+    try {
+      await migrate(serving.store, this.#options.onFatal);
+      await this.#purge?.run(serving.store.deletedItems);
+      await files.commitMounted(serving.store);
+      publishHint(this.#options, serving.epoch, { lsn: active.committedLsn, generation: files.generation });
+      if ((await truncateLog()) > 0) active.logTruncated();
+    } catch (error) {
+      if (!isProblem(error, 'NotActive')) throw error;
+      active.lose(error.message);
+    }
+  }
+}
+
+/**
+ * Brings the schema up to the cluster's format level (store/database/migrations.ts). A level holds for a whole epoch,
+ * so a migration becomes due at an activation: after Set-ClusterVersion, in a new storage group, or after a restore.
+ * Work that touches every message continues in the background. If the journal refuses the change for now, it is tried
+ * again before the next database commit.
+ */
+async function migrate(store: StorageGroup, onFatal: (error: unknown) => void): Promise<void> {
+  await store.migrate().catch(unlessTemporary);
+  store.messageIdentities.catchUp().catch(unlessTemporary).catch(onFatal);
+}
+
+function unlessTemporary(error: unknown): void {
+  if (!isProblem(error) || !error.temporary) throw error;
+}
