@@ -13,6 +13,7 @@ import {
   type LogRecord,
   RECORD_ALIGNMENT_BYTES,
   RECORD_HEAD_BYTES,
+  readU64,
 } from './record.ts';
 
 /**
@@ -106,7 +107,7 @@ export function searchBehindGap(bytes: Buffer, file: LogFile): BehindGap {
 function plausibleLength(bytes: Buffer, position: number, missing: number): number {
   const length = bytes.readUInt32LE(position);
   if (length < RECORD_HEAD_BYTES || length > bytes.length - position) return 0;
-  const lsn = bytes.readUInt32LE(position + 20) * 0x1_0000_0000 + bytes.readUInt32LE(position + 16);
+  const lsn = readU64(bytes, position + 16);
   return lsn > missing && lsn - missing <= bytes.length / RECORD_HEAD_BYTES ? length : 0;
 }
 

@@ -11,6 +11,7 @@
  * does not continue its own chain is refused.
  */
 import { assert, present } from '../base/assert.ts';
+import { Mutex } from '../base/async/mutex.ts';
 import type { Clock } from '../base/clock.ts';
 import { FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-blocks.ts';
 import type { Logger } from '../base/logger.ts';
@@ -89,8 +90,7 @@ export class TransactionLog {
   readonly #headerCache: HeaderCache | undefined;
   readonly #listeners = new Set<(item: LogItem) => void>();
   #signature: Buffer | undefined;
-  /** One truncation at a time. */
-  #truncated: Promise<number> = Promise.resolve(0);
+  readonly #truncation = new Mutex();
   #closed = false;
 
   /**
@@ -331,7 +331,7 @@ export class TransactionLog {
 
   /** Deletes the closed files whose records all lie at or below `lsn`, oldest first. Returns how many. */
   removeBelow(lsn: number): Promise<number> {
-    const removed = this.#truncated.then(() =>
+    return this.#truncation.run(() =>
       removeBelow(
         {
           files: this.#files,
@@ -341,8 +341,6 @@ export class TransactionLog {
         lsn,
       ),
     );
-    this.#truncated = removed.catch(() => 0);
-    return removed;
   }
 
   /**

@@ -18,9 +18,9 @@ import type { ImportedFact } from './imported/imported-facts.ts';
 import { leaveAnnotations } from './legacy-rows/leave-annotations.ts';
 import type { FolderEvent } from './mail-store.ts';
 import { SettingsWriter } from './mailbox-settings/apply-settings.ts';
-import { forgetUndoneCommand, noteCommand } from './messages/apply-commands.ts';
 import { FolderWriter } from './messages/apply-folders.ts';
 import { MessageWriter } from './messages/apply-messages.ts';
+import { forgetUndoneCommand, noteCommand } from './messages/command-rows.ts';
 import { MovingWriter } from './moves/apply-moving.ts';
 import type { MovingFact } from './moves/moving-facts.ts';
 import { OutgoingWriter } from './outbox/apply-outgoing.ts';
@@ -31,7 +31,6 @@ import { RecipientWriter } from './recipients/apply-recipients.ts';
 import { isRecipientAnnotation } from './recipients/recipient-annotations.ts';
 import type { RecipientFact } from './recipients/recipient-facts.ts';
 import { RetainedWriter } from './retention/apply-retained.ts';
-import { TimeWriter } from './retention/apply-time.ts';
 import { migrateRights } from './sharing/granted-rights.ts';
 
 export interface StoredRecord {
@@ -64,7 +63,6 @@ export class Applier {
     const messages = new MessageWriter(database, packs, queries, { coming, retained });
     const folders = new FolderWriter(database);
     const settings = new SettingsWriter(database);
-    const time = new TimeWriter(database);
     this.#handlers = {
       ...mailHandlers(folders, messages, retained, settings),
       ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
@@ -75,11 +73,11 @@ export class Applier {
       EpochStarted: (fact, lsn) => {
         coming.giveUp();
         forgetUndoneCommand(queries.commands, database.tally);
-        return folders.epochStarted(fact, lsn);
+        folders.epochStarted(fact, lsn);
       },
       MessagePiece: (fact) => coming.add(fact),
       CommandNoted: (fact, lsn) => noteCommand(queries.commands, database.tally, fact, lsn),
-      TimePassed: (fact, lsn) => time.passed(fact, lsn),
+      TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
       AnnotationsSet: (fact) =>
         isRecipientAnnotation(fact) ? queries.people.note(fact) : settings.annotationsSet(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),

@@ -3,10 +3,10 @@ import { present as mustBe } from '../base/assert.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { ChangePort } from './database/change-port.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
-import { planFirstRemoval } from './mailbox-settings/plan-keeping.ts';
 import { type IdempotencyKey, knownAnswer, noteOf, refuseDone } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
 import { folderNamed, type PlanContext, planDelete, planFolder, planRename } from './messages/plan-folders.ts';
+import { planFirstRemoval } from './retention/plan-retention.ts';
 import { inheritedRights } from './sharing/folder-rights.ts';
 
 interface Named {

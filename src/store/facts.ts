@@ -24,6 +24,7 @@ import { outgoingKinds } from './outbox/outgoing-facts.ts';
 import { accessKinds } from './recipients/access-facts.ts';
 import { accountKinds } from './recipients/account-facts.ts';
 import { peopleKinds } from './recipients/recipient-facts.ts';
+import { retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
 
 const kinds = {
@@ -63,6 +64,7 @@ const kinds = {
   MessageDelivered: deliveredWithoutHeads,
   MessagesAppended: appendedWithoutCommand,
   ...messageKinds,
+  ...retentionKinds,
   ...keepingKinds,
   ...movingKinds,
   ...outgoingKinds,

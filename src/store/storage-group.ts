@@ -1,27 +1,21 @@
 /**
- * A mounted storage group: the active copy's side of the database. A change is planned from the database's present
- * state, written as a fact, applied under the LSN that the journal will give it, and appended to the journal, all in
- * one synchronous step: no other change comes between, and every copy that replays the fact gets the same rows.
- *
- * If anything goes wrong between applying and appending, the database is ahead of the log. Then this object refuses
- * everything, for good; whoever mounted it makes a Replayer of the same database, which goes back to the last commit.
+ * A mounted storage group: the MailStore of the active copy. Each change is planned from the current state of the
+ * database, expressed as facts and handed to the ChangeRecorder, all in one synchronous step. Every copy that replays
+ * those facts gets the same rows. This class assembles the parts of the store and keeps their caches up to date.
  */
-
-import { assert, present as mustBe } from '../base/assert.ts';
+import { present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import { discard } from '../base/discard.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
-import { messageOf, type Problem, temporaryProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
 import type { UidSet } from '../mail/uid-set.ts';
-import { Applier } from './apply.ts';
 import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
 import type { Packs } from './bodies/packs.ts';
+import { ChangeRecorder } from './change-recorder.ts';
 import { createFolder, deleteFolder, renameFolder } from './changed-folders.ts';
-import { type Checkpoint, commitStore } from './commit.ts';
+import type { Checkpoint } from './commit.ts';
 import { MailboxData } from './data/mailbox-data.ts';
 import type { ChangePort } from './database/change-port.ts';
 import type { Database } from './database/database.ts';
@@ -30,8 +24,7 @@ import { planMigrations } from './database/migrations.ts';
 import { Deliverer } from './delivery/deliver.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
-import { capacityFor } from './fact-capacity.ts';
-import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
+import type { Fact } from './facts.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
 import { MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
@@ -44,7 +37,6 @@ import type {
   DeliveryResult,
   FlagChange,
   Folder,
-  FolderEvent,
   KeptStructure,
   Mailbox,
   MailStore,
@@ -102,19 +94,7 @@ export interface StorageGroupOptions {
 }
 
 export class StorageGroup implements MailStore {
-  readonly #database: Database;
-  readonly #packs: Packs;
-  readonly #journal: Journal;
-  readonly #clock: Clock;
-  readonly #random: Random;
-  readonly #queries: Queries;
-  readonly #applier: Applier;
-  readonly #listeners: Listeners;
   readonly stored: StoredMessages;
-  readonly #contentIndex: Pick<ContentIndex, 'search'> | undefined;
-  #committing: Promise<unknown> | undefined;
-  /** Changes wait for it while the database commits. */
-  #gate: PromiseWithResolvers<void> | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
   readonly people: Recipients;
@@ -127,24 +107,33 @@ export class StorageGroup implements MailStore {
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
+  readonly #database: Database;
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #contentIndex: StorageGroupOptions['contentIndex'];
+  readonly #recorder: ChangeRecorder;
+  readonly #listeners: Listeners;
+  readonly #queries: Queries;
   readonly #keeping: MailboxStateQueries;
   readonly #plain: PlainMailboxes;
   readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
   readonly #lastChanges: LastChanges;
   readonly #large: LargeMessages;
-  #stopped: Problem | undefined;
 
   constructor(options: StorageGroupOptions) {
     const { database, packs, journal, clock, random, logger = silentLogger, contentIndex } = options;
     this.#contentIndex = contentIndex;
     this.#database = database;
-    this.#packs = packs;
-    this.#journal = journal;
     this.#clock = clock;
     this.#random = random;
     this.#queries = new Queries(database);
-    this.#applier = new Applier(database, packs, this.#queries);
+    this.#recorder = new ChangeRecorder({
+      ...options,
+      queries: this.#queries,
+      onEvents: (events) => this.#listeners.tell(events),
+      onRecorded: (facts, lsn) => this.#onRecorded(facts, lsn),
+    });
     this.stored = new StoredMessages(this.#queries, packs);
     this.#listeners = new Listeners(logger, this.stored.note);
     this.#keeping = new MailboxStateQueries(database);
@@ -152,7 +141,15 @@ export class StorageGroup implements MailStore {
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
     this.changes = new StoredChanges(database, this.#queries);
-    const port = this.#changePort();
+    const port: ChangePort = {
+      present: () => this.#present(),
+      change: (step) => this.#recorder.change(() => step(this.#present())),
+      bringIn: (messages, plan) => this.#large.bringIn(messages, plan),
+      record: (facts, source) =>
+        this.#recorder.record(source ? withNotice(this.#present(), facts, source, this.scripts) : facts),
+      committed: (lsn) => journal.committed(lsn),
+      yieldTurn: () => sleep(clock, 0),
+    };
     this.#port = port;
     this.#large = new LargeMessages(port, options.pieceSizes ?? PIECE_SIZES);
     this.deletedItems = new StoredDeletedItems(port, this.#keeping);
@@ -173,12 +170,11 @@ export class StorageGroup implements MailStore {
   }
 
   settled(mailboxId?: number): Promise<void> {
-    if (this.#stopped !== undefined) return Promise.reject(this.#stopped);
-    return this.#journal.committed(this.#lastChanges.lsnFor(mailboxId));
+    return this.#recorder.committed(this.#lastChanges.lsnFor(mailboxId));
   }
 
   get formatLevel(): number {
-    return this.#journal.formatLevel ?? 1;
+    return this.#recorder.formatLevel;
   }
 
   get commandsNotedAt(): number | undefined {
@@ -191,48 +187,31 @@ export class StorageGroup implements MailStore {
 
   /** This copy does not serve any more: changes, those that wait too, end in Problem('NotActive'). */
   stop(reason: string): void {
-    this.#stopped ??= temporaryProblem('NotActive', `Cannot use the storage group: ${reason}`);
-    this.#openGate();
+    this.#recorder.stop(reason);
   }
 
   /**
-   * Puts everything applied into the database file. Changes wait from the moment the rows are fixed until they are
-   * committed, and while `checkpoint` runs; the bulk of the bodies is synced before. Resolves to the LSN committed.
-   * Rejects with the journal's Problem('NotActive'); the database is then as it was.
+   * Commits everything applied so far to the database file, and resolves to the committed LSN. If the journal rejects
+   * with Problem('NotActive'), the database is unchanged.
    */
-  async commitDatabase(checkpoint?: Checkpoint): Promise<number> {
-    assert(this.#gate === undefined, 'One commit at a time');
-    this.#checkActive();
-    await this.#packs.sync();
-    this.#checkActive();
-    assert(this.#gate === undefined, 'One commit at a time');
-    this.#gate = Promise.withResolvers();
-    try {
-      const lsn = this.#database.appliedLsn;
-      await this.#journal.committed(lsn);
-      if (!(await this.#journal.mayEnterDatabase(lsn))) return this.#database.committedLsn;
-      const committing = this.#commit(checkpoint);
-      this.#committing = committing.catch(() => undefined); // its caller hears why
-      return await committing;
-    } finally {
-      this.#openGate();
-    }
+  commitDatabase(checkpoint?: Checkpoint): Promise<number> {
+    return this.#recorder.commitDatabase(checkpoint);
   }
 
   /** Resolves when the disk has done the commit of the database that changes wait for now, if there is one. */
-  async databaseWritten(): Promise<void> {
-    await this.#committing;
+  databaseWritten(): Promise<void> {
+    return this.#recorder.databaseWritten();
   }
 
   /** Logs the steps that the schema is behind the cluster's format level. Problems of the journal. */
   async migrate(): Promise<void> {
     const missing = () => planMigrations(this.#database.schemaVersion, this.formatLevel);
-    if (missing().length > 0) await this.#change(() => this.#record(missing()));
+    if (missing().length > 0) await this.#recorder.change(() => this.#recorder.record(missing()));
   }
 
   /** Work on the database that is no change of what it holds, in turn with the changes. It must be short. */
   inTurn<T>(work: () => T): Promise<T> {
-    return this.#change(work);
+    return this.#recorder.change(work);
   }
 
   mailboxes(): readonly Mailbox[] {
@@ -248,16 +227,16 @@ export class StorageGroup implements MailStore {
   }
 
   createMailbox(request: { address: string; displayName: string; credential: string | null }): Promise<Mailbox> {
-    return this.#change(() => {
+    return this.#port.change((state) => {
       refuseExpected(this.#queries, request.address);
-      const fact = planMailbox(this.#present(), this.#random, request);
-      this.#record([fact]);
+      const fact = planMailbox(state, this.#random, request);
+      this.#port.record([fact]);
       return mustBe(this.#queries.mailboxById(fact.id), 'The mailbox was just made');
     });
   }
 
   setCredential(mailboxId: number, credential: string | null, source?: ChangeSource): Promise<void> {
-    return this.#change(() => void this.#port.record([planCredential(this.#present(), mailboxId, credential)], source));
+    return this.#port.change((state) => void this.#port.record([planCredential(state, mailboxId, credential)], source));
   }
 
   folders(mailboxId: number): readonly Folder[] {
@@ -296,9 +275,9 @@ export class StorageGroup implements MailStore {
   }
 
   setSubscribed(mailboxId: number, name: string, subscribed: boolean): Promise<void> {
-    return this.#change(() => {
-      const fact = planSubscription(this.#present(), mailboxId, name, subscribed);
-      if (fact !== undefined) this.#record([fact]);
+    return this.#port.change((state) => {
+      const fact = planSubscription(state, mailboxId, name, subscribed);
+      if (fact !== undefined) this.#port.record([fact]);
     });
   }
 
@@ -379,9 +358,7 @@ export class StorageGroup implements MailStore {
   }
 
   renewUidValidity(folderId: number): Promise<void> {
-    return this.#change(
-      () => void this.#record([planRenewal(this.#present(), folderOrProblem(this.#present(), folderId))]),
-    );
+    return this.#port.change((state) => void this.#port.record([planRenewal(state, folderOrProblem(state, folderId))]));
   }
 
   listen(folderId: number, listener: FolderListener): () => void {
@@ -390,18 +367,6 @@ export class StorageGroup implements MailStore {
 
   listenToOutline(mailboxId: number, listener: (lsn: number) => void): () => void {
     return this.#listeners.addForOutline(mailboxId, listener);
-  }
-
-  /** A disk that failed here may have taken the open transaction with it: the rows in memory are not to be trusted. */
-  async #commit(checkpoint: Checkpoint | undefined): Promise<number> {
-    try {
-      await this.#packs.sync();
-      this.#checkActive();
-      return await commitStore(this.#database, this.#packs, this.#queries, checkpoint);
-    } catch (error) {
-      this.stop(`its database was not committed (${messageOf(error)})`);
-      throw error;
-    }
   }
 
   #present(): PlanContext {
@@ -415,78 +380,13 @@ export class StorageGroup implements MailStore {
     };
   }
 
-  #changePort(): ChangePort {
-    return {
-      present: () => this.#present(),
-      change: (step) => this.#change(() => step(this.#present())),
-      bringIn: (messages, plan) => this.#large.bringIn(messages, plan),
-      record: (facts, source) =>
-        this.#record(source ? withNotice(this.#present(), facts, source, this.scripts) : facts),
-      committed: (lsn) => this.#journal.committed(lsn),
-      yieldTurn: () => this.#yieldTurn(),
-    };
-  }
-
-  /** Plans and records in one step: between the look at the gate and the end of `step` nothing else runs. */
-  async #change<T>(step: () => T): Promise<T> {
-    while (this.#gate !== undefined) await this.#gate.promise;
-    this.#checkActive();
-    return step();
-  }
-
-  /** Lets other sessions have a turn in the middle of a long change. */
-  #yieldTurn(): Promise<void> {
-    return sleep(this.#clock, 0);
-  }
-
-  #checkActive(): void {
-    if (this.#stopped !== undefined) throw this.#stopped;
-  }
-
-  #openGate(): void {
-    const gate = this.#gate;
-    this.#gate = undefined;
-    gate?.resolve();
-  }
-
-  /** All of them or, when the journal does not admit them now, none. Returns the last one's LSN. */
-  #record(wanted: readonly Fact[]): number {
-    assert(this.#gate === undefined, 'No change while the database commits');
-    // A fact finds the tables of its level, also where the journal has not admitted `migrate` yet.
-    const levelOf = (fact: Fact) => (fact.type === 'SchemaMigrated' ? this.formatLevel : formatLevelOfFact(fact));
-    const level = wanted.reduce((most, fact) => Math.max(most, levelOf(fact)), 1);
-    const steps = planMigrations(this.#database.schemaVersion, level);
-    const facts = steps.length === 0 ? wanted : [...steps, ...wanted.filter(({ type }) => type !== 'SchemaMigrated')];
-    const encoded = facts.map((fact) => encodeFact(fact, capacityFor(fact)));
-    const payloadBytes = encoded.reduce((total, { payload }) => total + payload.length, 0);
-    this.#journal.admit(
-      payloadBytes,
-      encoded.map(({ kind }) => kind),
-    );
-    this.#queries.addressChanges.around(facts, () => {
-      for (const fact of encoded) this.#listeners.tell(this.#applyAndAppend(fact));
-    });
+  /** Updates the caches, then notifies the listeners of mailboxes. `lsn` belongs to the last fact. */
+  #onRecorded(facts: readonly Fact[], lsn: number): void {
     for (const fact of facts) this.#keywords.note(fact);
     this.#plain.note(facts);
     this.scripts.note(facts);
-    const lsn = this.#database.appliedLsn;
     this.#lastChanges.note(facts, lsn);
     this.#queries.accounts.note(facts, lsn);
     this.#listeners.tellOfOutlines(facts, lsn - facts.length + 1);
-    return lsn;
-  }
-
-  #applyAndAppend({ kind, payload, memory }: EncodedFact): readonly FolderEvent[] {
-    try {
-      const lsn = this.#journal.nextLsn();
-      const events = this.#applier.apply({ lsn, kind, payload });
-      const given = this.#journal.append(kind, payload);
-      assert(given === lsn, 'The journal gives the LSN that it promised');
-      discard(memory);
-      return events;
-    } catch (error) {
-      this.stop(`a change was not recorded (${messageOf(error)})`);
-      throw error;
-    }
   }
 }

@@ -4,6 +4,7 @@
  * never given out twice, and nothing of a body ever changes but its place, when live bodies are moved together.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
+import { KIB } from '../../base/units.ts';
 import type { Queries } from '../queries.ts';
 import type { BodyBlock } from './body-block.ts';
 import type { Contents, StoredBody } from './contents.ts';
@@ -12,7 +13,7 @@ const IDS_A_BLOCK = 128;
 /** About 300 bytes for each body of ordinary mail. */
 const MAX_BLOCKS = 64;
 /** Longer structures are not kept. */
-const MAX_STRUCTURE_BYTES = 2 * 1024;
+const MAX_STRUCTURE_BYTES = 2 * KIB;
 /** Single questions about a block. One message with a head asks two. */
 const SINGLE_QUESTIONS = 4;
 

@@ -3,13 +3,12 @@
  * something for a mailbox adds one declaration to this list. A test fails for a table that has none.
  */
 import * as v from 'valibot';
-import { Problem } from '../../base/problem.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Table } from '../database/schema.ts';
 import type { Fact } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { PlanContext } from '../messages/plan-folders.ts';
+import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import * as accountData from './account-data.ts';
 import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation } from './data-kind.ts';
 import * as mailData from './mail-data.ts';
@@ -145,10 +144,4 @@ export class MailboxData {
       if (open.length === 0) return ended;
     }
   }
-}
-
-function mailboxOrProblem({ queries }: PlanContext, mailboxId: number): Mailbox {
-  const mailbox = queries.mailboxById(mailboxId);
-  if (mailbox !== undefined && !queries.people.isGroup(mailboxId)) return mailbox;
-  throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
 }

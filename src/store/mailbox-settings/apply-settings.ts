@@ -1,7 +1,6 @@
 /** The records about limits, rights and annotations, as rows. Part of apply.ts, the only writer. */
 import type { Database, Prepared } from '../database/database.ts';
 import type { FactOf } from '../facts.ts';
-import type { FolderEvent } from '../mail-store.ts';
 import { GrantedRights } from '../sharing/granted-rights.ts';
 
 const SQL = {
@@ -23,24 +22,21 @@ export class SettingsWriter {
     this.#sql = database.prepareAll(SQL);
   }
 
-  limitsSet({ mailboxId, limits }: FactOf<'MailboxLimitsSet'>): FolderEvent[] {
+  limitsSet({ mailboxId, limits }: FactOf<'MailboxLimitsSet'>): void {
     const { retentionMs, warningBytes, storageBytes, messages } = limits;
     this.#sql.setLimits.run(mailboxId, retentionMs, warningBytes, storageBytes, messages);
-    return [];
   }
 
-  rightsSet({ folderId, granteeId, rights }: FactOf<'RightsSet'>): FolderEvent[] {
+  rightsSet({ folderId, granteeId, rights }: FactOf<'RightsSet'>): void {
     if (rights === '') this.#sql.deleteRights.run(folderId, granteeId);
     else this.#sql.setRights.run(folderId, granteeId, rights);
-    return [];
   }
 
-  annotationsSet({ mailboxId, folderId, ownerId, values }: FactOf<'AnnotationsSet'>): FolderEvent[] {
+  annotationsSet({ mailboxId, folderId, ownerId, values }: FactOf<'AnnotationsSet'>): void {
     for (const { name, value } of values) {
       if (value === null) this.#sql.deleteAnnotation.run(mailboxId, folderId, ownerId, name);
       else this.#sql.setAnnotation.run(mailboxId, folderId, ownerId, name, value);
     }
-    return [];
   }
 
   /** While the folders are still there. */

@@ -6,7 +6,7 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import type { FactOf } from '../facts.ts';
-import type { FolderEvent, MailStore } from '../mail-store.ts';
+import type { MailStore } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 
 /** `wanted`: all of them; one that is null is not set. Nothing where it is so already. */
@@ -46,9 +46,8 @@ export class SettingRows {
   }
 
   /** For apply.ts, the only writer. */
-  set({ mailboxId, values }: FactOf<'SettingsSet'>): FolderEvent[] {
+  set({ mailboxId, values }: FactOf<'SettingsSet'>): void {
     this.#forget().run(mailboxId);
     for (const { name, json } of values) this.#insert().run(mailboxId, name, json);
-    return [];
   }
 }

@@ -5,6 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
+import { KIB } from '../../base/units.ts';
 import { readTally, schemaVersionOf } from '../database/database.ts';
 import { migratedRows, nextBodyOf } from '../database/schema.ts';
 
@@ -75,7 +76,7 @@ function addByFolder(hashes: Map<number, Hash>, connection: DatabaseSync, sql: s
   let text = '';
   for (const row of rowsOf(connection, sql)) {
     const id = Number(row[0]);
-    if (id !== folder || text.length > 64 * 1024) {
+    if (id !== folder || text.length > 64 * KIB) {
       if (folder >= 0) hashOf(hashes, folder).update(text);
       folder = id;
       text = '';

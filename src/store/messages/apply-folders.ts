@@ -31,16 +31,15 @@ export class FolderWriter {
     this.#sql = database.prepareAll(SQL);
   }
 
-  epochStarted(fact: FactOf<'EpochStarted'>, lsn: number): FolderEvent[] {
+  epochStarted(fact: FactOf<'EpochStarted'>, lsn: number): void {
     if (epochOf(lsn) !== fact.epoch) throw impossible(`it starts epoch ${fact.epoch} at LSN ${lsn}`);
     if (fact.uidJump > 0) this.#sql.jumpUids.run(fact.uidJump, MAX_UID);
     const { tally } = this.#database;
     if (fact.validityJump !== undefined)
       tally.lastUidValidity = validityAfterGap(tally.lastUidValidity, fact.timeMs, fact.validityJump);
-    return [];
   }
 
-  mailboxCreated(fact: FactOf<'MailboxCreated'>, lsn: number): FolderEvent[] {
+  mailboxCreated(fact: FactOf<'MailboxCreated'>, lsn: number): void {
     const { id, guid, address, addressKey, displayName, credential, createdMs } = fact;
     this.#sql.insertMailbox.run(id, guid, address, addressKey, displayName, credential, createdMs);
     this.#sql.insertUsage.run(id);
@@ -48,17 +47,14 @@ export class FolderWriter {
     tally.nextMailboxId = Math.max(tally.nextMailboxId, id + 1);
     this.#insertFolders(id, fact.folders, lsn);
     for (const folder of fact.folders) this.#sql.subscribe.run(id, folder.name);
-    return [];
   }
 
-  credentialSet(fact: FactOf<'CredentialSet'>): FolderEvent[] {
+  credentialSet(fact: FactOf<'CredentialSet'>): void {
     expectRows(1, this.#sql.setCredential.run(fact.credential, fact.mailboxId), 'the mailbox');
-    return [];
   }
 
-  foldersCreated(fact: FactOf<'FoldersCreated'>, lsn: number): FolderEvent[] {
+  foldersCreated(fact: FactOf<'FoldersCreated'>, lsn: number): void {
     this.#insertFolders(fact.mailboxId, fact.folders, lsn);
-    return [];
   }
 
   foldersRenamed(fact: FactOf<'FoldersRenamed'>, lsn: number): FolderEvent[] {
@@ -73,9 +69,8 @@ export class FolderWriter {
     return [{ type: 'invalidated', folderId, lsn }];
   }
 
-  subscriptionSet(fact: FactOf<'SubscriptionSet'>): FolderEvent[] {
+  subscriptionSet(fact: FactOf<'SubscriptionSet'>): void {
     (fact.subscribed ? this.#sql.subscribe : this.#sql.unsubscribe).run(fact.mailboxId, fact.name);
-    return [];
   }
 
   #insertFolders(mailboxId: number, folders: readonly NewFolder[], lsn: number): void {

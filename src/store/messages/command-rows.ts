@@ -1,7 +1,11 @@
 /** The rows of command-memory.ts: the table `command`, and before its migration legacy-rows/annotated-commands.ts. */
-import type { Database } from '../database/database.ts';
+
+import { encode } from '../../base/binary.ts';
+import type { Database, Tally } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
-import { COMMANDS_PURGED_AT_ONCE } from '../limits.ts';
+import type { FactOf } from '../facts.ts';
+import { COMMAND_HALF_MS, COMMANDS_A_HALF, COMMANDS_PURGED_AT_ONCE } from '../limits.ts';
+import { commandAnswer } from './command-facts.ts';
 
 export interface CommandKey {
   /** Where the half began in which it was noted. */
@@ -52,4 +56,22 @@ export class CommandTable implements CommandRows {
   forgetAt(lsn: number): void {
     this.#rows.remove('lsn = ?', lsn);
   }
+}
+
+export function noteCommand(rows: CommandRows, tally: Tally, fact: FactOf<'CommandNoted'>, lsn: number): void {
+  const isOver = Math.abs(fact.notedMs - tally.commandHalfMs) >= COMMAND_HALF_MS;
+  if (isOver || tally.commandHalfCount >= COMMANDS_A_HALF) {
+    const half = { commandHalfLsn: lsn, commandHalfMs: fact.notedMs, commandHalfCount: 0 };
+    Object.assign(tally, { commandsFromLsn: tally.commandHalfLsn, ...half });
+  }
+  tally.commandHalfCount += 1;
+  tally.commandLsn = lsn;
+  const answer = encode(commandAnswer, fact);
+  rows.add({ halfLsn: tally.commandHalfLsn, id: fact.commandId, part: fact.part, lsn, answer });
+  rows.forgetSomeBefore(tally.commandsFromLsn);
+}
+
+/** The last record of an epoch announces one that never came: what its command was to do was not done. */
+export function forgetUndoneCommand(rows: CommandRows, { appliedLsn, commandLsn }: Tally): void {
+  if (commandLsn === appliedLsn && appliedLsn > 0) rows.forgetAt(appliedLsn);
 }

@@ -23,7 +23,7 @@ import type { Tally } from '../database/database.ts';
 import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
-import type { Folder, SpecialUse } from '../mail-store.ts';
+import type { Folder, Mailbox, SpecialUse } from '../mail-store.ts';
 import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import type { NewFolder } from './message-facts.ts';
@@ -81,7 +81,7 @@ export function planCredential(
   credential: string | null,
   isShared = present.queries.access.isShared(mailboxId),
 ): FactOf<'CredentialSet'> {
-  checkMailbox(present, mailboxId);
+  mailboxOrProblem(present, mailboxId);
   checkTexts(credential ?? '');
   if (credential !== null && isShared)
     throw new Problem('MailboxIsShared', 'Cannot set a password: the mailbox is shared. Make it a regular one first.');
@@ -95,7 +95,7 @@ export function planFolder(
   use?: SpecialUse,
 ): FactOf<'FoldersCreated'> {
   const name = nameToKeep(present, mailboxId, wanted);
-  checkMailbox(present, mailboxId);
+  mailboxOrProblem(present, mailboxId);
   if (present.queries.folderByName(mailboxId, name) !== undefined) throw folderExists(name);
   const fact = planMissing(present, mailboxId, name);
   return use === undefined ? fact : withUse(present, fact, use);
@@ -159,7 +159,7 @@ export function planSubscription(
   subscribed: boolean,
 ): FactOf<'SubscriptionSet'> | undefined {
   const checked = validName(wanted);
-  checkMailbox(present, mailboxId);
+  mailboxOrProblem(present, mailboxId);
   const names = present.queries.subscriptions(mailboxId);
   const known = names.find((name) => normalName(name) === normalName(checked));
   if ((known !== undefined) === subscribed) return undefined;
@@ -173,10 +173,15 @@ function checkTexts(...texts: readonly string[]): void {
   throw new Problem('MailboxInvalid', 'Cannot change the mailbox: a text is too long. Shorten it.');
 }
 
-/** A group has no folders: with one it could not be removed. */
-function checkMailbox({ queries }: PlanContext, mailboxId: number): void {
-  if (queries.mailboxById(mailboxId) !== undefined && !queries.people.isGroup(mailboxId)) return;
-  throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+/** A group does not count as a mailbox: it could not be removed if it had a folder. */
+export function mailboxOrProblem({ queries }: Pick<PlanContext, 'queries'>, mailboxId: number): Mailbox {
+  const mailbox = queries.mailboxById(mailboxId);
+  if (mailbox === undefined || queries.people.isGroup(mailboxId)) throw mailboxNotFound(mailboxId);
+  return mailbox;
+}
+
+export function mailboxNotFound(mailboxId: number): Problem {
+  return new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
 }
 
 export function folderOrProblem(present: PlanContext, folderId: number): Folder {

@@ -3,13 +3,13 @@ import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Folder } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-keeping.ts';
-import type { PlanContext } from './plan-folders.ts';
+import { mailboxNotFound, type PlanContext } from './plan-folders.ts';
 
 /** Problem('MailboxNotFound') */
 export function quotaOf(present: Pick<PlanContext, 'keeping'>, mailboxId: number): MailboxQuota {
   const quota = present.keeping.quota(mailboxId);
   if (quota !== undefined) return quota;
-  throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+  throw mailboxNotFound(mailboxId);
 }
 
 export interface Growth {

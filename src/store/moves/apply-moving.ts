@@ -4,7 +4,6 @@ import type { Database } from '../database/database.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows } from '../database/record-problem.ts';
 import type { FactOf } from '../facts.ts';
-import type { FolderEvent } from '../mail-store.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
 import { encodeMailboxes, mailboxesServed } from '../messages/delivery-memory.ts';
 import { keywordColumn, type Queries } from '../queries.ts';
@@ -26,12 +25,11 @@ export class MovingWriter {
     this.#remember = database.prepare('INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)');
   }
 
-  continued({ folderId, uidNext }: FactOf<'FolderContinued'>): FolderEvent[] {
+  continued({ folderId, uidNext }: FactOf<'FolderContinued'>): void {
     expectRows(1, this.#continue.run(uidNext, folderId, uidNext), `the end of folder ${folderId}`);
-    return [];
   }
 
-  itemsArrived({ mailboxId, folderId, folderName, items }: FactOf<'ItemsArrived'>): FolderEvent[] {
+  itemsArrived({ mailboxId, folderId, folderName, items }: FactOf<'ItemsArrived'>): void {
     const { tally } = this.#database;
     tally.nextFolderId = Math.max(tally.nextFolderId, folderId + 1);
     for (const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes, removedMs } of items) {
@@ -40,14 +38,12 @@ export class MovingWriter {
       this.#insertItem.run(folderId, uid, mailboxId, folderName, bodyId, ...kept);
       noteRemoval(tally, removedMs);
     }
-    return [];
   }
 
-  deliveriesKnown({ mailboxId, deliveries }: FactOf<'DeliveriesKnown'>, lsn: number): FolderEvent[] {
+  deliveriesKnown({ mailboxId, deliveries }: FactOf<'DeliveriesKnown'>, lsn: number): void {
     for (const { deliveryId, acceptedMs } of deliveries) {
       const served = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs).add(mailboxId);
       this.#remember.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served));
     }
-    return [];
   }
 }

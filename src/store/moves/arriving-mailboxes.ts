@@ -15,7 +15,6 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../mail-store.ts';
-import { planEndOfMailbox, planPurge } from '../mailbox-settings/plan-keeping.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
@@ -23,6 +22,7 @@ import { keywordColumn } from '../queries.ts';
 import type { AddressClaims } from '../recipients/address-claims.ts';
 import { REMOVED_KEY } from '../recipients/mailbox-rows.ts';
 import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../recipients/recipient-annotations.ts';
+import { planEndOfMailbox, planPurge } from '../retention/plan-retention.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
 import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
 

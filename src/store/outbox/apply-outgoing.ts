@@ -42,9 +42,8 @@ export class OutgoingWriter {
     return events;
   }
 
-  changed({ folderId, uid, state }: FactOf<'OutgoingChanged'>): FolderEvent[] {
+  changed({ folderId, uid, state }: FactOf<'OutgoingChanged'>): void {
     this.#queries.outgoing.set(folderId, uid, state);
-    return [];
   }
 
   removed({ folderId, uid }: FactOf<'OutgoingRemoved'>, lsn: number): FolderEvent[] {
@@ -52,10 +51,9 @@ export class OutgoingWriter {
     return this.#messages.expunged({ type: 'MessagesExpunged', folderId, ranges: [{ first: uid, last: uid }] }, lsn);
   }
 
-  sendingSet({ name, value }: FactOf<'SendingSet'>): FolderEvent[] {
+  sendingSet({ name, value }: FactOf<'SendingSet'>): void {
     const place = [ALL_MAILBOXES, WHOLE_MAILBOX, SHARED, name] as const;
     if (value === null) this.#forget.run(...place);
     else this.#set.run(...place, value);
-    return [];
   }
 }

@@ -3,7 +3,6 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import type { Fact, FactOf, FactType } from '../facts.ts';
-import type { FolderEvent } from '../mail-store.ts';
 import type { Account } from './account-facts.ts';
 
 const OPEN: Account = { generation: 0, lockedMs: null };
@@ -35,9 +34,8 @@ export class AccountRows {
   }
 
   /** For apply.ts, the only writer. */
-  set({ mailboxId, generation, lockedMs }: FactOf<'AccountSet'>): FolderEvent[] {
+  set({ mailboxId, generation, lockedMs }: FactOf<'AccountSet'>): void {
     this.#set().run(mailboxId, generation, lockedMs);
-    return [];
   }
 
   /** Changes that were applied, the last one under `lsn`. */

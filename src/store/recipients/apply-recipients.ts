@@ -32,11 +32,10 @@ export class RecipientWriter {
     this.#purged = purged;
   }
 
-  named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): FolderEvent[] {
+  named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     expectRows(1, this.#sql.name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
     this.#queries.people.setAddresses(mailboxId, others);
-    return [];
   }
 
   /** To whoever looks into its folders they are gone. */
@@ -48,29 +47,26 @@ export class RecipientWriter {
     return this.#folderIds(mailboxId).map((folderId) => ({ type: 'deleted', folderId, lsn }));
   }
 
-  purged({ mailboxId }: FactOf<'MailboxPurged'>): FolderEvent[] {
+  purged({ mailboxId }: FactOf<'MailboxPurged'>): void {
     if (this.#folderIds(mailboxId).length > 0) throw impossible(`mailbox ${mailboxId} has folders`);
     this.#queries.people.forget(mailboxId);
     const present = tablesAt(this.#database.schemaVersion);
     for (const { table, column } of this.#purged)
       if (present.includes(table)) this.#database.prepare(`DELETE FROM ${table} WHERE ${column} = ?`).run(mailboxId);
-    return [];
   }
 
-  recipientsSet(fact: FactOf<'TakersSet'>): FolderEvent[] {
+  recipientsSet(fact: FactOf<'TakersSet'>): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     this.#queries.people.setRecipients(fact);
-    return [];
   }
 
-  groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): FolderEvent[] {
+  groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     this.#sql.insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
     this.#sql.insertUsage.run(id);
     this.#queries.people.addGroup(id);
     const { tally } = this.#database;
     tally.nextMailboxId = Math.max(tally.nextMailboxId, id + 1);
-    return [];
   }
 
   #folderIds(mailboxId: number): number[] {

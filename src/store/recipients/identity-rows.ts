@@ -6,7 +6,6 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';
 import type { FactOf } from '../facts.ts';
-import type { FolderEvent } from '../mail-store.ts';
 
 const TABLE = 'directory_identity';
 
@@ -29,10 +28,9 @@ export class IdentityRows {
     return row && Number(row[0]);
   }
 
-  bound({ mailboxId, identity }: FactOf<'IdentityBound'>): FolderEvent[] {
+  bound({ mailboxId, identity }: FactOf<'IdentityBound'>): void {
     this.#database.prepare(`DELETE FROM ${TABLE} WHERE mailbox = ? OR identity = ?`).run(mailboxId, identity);
     if (identity !== null) this.#database.prepare(`INSERT INTO ${TABLE} VALUES (?, ?)`).run(mailboxId, identity);
-    return [];
   }
 
   #find(column: 'mailbox' | 'identity', value: number | string): Row | undefined {

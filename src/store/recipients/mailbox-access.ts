@@ -11,7 +11,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSKEYS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { type PlanContext, planMailbox } from '../messages/plan-folders.ts';
+import { mailboxOrProblem, type PlanContext, planMailbox } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import type { AppPassword, Passkey } from './access-facts.ts';
 import { refuseExpected } from './address-claims.ts';
@@ -201,10 +201,7 @@ export class StoredAccess implements MailboxAccess {
     source?: ChangeSource,
   ): Promise<void> {
     return this.#port.change((state) => {
-      const mailbox = state.queries.mailboxById(mailboxId);
-      if (mailbox === undefined || state.queries.people.isGroup(mailboxId))
-        throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
-      const facts = plan(state, mailbox);
+      const facts = plan(state, mailboxOrProblem(state, mailboxId));
       if (facts.length > 0) this.#port.record(facts, source);
     });
   }

@@ -8,7 +8,7 @@ import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { PlanContext } from '../messages/plan-folders.ts';
+import { mailboxNotFound, type PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
 import { MOVED_TO, movingNote, peopleNote } from './recipient-annotations.ts';
 import type { NamedAddress } from './recipient-facts.ts';
@@ -64,7 +64,7 @@ export function planReturnOfMailbox(
 function mailboxOrProblem(present: PlanContext, mailboxId: number): Mailbox {
   const mailbox = present.queries.mailboxById(mailboxId);
   if (mailbox !== undefined) return mailbox;
-  throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+  throw mailboxNotFound(mailboxId);
 }
 
 /** The first is the mailbox's own and cannot be taken away. */

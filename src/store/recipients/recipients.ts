@@ -11,7 +11,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { PlanContext } from '../messages/plan-folders.ts';
+import { mailboxNotFound, mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import type { Account } from './account-facts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
@@ -256,7 +256,7 @@ export class StoredRecipients implements Recipients {
   bringBack(mailboxId: number, address: string | null): Promise<Mailbox> {
     return this.#port.change((state) => {
       const removed = state.queries.removedMailboxes().find(({ id }) => id === mailboxId);
-      if (removed === undefined) throw notFound(mailboxId);
+      if (removed === undefined) throw mailboxNotFound(mailboxId);
       this.#port.record(planReturnOfMailbox(state, removed, address));
       return mailboxOrProblem(state, mailboxId);
     });
@@ -291,7 +291,7 @@ export class StoredRecipients implements Recipients {
 
   setSenders(id: number, guids: readonly string[]): Promise<void> {
     return this.#port.change(({ queries }) => {
-      if (queries.mailboxById(id) === undefined) throw notFound(id);
+      if (queries.mailboxById(id) === undefined) throw mailboxNotFound(id);
       this.#port.record([sendersNote(id, guids)]);
     });
   }
@@ -356,18 +356,8 @@ export class StoredRecipients implements Recipients {
   }
 }
 
-function mailboxOrProblem({ queries }: PlanContext, mailboxId: number): Mailbox {
-  const mailbox = queries.mailboxById(mailboxId);
-  if (mailbox === undefined || queries.people.isGroup(mailboxId)) throw notFound(mailboxId);
-  return mailbox;
-}
-
 function groupOrProblem({ queries }: PlanContext, groupId: number): Mailbox {
   const group = queries.mailboxById(groupId);
   if (group !== undefined && queries.people.isGroup(groupId)) return group;
   throw new Problem('GroupNotFound', `Cannot find group ${groupId}: it does not exist.`);
-}
-
-function notFound(mailboxId: number): Problem {
-  return new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
 }

@@ -3,7 +3,6 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import type { FactOf } from '../facts.ts';
-import type { FolderEvent } from '../mail-store.ts';
 import type { SentCount } from './account-facts.ts';
 
 export class SentCounts {
@@ -31,10 +30,9 @@ export class SentCounts {
   }
 
   /** For apply.ts, the only writer. */
-  counted({ mailboxId, fromMs, recipients, isRefused, keptFromMs }: FactOf<'SentCounted'>): FolderEvent[] {
+  counted({ mailboxId, fromMs, recipients, isRefused, keptFromMs }: FactOf<'SentCounted'>): void {
     this.#forget().run(mailboxId, keptFromMs);
     this.#set().run(mailboxId, fromMs, recipients, Number(isRefused));
-    return [];
   }
 
   #read(statement: () => StatementSync, parameter: number): readonly SentCount[] {

@@ -1,20 +1,30 @@
-/** The records about deleted items, as rows. Part of apply.ts, the only writer. */
+/** Applies the records about deleted items and counted time (passed-time.ts). Only apply.ts calls it. */
 import type { StatementSync } from 'node:sqlite';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { BodyReferences } from '../bodies/body-references.ts';
 import type { Database } from '../database/database.ts';
+import { endPeriod, printPeriods } from '../database/passed-time.ts';
 import { impossible } from '../database/record-problem.ts';
+import { PERIODS_ROW } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
-import type { FolderEvent } from '../mail-store.ts';
-import type { RestoredMessage } from '../mailbox-settings/keeping-facts.ts';
+import { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
+import type { RestoredMessage } from './retention-facts.ts';
 
 export class RetainedWriter {
+  readonly #database: Database;
+  readonly #keeping: MailboxStateQueries;
+  readonly #setPeriods: StatementSync;
   readonly #bodies: BodyReferences;
   readonly #item: StatementSync;
   readonly #insertMessage: StatementSync;
   readonly #deleteRun: StatementSync;
 
   constructor(database: Database) {
+    this.#database = database;
+    this.#keeping = new MailboxStateQueries(database);
+    this.#setPeriods = database.prepare(
+      `INSERT INTO meta VALUES ('${PERIODS_ROW}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
+    );
     this.#bodies = new BodyReferences(database, 'retained');
     this.#item = database.prepare('SELECT flags, size_bytes FROM retained WHERE folder = ? AND uid = ?');
     this.#insertMessage = database.prepare(
@@ -24,7 +34,15 @@ export class RetainedWriter {
     this.#deleteRun = database.prepare('DELETE FROM retained WHERE folder = ? AND uid BETWEEN ? AND ?');
   }
 
-  purged(fact: FactOf<'RetainedPurged'>): FolderEvent[] {
+  timePassed({ passedMs, agedLsn }: FactOf<'TimePassed'>, lsn: number): void {
+    const { tally } = this.#database;
+    const periods = endPeriod(this.#keeping.periods(), tally, { passedMs, endLsn: lsn });
+    this.#setPeriods.run(printPeriods(periods));
+    if (tally.countedFromLsn === 0) tally.countedFromLsn = lsn;
+    tally.agedLsn = agedLsn;
+  }
+
+  purged(fact: FactOf<'RetainedPurged'>): void {
     for (const { folderId, ranges } of fact.folders) {
       for (const range of ranges) {
         this.#bodies.release(folderId, range);
@@ -32,7 +50,6 @@ export class RetainedWriter {
         throw impossible(`folder ${folderId} has no deleted item ${range.first}..${range.last}`);
       }
     }
-    return [];
   }
 
   /** The item is a message of the target now; its body neither gains nor loses a reference. */

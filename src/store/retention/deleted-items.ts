@@ -17,10 +17,10 @@ import {
 import type { Folder } from '../mail-store.ts';
 import type { DeletedItem, DeletedItems } from '../mailbox-keeping.ts';
 import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
-import { planEndOfMailbox, planPurge, planRestore } from '../mailbox-settings/plan-keeping.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/room.ts';
 import { planSaved } from '../messages/save-dates.ts';
+import { planEndOfMailbox, planPurge, planRestore } from './plan-retention.ts';
 
 export class StoredDeletedItems implements DeletedItems {
   readonly #port: ChangePort;

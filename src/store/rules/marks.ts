@@ -4,6 +4,7 @@
  * recipient that the sending limits have counted. Keys are hashes, so the table shows no address.
  */
 import { sha256 } from '../../base/checksum.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { MAX_MARK_MS } from '../limits.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
@@ -14,7 +15,7 @@ export type MarkName = readonly [
 ];
 
 /** By which the clocks of two copies may differ. */
-const CLOCK_TOLERANCE_MS = 5 * 60_000;
+const CLOCK_TOLERANCE_MS = 5 * MINUTE_MS;
 
 /** What the mark notes; undefined when there is none, or it has ended. `forMs`: how long such a mark lasts at most. */
 export function noteOfMark(

@@ -1,0 +1,25 @@
+/** The records about deleted items and the time that ages them. The rules of facts.ts apply. */
+import * as b from '../../base/binary.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { id, uid } from '../database/fact-fields.ts';
+import { uidRanges } from '../database/uid-ranges.ts';
+
+/** Deleted items by where they were: a folder's id and a UID in it are given out once and for ever. */
+const folderRanges = b.struct({ folderId: id, ranges: uidRanges });
+const restoredMessage = b.struct({ folderId: id, uid, targetUid: uid });
+
+export type FolderRanges = b.ValueOf<typeof folderRanges>;
+export type RestoredMessage = b.ValueOf<typeof restoredMessage>;
+
+export const retentionKinds = {
+  /** Expunged, and kept as deleted items. MessagesExpunged is what keeps nothing. */
+  MessagesRetained: { kind: 14, fields: { folderId: id, ranges: uidRanges, removedMs: b.varint } },
+  RetainedPurged: { kind: 15, fields: { folders: b.list(folderRanges) } },
+  /** Target UIDs ascend. Flags and dates stay, but for \Deleted. */
+  RetainedRestored: { kind: 16, fields: { targetFolderId: id, messages: b.list(restoredMessage) } },
+  /**
+   * The active copy has served for so long since the last such record, or since its epoch began (passed-time.ts).
+   * Deliveries up to `agedLsn` are older than their ids have to be remembered; 0 while none is.
+   */
+  TimePassed: { kind: 21, level: neededLevel.passedTime, fields: { passedMs: b.varint, agedLsn: b.varint } },
+};
