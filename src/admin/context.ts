@@ -17,8 +17,8 @@ import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts
 import type { ListedHash } from '../mail/passwords/password-field.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../replication/archive/archive-facts.ts';
+import type { DiskSpaceFacts } from '../replication/maintenance/disk-space-monitor.ts';
 import type { LogMarks } from '../replication/maintenance/log-marks.ts';
-import type { DiskSpaceFacts } from '../replication/maintenance/room-watch.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { FileAlertSettings } from '../settings/alert-settings.ts';

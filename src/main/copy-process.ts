@@ -89,7 +89,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     acceptRepair: (channel) => maintenance.accept(channel),
     onServing: () => link.sendView(),
     onFatal: (error) => stop(messageOf(error)),
-    onMended: () => maintenance.partMended(),
+    onRepaired: () => maintenance.partRepaired(),
     onUnreadableFile: (generation, what) => maintenance.logFileDamaged(generation, what),
   });
   const { copy, copies } = assembled;

@@ -15,7 +15,7 @@ import { CopyFiles } from './copy-files.ts';
 import { CopyParts } from './copy-parts.ts';
 import { listTails, readTail } from './divergent-tails.ts';
 import { epochStart } from './epoch-start.ts';
-import { SEEDED_FILE } from './seeding/seeded-note.ts';
+import { SEEDED_FILE } from './seeding/seeded-marker.ts';
 
 const clock = new ManualClock();
 const EPOCHS = 6;

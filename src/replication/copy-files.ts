@@ -19,20 +19,20 @@ import type { ContentIndex } from '../store/index/content-index.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
 import { Replayer } from '../store/replay.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
-import { BackupNote } from './backup/backup-note.ts';
+import { BackupState } from './backup/backup-state.ts';
 import { CopyLog, type TailPlace } from './copy-log.ts';
 import type { CopyOptions } from './copy-options.ts';
 import { QUARANTINE } from './divergent-tails.ts';
 import { EpochFile } from './epoch-file.ts';
 import { replicationLimits } from './limits.ts';
 import { DatabaseCheckpoints } from './maintenance/database-checkpoints.ts';
-import { LackNote } from './maintenance/lack-note.ts';
-import { countUnneeded, type LogNeed } from './maintenance/log-keeping.ts';
+import { IncompleteMarker } from './maintenance/incomplete-marker.ts';
+import { countUnneeded, type LogNeed } from './maintenance/log-retention.ts';
 import { databaseAhead, databaseIsAhead, decideContinuation, type SharedEnd } from './passive/continuation.ts';
 import { LogApplier } from './passive/log-applier.ts';
 import type { SeedSnapshot } from './seeding/seed-manifest.ts';
-import { finishSeed } from './seeding/seed-place.ts';
-import { seededSignature } from './seeding/seeded-note.ts';
+import { finishSeed } from './seeding/seed-staging.ts';
+import { seededSignature } from './seeding/seeded-marker.ts';
 
 type SharedOptions =
   | 'circularLogging'
@@ -64,7 +64,7 @@ export interface Store {
 
 export class CopyFiles {
   readonly epochs: EpochFile;
-  readonly backups: BackupNote;
+  readonly backups: BackupState;
   /** May change while the copy lives. */
   circularLogging: boolean;
   readonly #options: CopyFilesOptions;
@@ -74,15 +74,15 @@ export class CopyFiles {
   /** Of a passive copy; an active one's database is written by its mounted storage group. */
   #storeSignature: Buffer | undefined;
   #replayer: Replayer | undefined;
-  readonly #lack: LackNote;
+  readonly #incomplete: IncompleteMarker;
   readonly #checkpoints: DatabaseCheckpoints;
   readonly #mutex = new Mutex();
 
   constructor(options: CopyFilesOptions) {
     this.#options = options;
-    this.#lack = new LackNote(options.storage.disk);
+    this.#incomplete = new IncompleteMarker(options.storage.disk);
     this.#log = new CopyLog(options, {
-      lack: this.#lack,
+      lack: this.#incomplete,
       replayFromLsn: () => this.#store?.database.committedLsn,
       onOpened: ({ generation }) => {
         this.#applier.generation = generation;
@@ -95,7 +95,7 @@ export class CopyFiles {
       replayer: () => this.#passive(),
     });
     this.epochs = new EpochFile(options.storage.disk);
-    this.backups = new BackupNote(options.storage.disk);
+    this.backups = new BackupState(options.storage.disk);
     this.circularLogging = options.circularLogging;
     const checkpoint = () => options.storage.checkpointDatabase(WAL_RESTART);
     this.#checkpoints = new DatabaseCheckpoints(checkpoint, () => this.committedLsn);
@@ -117,7 +117,7 @@ export class CopyFiles {
     await this.epochs.load();
     await this.backups.load();
     await this.#log.openUpToDamage();
-    await this.#lack.load();
+    await this.#incomplete.load();
     this.#openStore(this.log.signature ?? (await seededSignature(storage.disk)));
     await this.#checkWhatIsToReplay();
     this.#checkDatabase();
@@ -151,15 +151,16 @@ export class CopyFiles {
   /** A database that is ahead of its log would serve what no log can prove. */
   #checkDatabase(): void {
     const { endLsn, generation } = this.log;
-    if (generation > 0 && this.appliedLsn > endLsn && !this.#lack.isThere) throw databaseAhead(this.appliedLsn, endLsn);
+    if (generation > 0 && this.appliedLsn > endLsn && !this.#incomplete.isThere)
+      throw databaseAhead(this.appliedLsn, endLsn);
   }
 
   close(): Promise<void> {
-    return this.takeTurn(() => this.#close());
+    return this.exclusive(() => this.#close());
   }
 
   /** Nobody else works on these files meanwhile: none is deleted, cut off or closed. */
-  takeTurn<T>(work: () => T | Promise<T>): Promise<T> {
+  exclusive<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run(work);
   }
 
@@ -221,21 +222,21 @@ export class CopyFiles {
 
   /** Records that this copy once had were damaged: until an active copy has sent them again, it must not lead. */
   get lacksRecords(): boolean {
-    return this.#lack.isThere;
+    return this.#incomplete.isThere;
   }
 
   /** It comes from a backup: whole, but only an administrator may let it lead. */
   get isRestored(): boolean {
-    return this.#lack.isRestored;
+    return this.#incomplete.isRestored;
   }
 
-  rewriteLackNote(): Promise<void> {
-    return this.#lack.rewrite(this.isRestored ? this.endLsn : 0);
+  rewriteIncompleteMarker(): Promise<void> {
+    return this.#incomplete.rewrite(this.isRestored ? this.endLsn : 0);
   }
 
   /** Everything that was ever committed is here again. */
-  recordsAreBack(): Promise<void> {
-    return this.#lack.remove();
+  markComplete(): Promise<void> {
+    return this.#incomplete.remove();
   }
 
   /** Where the database was last committed. */
@@ -274,12 +275,12 @@ export class CopyFiles {
   async continueFrom({ commonLsn, chain, isSetBack }: SharedEnd, epoch: number): Promise<void> {
     if (this.log.generation > 0) await this.log.durable(this.log.endLsn);
     const tail = { folder: `${QUARANTINE}/before-epoch-${epoch}`, returns: !isSetBack };
-    await this.takeTurn(() => this.#continueFrom(commonLsn, chain, tail));
+    await this.exclusive(() => this.#continueFrom(commonLsn, chain, tail));
   }
 
   /** Of a copy that follows nobody: what stands behind `lsn` goes to quarantine. */
   endAt(lsn: number, tail: TailPlace): Promise<void> {
-    return this.takeTurn(() => this.#cutLog(lsn, tail));
+    return this.exclusive(() => this.#cutLog(lsn, tail));
   }
 
   async #continueFrom(commonLsn: number, chain: number, tail: TailPlace): Promise<void> {
@@ -290,7 +291,7 @@ export class CopyFiles {
     if (continuation === 'as-it-is') return;
     if (continuation === 'cut') return this.#cutLog(commonLsn, tail);
     if (continuation === 'empty') await this.#forgetEmptyLog();
-    await this.#lack.write(commonLsn, 'its log is new');
+    await this.#incomplete.write(commonLsn, 'its log is new');
   }
 
   async #forgetEmptyLog(): Promise<void> {
@@ -335,14 +336,14 @@ export class CopyFiles {
 
   /** What is durable here, up to `committedLsn`, in slices that let other work through. One at a time. */
   applyUpTo(committedLsn: number): Promise<void> {
-    return this.takeTurn(() => this.#store && this.#applier.applyUpTo(committedLsn));
+    return this.exclusive(() => this.#store && this.#applier.applyUpTo(committedLsn));
   }
 
   // ── the database and its log ─────────────────────────────────────────────────────────────────────────────────────
 
   /** Of a passive copy: what it has applied is committed by the mode's rule already. */
   commitDatabase(): Promise<void> {
-    return this.takeTurn(async () => {
+    return this.exclusive(async () => {
       const replayer = this.#replayer;
       if (replayer === undefined || this.#isSettled) return;
       await replayer.commitDatabase(this.#checkpoints.due(this.generation));
@@ -367,7 +368,7 @@ export class CopyFiles {
 
   /** Of a passive copy: short work on its database between its records. Problem('NotPassive') */
   inTurn<T>(work: (store: Store) => T): Promise<T> {
-    return this.takeTurn(() => {
+    return this.exclusive(() => {
       if (this.#store !== undefined && this.#replayer !== undefined) return work(this.#store);
       throw temporaryProblem('NotPassive', 'Cannot work on this copy: it is being opened or activated.');
     });
@@ -382,9 +383,9 @@ export class CopyFiles {
     else this.#replayer = new Replayer(this.#store);
   }
 
-  /** Deletes log files that no copy will ask for again (log-keeping.ts). Returns how many. */
+  /** Deletes log files that no copy will ask for again (log-retention.ts). Returns how many. */
   truncateLog(needs: readonly LogNeed[], freeBytes: number | null = null): Promise<number> {
-    return this.takeTurn(async () => {
+    return this.exclusive(async () => {
       if (!this.isOpen) return 0;
       this.#checkpoints.isUrgent = freeBytes !== null && freeBytes < replicationLimits.roomyBytes;
       await this.log.recycle(!this.#checkpoints.isUrgent);

@@ -10,14 +10,14 @@ import type { LogDevice } from '../log/disk.ts';
 import { LOG_FOLDER } from '../log/folder.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import type { CopyFilesOptions } from './copy-files.ts';
-import { putTailAside, QUARANTINE, type Tail } from './divergent-tails.ts';
+import { QUARANTINE, quarantineTail, type Tail } from './divergent-tails.ts';
 import { replicationLimits } from './limits.ts';
-import type { LackNote } from './maintenance/lack-note.ts';
+import type { IncompleteMarker } from './maintenance/incomplete-marker.ts';
 
 export type TailPlace = Pick<Tail, 'folder' | 'returns' | 'fork' | 'forkUids'>;
 
 interface LogOwner {
-  readonly lack: LackNote;
+  readonly lack: IncompleteMarker;
   /** Where replay starts, or undefined while the database is closed. Opening checks the old log files from there on. */
   readonly replayFromLsn: () => number | undefined;
   readonly onOpened: (log: TransactionLog) => void;
@@ -75,7 +75,7 @@ export class CopyLog {
     await this.close();
     await this.#owner.lack.write(lsn, damaged.message);
     const tail = { folder: `${QUARANTINE}/damaged-behind-${lsn}`, behindLsn: lsn, isDamaged: true, returns: true };
-    const { quarantineFolder } = await putTailAside(storage.disk, LOG_FOLDER, tail);
+    const { quarantineFolder } = await quarantineTail(storage.disk, LOG_FOLDER, tail);
     logger.error(
       { file, fromByte, lastGoodLsn: formatLsn(lsn), quarantineFolder },
       'the log is damaged: the rest was quarantined and is fetched again',
@@ -94,7 +94,7 @@ export class CopyLog {
     const { storage, logger } = this.#options;
     await this.close();
     const tail = { ...place, behindLsn: lsn, isDamaged: false };
-    const report = await this.whileClosed(() => putTailAside(storage.disk, LOG_FOLDER, tail));
+    const report = await this.whileClosed(() => quarantineTail(storage.disk, LOG_FOLDER, tail));
     logger.warn(
       { lsn: formatLsn(lsn), files: report.quarantined, quarantineFolder: report.quarantineFolder },
       'records that the active copy does not have were quarantined',

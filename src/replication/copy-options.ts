@@ -14,7 +14,7 @@ import type { ArchiveSetup } from './archive/archive-facts.ts';
 import type { CopyHosts } from './copy-hosts.ts';
 import type { CopyStorage } from './copy-storage.ts';
 import type { CopyDamage } from './maintenance/copy-repair.ts';
-import type { LogBounds } from './maintenance/log-keeping.ts';
+import type { LogBounds } from './maintenance/log-retention.ts';
 import type { ReturnMail } from './passive/mail-return.ts';
 
 export interface CopyOptions {
@@ -29,7 +29,7 @@ export interface CopyOptions {
   readonly standby?: StandbyLag;
   /** Size of a log file; 1 MiB unless it is given. */
   readonly fileSizeBytes?: number;
-  /** Of what is kept of the log; those of log-keeping.ts unless they are given. */
+  /** Of what is kept of the log; those of log-retention.ts unless they are given. */
   readonly logBounds?: LogBounds | undefined;
   /** Of large messages on their way into the log; those of the store unless they are given. */
   readonly pieceSizes?: PieceSizes;
@@ -53,7 +53,7 @@ export interface CopyOptions {
   readonly onUnreadableFile?: UnreadableListener;
   readonly returnMail: ReturnMail;
   /** A damaged part was reseeded from another copy. */
-  readonly onMended?: (what: CopyDamage['what']) => void;
+  readonly onRepaired?: (what: CopyDamage['what']) => void;
 }
 
 /** What an administrator may change while the copy lives. */

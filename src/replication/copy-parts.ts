@@ -8,13 +8,13 @@ import { encodeCheckedJson } from '../base/checked-json.ts';
 import { Problem } from '../base/problem.ts';
 import type { ClosedFileState } from '../log/closed-file.ts';
 import type { Disk } from '../log/disk.ts';
-import { BACKUP_FILE } from './backup/backup-note.ts';
+import { BACKUP_FILE } from './backup/backup-state.ts';
 import type { RestorePoint } from './backup/time-search.ts';
 import type { CopyFiles } from './copy-files.ts';
 import { EPOCH_FILE } from './epoch-file.ts';
-import { LACK_FILE } from './maintenance/lack-note.ts';
+import { INCOMPLETE_FILE } from './maintenance/incomplete-marker.ts';
 import { setBack } from './passive/set-back.ts';
-import { SEEDED_FILE } from './seeding/seeded-note.ts';
+import { SEEDED_FILE } from './seeding/seeded-marker.ts';
 
 /** One step of the copy after the other: the copy is not closed or reseeded beside it. */
 export type InOrder = <T>(step: () => Promise<T>) => Promise<T>;
@@ -43,7 +43,7 @@ export class CopyParts {
 
   /** The closed log file as another copy has it. False when it is not ours or gone: then nothing is changed. */
   replaceLogFile(generation: number, bytes: Buffer): Promise<boolean> {
-    return this.#files.takeTurn(async () => {
+    return this.#files.exclusive(async () => {
       if (!this.isLogFile(generation, bytes)) return false;
       await this.#files.log.replaceClosedFile(generation, bytes);
       return true;
@@ -69,7 +69,7 @@ export class CopyParts {
       if (!files.isOpen) return false;
       if (name === EPOCH_FILE) await files.epochs.rewrite();
       else if (name === BACKUP_FILE) await files.backups.rewrite();
-      else if (name === LACK_FILE && files.lacksRecords) await files.rewriteLackNote();
+      else if (name === INCOMPLETE_FILE && files.lacksRecords) await files.rewriteIncompleteMarker();
       else if (name === SEEDED_FILE && files.signature !== '')
         await disk.writeAtomically(
           SEEDED_FILE,

@@ -16,7 +16,7 @@ export interface CopySituation {
   readonly isSeeding: boolean;
   readonly isDatabaseDamaged: boolean;
   /** It is to be reseeded by itself. */
-  readonly ownSeed: { readonly failure: string | null } | undefined;
+  readonly autoReseed: { readonly failure: string | null } | undefined;
 }
 
 export function viewOf(situation: CopySituation): CopyView {
@@ -26,8 +26,8 @@ export function viewOf(situation: CopySituation): CopyView {
   const progress = follower?.progress ?? null;
   const isPassive = state === 'passive';
   const { generation, epochSeen, endLsn, durableLsn } = files;
-  const { ownSeed } = situation;
-  const followerFailure = ownSeed === undefined ? (follower?.failure ?? null) : ownSeed.failure;
+  const { autoReseed } = situation;
+  const followerFailure = autoReseed === undefined ? (follower?.failure ?? null) : autoReseed.failure;
   const failedMessage = failure ?? applyFailure ?? (isPassive ? (files.epochs.failure ?? followerFailure) : null);
   const hold = isPassive ? (situation.follower?.hold ?? null) : null;
   return {

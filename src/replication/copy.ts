@@ -27,14 +27,14 @@ import { obstacleOf, seedNeedOf } from './maintenance/copy-condition.ts';
 import { CopyHousekeeping } from './maintenance/copy-housekeeping.ts';
 import { explainLogFiles, type LogFileNeed } from './maintenance/explain-truncation.ts';
 import { type LogMarks, logMarksOf } from './maintenance/log-marks.ts';
-import { othersNeeds } from './maintenance/others-needs.ts';
+import { othersNeeds } from './maintenance/peer-log-needs.ts';
 import { SelfRepair } from './maintenance/self-repair.ts';
 import { followedCopy, helloOf } from './passive/followed-copy.ts';
 import { Follower } from './passive/follower.ts';
 import { Quarantine } from './passive/quarantine.ts';
 import { ReplayLag } from './passive/replay-lag.ts';
 import type { ReplicationHello } from './protocol.ts';
-import { CopySeeding, type SeedOrder } from './seeding/copy-seeding.ts';
+import { CopySeeding, type SeedRequest } from './seeding/copy-seeding.ts';
 
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
@@ -66,7 +66,7 @@ export class Copy implements CopyControl {
       committedLsn: () => this.#active?.committedLsn ?? 0,
       onDatabaseUnreadable: (what) => this.databaseDamaged(what, false),
       onLogFailed: (failure) => this.#role.logFailed(failure),
-      onPutAside: () => this.quarantine.look(),
+      onPutAside: () => this.quarantine.wake(),
     });
     this.history = new CopyHistory({ ...options, files: this.#files, active: () => this.#active });
     this.upkeep = new CopyHousekeeping({
@@ -108,7 +108,7 @@ export class Copy implements CopyControl {
         seedsItself: this.#settings.seedsItself,
       }),
       replaceFiles: (work, isNew) => this.#replaceFiles(work, isNew),
-      isShortOfRoom: () => this.upkeep.room.isShort,
+      isLowOnSpace: () => this.upkeep.room.isShort,
     });
     this.#role = new ActiveRole(options, {
       files: this.#files,
@@ -177,7 +177,7 @@ export class Copy implements CopyControl {
       isSuspended: this.isSuspended,
       isSeeding: this.#isSeeding,
       isDatabaseDamaged: this.#selfRepair.databaseDamage !== undefined,
-      ownSeed: seedNeedOf(this.#selfRepair.condition) && this.#selfRepair.ownSeed,
+      autoReseed: seedNeedOf(this.#selfRepair.condition) && this.#selfRepair.autoReseed,
     });
   }
 
@@ -219,7 +219,7 @@ export class Copy implements CopyControl {
   }
 
   unfence(epoch: number): Promise<void> {
-    this.#role.early.sendAway();
+    this.#role.early.closeAll();
     return this.#files.epochs.withdraw(epoch);
   }
 
@@ -273,7 +273,7 @@ export class Copy implements CopyControl {
 
   /** No more I/O on a passive copy until it is resumed with null. */
   setSuspended(comment: string | null): Promise<void> {
-    if (comment !== null) this.#stopOwnSeed();
+    if (comment !== null) this.#stopAutoReseed();
     return this.#steps.run(async () => {
       const wasSuspended = this.#suspended !== null;
       this.#suspended = comment;
@@ -284,14 +284,14 @@ export class Copy implements CopyControl {
   }
 
   /** Reseeds this copy from an active one. Problems: it is as it was, or failed and to be seeded again. */
-  seed(order: SeedOrder, onProgress: (line: string) => void): Promise<void> {
-    this.#stopOwnSeed();
+  seed(order: SeedRequest, onProgress: (line: string) => void): Promise<void> {
+    this.#stopAutoReseed();
     return this.#replaceFiles(() => this.#seeding.receive(order, onProgress));
   }
 
   /** An administrator's word comes first; what has come so far is kept. */
-  #stopOwnSeed(): void {
-    if (this.#selfRepair.ownSeed.isRunning) this.#seeding.stop();
+  #stopAutoReseed(): void {
+    if (this.#selfRepair.autoReseed.isRunning) this.#seeding.stop();
   }
 
   #replaceFiles(work: () => Promise<void>, isNew = true): Promise<void> {
@@ -307,7 +307,7 @@ export class Copy implements CopyControl {
         this.#isSeeding = false;
         this.history.reset();
         await this.#openFiles();
-        this.quarantine.look();
+        this.quarantine.wake();
         if (this.#state !== 'failed') this.#startFollowing();
       }
     });
@@ -339,7 +339,7 @@ export class Copy implements CopyControl {
         () => this.#lag.limitLsn,
       ),
       history: this.history,
-      isShortOfRoom: () => this.upkeep.room.isShort,
+      isLowOnSpace: () => this.upkeep.room.isShort,
     });
     this.#follower.start();
   }
@@ -384,7 +384,7 @@ export class Copy implements CopyControl {
       this.#steps
         .run(() => this.#commitDatabase())
         .then(() => this.#selfRepair.repair.step())
-        .then(() => this.#selfRepair.ownSeed.step())
+        .then(() => this.#selfRepair.autoReseed.step())
         .then(() => this.quarantine.step())
         .then(() => this.#planTimer(), this.#options.onFatal);
     });
@@ -395,7 +395,7 @@ export class Copy implements CopyControl {
     await this.upkeep.room.look();
     this.upkeep.archiving.look();
     void this.history.save();
-    this.#follower?.look();
+    this.#follower?.poll();
     const { serving, active } = this.#role;
     if (serving !== undefined && active !== undefined) {
       await this.#role.commitDatabase(serving, active);

@@ -67,7 +67,7 @@ export interface Tail extends TailNote {
 /**
  * Before anything is put into `folder`, while the copy's log is closed: nobody takes a part of the tail for the whole.
  */
-export async function noteTail(disk: Disk, folder: string, note: TailNote): Promise<void> {
+export async function saveTail(disk: Disk, folder: string, note: TailNote): Promise<void> {
   const { behindLsn, isDamaged, returns } = note;
   await disk.makeFolder(folder);
   await disk.remove(joinName(folder, SETTLED_NOTE));
@@ -81,7 +81,7 @@ export async function noteTail(disk: Disk, folder: string, note: TailNote): Prom
  * Ends the log in `logFolder` at `tail.behindLsn`, and puts the rest into `tail.folder`, or into one with a number
  * behind that name. No `TransactionLog` is open. Problem('LogCutImpossible')
  */
-export async function putTailAside(
+export async function quarantineTail(
   disk: Disk,
   logFolder: string,
   tail: Omit<Tail, 'settled'>,
@@ -90,7 +90,7 @@ export async function putTailAside(
   for (let number = 2; await holdsAnotherTail(disk, quarantineFolder, logFolder); number++) {
     quarantineFolder = `${tail.folder}-${number}`;
   }
-  await noteTail(disk, quarantineFolder, tail);
+  await saveTail(disk, quarantineFolder, tail);
   // A damaged log may not be readable, and another copy has its tail.
   for (const name of tail.isDamaged ? [] : await filesWithEarlierPieces(disk, logFolder, tail.behindLsn)) {
     await disk.writeAtomically(joinName(quarantineFolder, name), await readFile(disk, joinName(logFolder, name)));
@@ -112,7 +112,7 @@ async function holdsAnotherTail(disk: Disk, folder: string, logFolder: string): 
   return false;
 }
 
-export async function noteSettled(disk: Disk, { folder }: Tail, counts: TailCounts): Promise<void> {
+export async function markSettled(disk: Disk, { folder }: Tail, counts: TailCounts): Promise<void> {
   await disk.writeAtomically(joinName(folder, SETTLED_NOTE), encodeCheckedJson({ ...counts }));
 }
 

@@ -44,7 +44,7 @@ export async function enterEpoch(
   await cutAtSwitchPoint(files, grant);
   await files.applyAll();
   options.copies.become(grant);
-  if (files.isRestored) await files.recordsAreBack();
+  if (files.isRestored) await files.markComplete();
   // The register keeps both for longer; each counts once, for the first epoch that this log begins after it.
   const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
   const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;

@@ -4,7 +4,7 @@
  * the disk that was lost, and no part of it.
  */
 import type { Disk } from '../log/disk.ts';
-import { noteRestored } from '../replication/maintenance/lack-note.ts';
+import { markRestored } from '../replication/maintenance/incomplete-marker.ts';
 import type { SimulatedDisk } from './machine/simulated-disk.ts';
 import type { DatabaseImages } from './machine/simulated-storage.ts';
 
@@ -34,5 +34,5 @@ export function putBack(disk: SimulatedDisk, folder: string, images: DatabaseIma
   const target: Pick<Disk, 'writeAtomically'> = {
     writeAtomically: (name, bytes) => Promise.resolve(disk.putDurably(`${folder}/${name}`, Buffer.from(bytes))),
   };
-  void noteRestored(target, backup.lsn);
+  void markRestored(target, backup.lsn);
 }

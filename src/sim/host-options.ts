@@ -5,7 +5,7 @@ import type { StandbyLag } from '../cluster/register/register-document.ts';
 import type { ClusterTiming } from '../cluster/timing.ts';
 import type { AcceptorIdentity } from '../cluster/votes/acceptor.ts';
 import type { Serving } from '../replication/copy-options.ts';
-import type { LogBounds } from '../replication/maintenance/log-keeping.ts';
+import type { LogBounds } from '../replication/maintenance/log-retention.ts';
 import type { CopyHome } from './copy-home.ts';
 import type { SimulatedEtcd } from './etcd/simulated-etcd.ts';
 import type { SimulatedArchive } from './machine/simulated-archive.ts';

@@ -10,7 +10,7 @@ import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import { CLOCK_DRIFT, defaultTiming } from '../cluster/timing.ts';
 import { replicationLimits } from '../replication/limits.ts';
-import { logBounds } from '../replication/maintenance/log-keeping.ts';
+import { logBounds } from '../replication/maintenance/log-retention.ts';
 import { allCheckers } from './checkers/all.ts';
 import { HeldDatabases } from './checkers/held-databases.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';

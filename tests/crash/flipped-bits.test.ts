@@ -16,10 +16,10 @@ import { isProblem } from '../../src/base/problem.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../src/cluster/votes/acceptor-codec.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
 import { decodeManifest, encodeManifest } from '../../src/replication/backup/backup-manifest.ts';
-import { BackupNote } from '../../src/replication/backup/backup-note.ts';
+import { BackupState } from '../../src/replication/backup/backup-state.ts';
 import { EpochFile } from '../../src/replication/epoch-file.ts';
-import { finishSeed } from '../../src/replication/seeding/seed-place.ts';
-import { seededSignature } from '../../src/replication/seeding/seeded-note.ts';
+import { finishSeed } from '../../src/replication/seeding/seed-staging.ts';
+import { seededSignature } from '../../src/replication/seeding/seeded-marker.ts';
 import { decodeVotes, encodeVotes } from '../../src/service/register/vote-memory.ts';
 import { Packs } from '../../src/store/bodies/packs.ts';
 import { Database } from '../../src/store/database/database.ts';
@@ -218,7 +218,7 @@ const notes: Readonly<Record<string, readonly [Buffer, ReadNote]>> = {
       throughLsn: 4_294_967_300,
     }),
     onDisk('backup.json', async (disk) => {
-      const note = new BackupNote(disk);
+      const note = new BackupState(disk);
       await note.load();
       return note.times.throughLsn === 0 ? undefined : note.times;
     }),

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
-import { finishSeed, SeedPlace } from '../../src/replication/seeding/seed-place.ts';
+import { finishSeed, SeedStaging } from '../../src/replication/seeding/seed-staging.ts';
 import { assertServes, beginWork } from '../support/acknowledged-mail.ts';
 import { leastOf } from '../support/sample.ts';
 import { StopEverywhere } from '../support/stop-everywhere.ts';
@@ -66,7 +66,7 @@ test('crash: a seed takes the place of the old files: all of it or nothing, at e
   await stops.run({
     begin: () => new MemoryDisk(new Map(OLD.map((name) => [name, Buffer.from(`old ${name}`)]))),
     run: async (disk) => {
-      const place = new SeedPlace(disk);
+      const place = new SeedStaging(disk);
       await place.begin(manifest);
       for (const file of files) {
         await place.write(file.name, 0, Buffer.alloc(700, `new ${file.name} `));
@@ -94,7 +94,7 @@ test('crash: a seed replaces a forked copy whose mail was exported: its database
   await stops.run({
     begin: () => new MemoryDisk(new Map(OLD.map((name) => [name, Buffer.from(`old ${name}`)]))),
     run: async (disk) => {
-      const place = new SeedPlace(disk);
+      const place = new SeedStaging(disk);
       await place.begin(manifest);
       for (const file of files) await place.finish(file);
       await place.install(manifest, { keep: false, surplus: ['E00.log'], fork: { folder: 'quarantine/fork', note } });

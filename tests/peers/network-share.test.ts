@@ -198,12 +198,12 @@ test("network share: a second copy there: refused, for it is another machine's d
   t.after(() => rmSync(root, { recursive: true }));
   const name = freshShare();
   const said = await printedBy(`
-    const { prepareCopyPlace } = await import(${source('processes/copy/copy-place.ts')});
+    const { prepareCopyLocation } = await import(${source('processes/copy/copy-location.ts')});
     const { configurationsOf } = await import(${source('service/formation/cluster-specification.ts')});
     const { demoSpecification } = await import(${source('tools/demo/specification.ts')});
     const [config] = configurationsOf(${JSON.stringify(root)}, demoSpecification(13_000, { mode: 'sync' }), '');
     const order = { storageGroup: 'First', copy: 'mbx01-node1:local', folder: ${JSON.stringify(join(here, name))} };
-    const place = (more) => prepareCopyPlace(config, ${JSON.stringify(root)}, { ...order, ...more }, 1);
+    const place = (more) => prepareCopyLocation(config, ${JSON.stringify(root)}, { ...order, ...more }, 1);
     const refused = await place({}).then(() => 'made', (error) => error.message);
     const shared = await place({ sharedToken: 'one' });
     console.log(JSON.stringify([refused, shared.folder]));`);

@@ -1,7 +1,7 @@
 /** A disk that gives back something else than it was given: the copy is made whole from the other one, by itself. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { logBounds } from '../../src/replication/maintenance/log-keeping.ts';
+import { logBounds } from '../../src/replication/maintenance/log-retention.ts';
 import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';

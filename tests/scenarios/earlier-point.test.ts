@@ -37,7 +37,7 @@ test('standby: back to an earlier point: what came later is gone everywhere, kep
       for (const host of others) await host.copy.seed(seed, () => undefined);
       await stage.sleep(120_000);
       assert.equal((await stage.look()).messages.length, 3, 'nobody brings it back unasked');
-      assert.equal(await late.copy.quarantine.order(), 1);
+      assert.equal(await late.copy.quarantine.returnAll(), 1);
       await stage.sleep(120_000);
       const after = await stage.look();
       assert.equal(after.messages.length, 7);

@@ -233,7 +233,7 @@ test('S20: a tail that an ordered seed has put aside: its mail stays there until
       await stage.sleep(20_000);
       assert.equal((await stage.look()).messages.length, 2);
       assert.equal((await lost.copy.quarantine.changes())[0]?.state, 'Aside');
-      assert.equal(await lost.copy.quarantine.order(), 1);
+      assert.equal(await lost.copy.quarantine.returnAll(), 1);
       await stage.becomes('nothing is aside', () => lost.copy.upkeep.facts().quarantine.aside === 0, 10_000);
       await isBack(stage, lost, delivered - 2, 30_000);
       assert.equal((await stage.look()).messages.length, delivered);

@@ -5,7 +5,7 @@ import { present } from '../../src/base/assert.ts';
 import type { Channel } from '../../src/base/wire/network.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../src/cluster/limits.ts';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
-import { logBounds } from '../../src/replication/maintenance/log-keeping.ts';
+import { logBounds } from '../../src/replication/maintenance/log-retention.ts';
 import { emptyHello } from '../../src/replication/testing/empty-hello.ts';
 import { snapshotMachine, snapshotMajority } from '../../src/sim/faults/rollback-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
@@ -280,7 +280,7 @@ test('case 26: the point of the fork is not known: the UIDVALIDITY changes at on
       await stage.becomes('its mail is set aside', () => third.copy.quarantine.facts.aside === 153, MERGE_MS);
       const after = await stage.look();
       assert.deepEqual([after.messages.length, after.uidValidity > before.uidValidity], [4, true]);
-      await third.copy.quarantine.order();
+      await third.copy.quarantine.returnAll();
       await hasMessages(stage, 154);
     },
     { ...WITH_STANDBY, ...SHORT_LOG },

@@ -13,7 +13,7 @@ import { machineClock, machineRandom, yieldTurn } from '../../src/platform/proce
 import { CopyFiles } from '../../src/replication/copy-files.ts';
 import { CopyHousekeeping } from '../../src/replication/maintenance/copy-housekeeping.ts';
 import { sumsOf } from '../../src/replication/seeding/seed-manifest.ts';
-import { SeedPlace } from '../../src/replication/seeding/seed-place.ts';
+import { SeedStaging } from '../../src/replication/seeding/seed-staging.ts';
 import { WAL_RESTART } from '../../src/store/commit.ts';
 import type { Journal } from '../../src/store/database/journal.ts';
 import { encodeFact } from '../../src/store/facts.ts';
@@ -163,7 +163,7 @@ export class StorageUnderTest {
       seed: () => null,
       quarantine: () => ({
         facts: { messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 },
-        look: () => undefined,
+        wake: () => undefined,
       }),
     });
     const place = openBackupFolder(join(this.root, 'backups'), machineClock);
@@ -174,7 +174,7 @@ export class StorageUnderTest {
   async seed(): Promise<number> {
     const messages = this.#delivered;
     const { disk } = new CopyFolder(join(this.root, 'second'), takeSnapshot);
-    const place = new SeedPlace(disk);
+    const place = new SeedStaging(disk);
     const snapshot = await this.files.takeSnapshot();
     const manifest = { ...snapshot.manifest, ends: [] };
     try {

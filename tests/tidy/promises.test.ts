@@ -151,7 +151,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ],
   ['They also show how many changes', GUARANTEES, 'guarantee: degraded: how many changes'],
   ['A returning copy', ABSENCE, 'a copy is away for many log files'],
-  ['The log that it missed', 'src/replication/maintenance/log-keeping.test.ts', 'log keeping: the disk runs full'],
+  ['The log that it missed', 'src/replication/maintenance/log-retention.test.ts', 'log keeping: the disk runs full'],
   ['A copy that missed more', ABSENCE, 'a copy is away for longer than its log is kept: it is reseeded'],
   ['A copy that missed more', ABSENCE, 'a copy is away for longer than its log is kept, and a takeover'],
   ['While no copy can accept', SHADOW, 'shadow: no copy serves: the message is on the disks of two hubs'],

@@ -131,7 +131,7 @@ class MortalCluster extends FakeCluster {
     return { wasLeft: true };
   }
 
-  /** As processes/copy/copy-place.ts, of which the rules have tests of their own. */
+  /** As processes/copy/copy-location.ts, of which the rules have tests of their own. */
   #prepare({ folder = '/data/copies', sharedToken, storageGroup }: Order): object {
     const isTaken =
       this.#files.has(folder) || Object.values(this.group.traits ?? {}).some((at) => at.folder === folder);

@@ -19,7 +19,7 @@ import { openReader } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
 import { IndexRate } from '../../store/index/index-rate.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
-import { BackgroundRest, beginBackgroundWork, LOOK_INTERVAL_MS } from './background-rest.ts';
+import { BackgroundThrottle, beginBackgroundWork, SAMPLE_INTERVAL_MS } from './background-throttle.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';
 import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './content-index-files.ts';
 import { PackReader } from './pack-reader.ts';
@@ -54,7 +54,7 @@ class Crawler {
   #toldAtMs = Number.NEGATIVE_INFINITY;
   /** Only the first opening goes on where an earlier thread has stopped. */
   #isCompared = settings.isResumed;
-  readonly #rest = new BackgroundRest(beginBackgroundWork());
+  readonly #rest = new BackgroundThrottle(beginBackgroundWork());
 
   /** One that is resumed may have been started for a question, and must be open before that. */
   begin(): void {
@@ -125,11 +125,11 @@ class Crawler {
   }
 
   #restFor(restMs: number): void {
-    if (restMs <= LOOK_INTERVAL_MS) return this.plan(restMs);
+    if (restMs <= SAMPLE_INTERVAL_MS) return this.plan(restMs);
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
-      this.#restFor(this.#rest.isQuiet(performance.now()) ? 0 : restMs - LOOK_INTERVAL_MS);
-    }, LOOK_INTERVAL_MS);
+      this.#restFor(this.#rest.isQuiet(performance.now()) ? 0 : restMs - SAMPLE_INTERVAL_MS);
+    }, SAMPLE_INTERVAL_MS);
   }
 
   /** The new index has everything. It is compared with the database once more, as after every opening. */

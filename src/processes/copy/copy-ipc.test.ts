@@ -14,21 +14,21 @@ const requests = {} as CopyRequests;
 const maintenance = { report: () => null, compare: async () => [] } as unknown as ControlledMaintenance;
 
 /** The parts of a copy that these stories ask. */
-function copyThatNotes(orders: string[]): ControlledCopy {
+function copyThatNotes(commands: string[]): ControlledCopy {
   const upkeep = { facts: () => null };
   return {
     upkeep,
     view: () => ({ state: 'passive' }),
     logMarks: () => null,
     fence: async (epoch: number) => {
-      orders.push(`fence ${epoch}`);
+      commands.push(`fence ${epoch}`);
       return true;
     },
     setSuspended: async (comment: string | null) => {
-      orders.push(`suspend ${comment}`);
+      commands.push(`suspend ${comment}`);
     },
     seed: async ({ source }: { source: string }) => {
-      orders.push(`seed from ${source}`);
+      commands.push(`seed from ${source}`);
     },
   } as unknown as ControlledCopy;
 }
@@ -58,12 +58,12 @@ async function pipe(lost: string[] = [], back: string[] = []): Promise<{ remote:
 
 test('copy pipe: a copy that is open: does what it is told', async () => {
   const { remote, link } = await pipe();
-  const orders: string[] = [];
-  link.connect(copyThatNotes(orders), maintenance, () => ['hub1']);
+  const commands: string[] = [];
+  link.connect(copyThatNotes(commands), maintenance, () => ['hub1']);
   assert.equal(await remote.fence(3), true);
   await remote.setSuspended('new disk');
   await remote.seed({ source: 'mbx01-node1', maxBytesPerSecond: null, keepLog: false }, () => undefined);
-  assert.deepEqual(orders, ['fence 3', 'suspend new disk', 'seed from mbx01-node1']);
+  assert.deepEqual(commands, ['fence 3', 'suspend new disk', 'seed from mbx01-node1']);
 });
 
 test('copy pipe: a network is lost, and back: the copy hears which, also while it is opening', async () => {
@@ -79,15 +79,15 @@ test('copy pipe: a network is lost, and back: the copy hears which, also while i
 
 test('copy pipe: a copy that is still opening: no order is lost', async () => {
   const { remote, link } = await pipe();
-  const orders: string[] = [];
+  const commands: string[] = [];
   const suspended = remote.setSuspended(null);
   assert.equal(await remote.fence(3), false, 'it has promised nothing');
   await assert.rejects(
     remote.seed({ source: 'mbx01-node1', maxBytesPerSecond: null, keepLog: false }, () => undefined),
     (error) => isProblem(error, 'CopyStarting'),
   );
-  assert.deepEqual(orders, []);
-  link.connect(copyThatNotes(orders), maintenance, () => ['hub1']);
+  assert.deepEqual(commands, []);
+  link.connect(copyThatNotes(commands), maintenance, () => ['hub1']);
   await suspended;
-  assert.deepEqual(orders, ['suspend null']);
+  assert.deepEqual(commands, ['suspend null']);
 });

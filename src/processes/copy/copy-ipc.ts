@@ -27,7 +27,7 @@ import type { HostConfig } from '../../platform/config/config.ts';
 import { openBackupFolder } from '../../platform/disk/backup-folder.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
 import type { BackupType } from '../../replication/backup/backup-manifest.ts';
-import type { BackupTaken } from '../../replication/backup/backup-note.ts';
+import type { BackupTaken } from '../../replication/backup/backup-state.ts';
 import type { RestorePoint } from '../../replication/backup/time-search.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import type { CopyParts } from '../../replication/copy-parts.ts';
@@ -35,7 +35,7 @@ import type { CopyHousekeeping, HousekeepingFacts } from '../../replication/main
 import type { LogFileNeed } from '../../replication/maintenance/explain-truncation.ts';
 import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import type { Quarantine } from '../../replication/passive/quarantine.ts';
-import type { SeedOrder } from '../../replication/seeding/copy-seeding.ts';
+import type { SeedRequest } from '../../replication/seeding/copy-seeding.ts';
 import type { OnlineDefragmentation } from '../../store/maintenance/defragment-online.ts';
 
 /** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */
@@ -59,10 +59,10 @@ export interface ControlledCopy extends CopyControl {
   probe(): Promise<void>;
   setSuspended(comment: string | null): Promise<void>;
   configure(settings: CopySettings): void;
-  seed(order: SeedOrder, onProgress: Progress): Promise<void>;
+  seed(order: SeedRequest, onProgress: Progress): Promise<void>;
   logMarks(): LogMarks | null;
   logFileNeeds(): readonly LogFileNeed[];
-  readonly quarantine: Pick<Quarantine, 'changes' | 'order'>;
+  readonly quarantine: Pick<Quarantine, 'changes' | 'returnAll'>;
   readonly parts: Pick<CopyParts, 'setBack'>;
   readonly upkeep: Pick<CopyHousekeeping, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex' | 'archiving'>;
 }
@@ -75,7 +75,7 @@ export interface ControlledMaintenance {
 }
 
 /** What a copy tells of itself. */
-export interface CopyNews {
+export interface CopyStatusUpdate {
   readonly view: CopyView;
   readonly logs: LogMarks | null;
   readonly maintenance: CopyMaintenanceReport | null;
@@ -84,7 +84,7 @@ export interface CopyNews {
   readonly lessons: TrainingCounts | null;
 }
 
-export const NO_NEWS: CopyNews = {
+export const NO_STATUS: CopyStatusUpdate = {
   view: STOPPED,
   logs: null,
   maintenance: null,
@@ -97,7 +97,7 @@ export const NO_NEWS: CopyNews = {
 type Requests = Omit<CopyRequests, 'nudge'>;
 interface Notices {
   nudge(): void;
-  news(news: CopyNews): void;
+  news(news: CopyStatusUpdate): void;
   progress(job: LongJob, line: string): void;
 }
 
@@ -115,9 +115,9 @@ export interface RemoteCopyOptions {
 export class RemoteCopy implements CopyControl {
   readonly #options: RemoteCopyOptions;
   readonly #rpc: Rpc;
-  readonly #copy = callsOver<ReturnType<typeof ordersOf> & ReturnType<typeof noticesOf>>(() => this.#rpc);
+  readonly #copy = callsOver<ReturnType<typeof commandsOf> & ReturnType<typeof noticesOf>>(() => this.#rpc);
   readonly #onProgress = new Map<LongJob, Progress>();
-  #news: CopyNews = { ...NO_NEWS, view: { ...STOPPED, state: 'starting', initializing: true } };
+  #news: CopyStatusUpdate = { ...NO_STATUS, view: { ...STOPPED, state: 'starting', initializing: true } };
   #isListening = false;
 
   readonly compareLogs = this.#copy.question('compareLogs', LONG_STEP_MS);
@@ -162,16 +162,16 @@ export class RemoteCopy implements CopyControl {
       }),
       notices: noticesFor<Notices>({
         nudge: () => requests.nudge(),
-        news: (news) => this.#hear(news),
+        news: (news) => this.#onUpdate(news),
         progress: (job, line) => this.#onProgress.get(job)?.(line),
       }),
-      onClose: () => this.#hear(NO_NEWS),
+      onClose: () => this.#onUpdate(NO_STATUS),
     });
   }
 
-  #hear(news: CopyNews): void {
+  #onUpdate(news: CopyStatusUpdate): void {
     this.#news = news;
-    this.#isListening = news !== NO_NEWS;
+    this.#isListening = news !== NO_STATUS;
   }
 
   /** It first tells of itself when it has opened its files, and takes connections from that turn on. */
@@ -179,7 +179,7 @@ export class RemoteCopy implements CopyControl {
     return this.#isListening;
   }
 
-  news(): CopyNews {
+  news(): CopyStatusUpdate {
     return { ...this.#news, view: this.view() };
   }
 
@@ -197,7 +197,7 @@ export class RemoteCopy implements CopyControl {
     return this.#copy.question('drain', timeoutMs + SHORT_STEP_MS)(target, timeoutMs);
   }
 
-  seed(order: SeedOrder, onProgress: Progress): Promise<void> {
+  seed(order: SeedRequest, onProgress: Progress): Promise<void> {
     return this.#longJob('seed', onProgress)(order);
   }
 
@@ -230,7 +230,7 @@ interface CopyEnd {
   copies?: KnownCopies;
 }
 
-function ordersOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, tell: Notices['progress']) {
+function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, tell: Notices['progress']) {
   /** An order must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
   const open = () => {
     if (end.open !== undefined) return end.open;
@@ -247,13 +247,13 @@ function ordersOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, t
     setSuspended: async (comment: string | null) => (await end.opened.promise).setSuspended(comment),
     compareLogs: (request: ComparisonRequest) => open().copy.compareLogs(request),
     activate: (grant: ActivationGrant) => open().copy.activate(grant),
-    seed: (order: SeedOrder) => open().copy.seed(order, (line) => tell('seed', line)),
+    seed: (order: SeedRequest) => open().copy.seed(order, (line) => tell('seed', line)),
     /** Resolves with its last record. */
     setBack: (point: RestorePoint) => open().copy.parts.setBack(point),
     logFiles: () => open().copy.logFileNeeds(),
     quarantinedChanges: () => open().copy.quarantine.changes(),
     /** Resolves with the number of tails whose mail is brought back from now on. */
-    returnQuarantined: () => open().copy.quarantine.order(),
+    returnQuarantined: () => open().copy.quarantine.returnAll(),
     compare: () => open().maintenance.compare(),
     defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
     testArchive: () => open().copy.upkeep.archiving.drill((line) => tell('testArchive', line)),
@@ -314,8 +314,8 @@ export class ServiceLink implements CopyRequests {
 
   constructor(options: ServiceLinkOptions) {
     this.#clock = options.clock;
-    const orders = ordersOf(this.#end, options, this.#service.notice('progress'));
-    const handlers = handlersFor(orders, () => this.#end.open && this.sendView());
+    const commands = commandsOf(this.#end, options, this.#service.notice('progress'));
+    const handlers = handlersFor(commands, () => this.#end.open && this.sendView());
     this.#rpc = new Rpc(options.channel, { ...options, handlers, notices: noticesFor(noticesOf(this.#end, options)) });
   }
 
@@ -325,19 +325,19 @@ export class ServiceLink implements CopyRequests {
     this.#end.open = { copy, maintenance };
     this.#end.opened.resolve(copy);
     if (this.#end.copies !== undefined) copy.copiesChanged(this.#end.copies);
-    this.#tellLater();
+    this.#sendViewPeriodically();
   }
 
-  #tellLater(): void {
+  #sendViewPeriodically(): void {
     this.sendView();
     this.#clock.after(VIEW_INTERVAL_MS, () => {
-      if (!this.#rpc.isClosed) this.#tellLater();
+      if (!this.#rpc.isClosed) this.#sendViewPeriodically();
     });
   }
 
   sendView(): void {
     const { copy, maintenance } = this.#end.open ?? {};
-    const news: CopyNews = {
+    const news: CopyStatusUpdate = {
       view: { ...(copy?.view() ?? STOPPED), doors: this.#frontEnds() },
       logs: copy?.logMarks() ?? null,
       maintenance: maintenance?.report() ?? null,

@@ -16,7 +16,7 @@ export const LOCK_TRIAL_NAME = 'lock-trial';
 /** Whoever carries out the command may die: then the lock goes by itself. The folder stays for the next trial. */
 const HOLD_LIMIT_MS = 30_000;
 
-export type StorageLockOrder = RequestOf<typeof storageMethods.lockStorage>;
+export type StorageLockRequest = RequestOf<typeof storageMethods.lockStorage>;
 
 export interface StorageLockResponse {
   /** hold, release: this host holds it, or held it until now. try: it is held by somebody. */
@@ -37,7 +37,7 @@ export class StorageLocks {
   }
 
   /** Problem('DiskFull' | 'DiskFailed' | …): no locks can be had there */
-  run({ folder, step }: StorageLockOrder): StorageLockResponse {
+  run({ folder, step }: StorageLockRequest): StorageLockResponse {
     if (step === 'hold') return this.#hold(folder);
     if (step === 'try') return { isHeld: isTaken(folder) };
     const isHeld = this.#release(folder);

@@ -22,9 +22,9 @@ import { type Receipt, Receipts } from '../archive/receipts.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import { checkMayWrite, readsLevel } from '../format-gate.ts';
 import { replicationLimits } from '../limits.ts';
+import { AdaptivePoller } from '../maintenance/adaptive-poller.ts';
+import type { Shortage } from '../maintenance/disk-space-monitor.ts';
 import { LogHolds } from '../maintenance/log-holds.ts';
-import { PacedWatch } from '../maintenance/paced-watch.ts';
-import type { Shortage } from '../maintenance/room-watch.ts';
 import { type ReplicationHello, type SourceProgress, speakerOf } from '../protocol.ts';
 import { CommitPoint, type ReplicationMode } from './commit-point.ts';
 import { type CommitTimeFacts, CommitTimes } from './commit-times.ts';
@@ -32,7 +32,7 @@ import { CommitWaiters } from './commit-waiters.ts';
 import { DatabaseGate } from './database-gate.ts';
 import { drain } from './drain.ts';
 import { InSyncMembership } from './in-sync-membership.ts';
-import { notActive, notRedundant, shortOfRoom } from './journal-problems.ts';
+import { diskNearlyFull, notActive, notRedundant } from './journal-problems.ts';
 import { type LogMarks, RecentItems } from './recent-items.ts';
 import { type LossyEpoch, Subscription } from './subscription.ts';
 
@@ -84,7 +84,7 @@ export class ActiveCopy implements Journal {
   #trackingDurability = false;
   #ended: string | undefined;
   readonly #stopListening: () => void;
-  readonly #heldBack: PacedWatch;
+  readonly #poller: AdaptivePoller;
 
   constructor(options: ActiveCopyOptions) {
     this.#options = options;
@@ -127,8 +127,8 @@ export class ActiveCopy implements Journal {
       this.#trackDurability();
       this.#pokeAll();
     });
-    this.#heldBack = new PacedWatch({ ...options, isIdle: () => this.#isIdle, look: () => this.#watch() });
-    this.#heldBack.start();
+    this.#poller = new AdaptivePoller({ ...options, isIdle: () => this.#isIdle, look: () => this.#watch() });
+    this.#poller.start();
   }
 
   get committedLsn(): number {
@@ -216,7 +216,7 @@ export class ActiveCopy implements Journal {
   /** A full disk here is no reason to refuse mail as long as a copy with room can lead. */
   #admitToLog(payloadBytes: number): void {
     const shortage = this.#options.shortage();
-    if (shortage !== 'none' && !this.#hasRelief) throw shortOfRoom();
+    if (shortage !== 'none' && !this.#hasSuccessor) throw diskNearlyFull();
     if (shortage === 'lasting') this.#handOver('the disk is nearly full');
     if (this.#ended !== undefined) throw notActive(this.#ended);
     try {
@@ -228,17 +228,17 @@ export class ActiveCopy implements Journal {
   }
 
   /** A copy that is connected has room: it would let go otherwise. */
-  get #hasRelief(): boolean {
-    return [...this.#subscriptions.keys()].some((copy) => this.#isHeir(copy));
+  get #hasSuccessor(): boolean {
+    return [...this.#subscriptions.keys()].some((copy) => this.#isSuccessor(copy));
   }
 
-  #isHeir(copy: string): boolean {
+  #isSuccessor(copy: string): boolean {
     return this.#commit.isInSync(copy) && this.#options.copies.mayInherit(copy);
   }
 
   #handOver(why: string): void {
-    const heir = this.caughtUpCopies().find((copy) => this.#isHeir(copy));
-    if (heir !== undefined) this.lose(`${why}; ${heir} has everything`);
+    const successor = this.caughtUpCopies().find((copy) => this.#isSuccessor(copy));
+    if (successor !== undefined) this.lose(`${why}; ${successor} has everything`);
   }
 
   nextLsn(): number {
@@ -253,7 +253,7 @@ export class ActiveCopy implements Journal {
   committed(lsn: number): Promise<void> {
     if (this.#ended !== undefined) return Promise.reject(notActive(this.#ended));
     const response = this.#waiters.add(lsn, this.#commit.committed);
-    this.#heldBack.soon();
+    this.#poller.soon();
     return response;
   }
 
@@ -337,7 +337,7 @@ export class ActiveCopy implements Journal {
     });
     this.#subscriptions.set(copy, subscription);
     this.#membership.connected(copy, hello);
-    this.#heldBack.soon();
+    this.#poller.soon();
     void subscription.run();
   }
 
@@ -432,7 +432,7 @@ export class ActiveCopy implements Journal {
     if (this.#ended !== undefined) return;
     this.#ended = reason;
     this.#stopListening();
-    this.#heldBack.stop();
+    this.#poller.stop();
     for (const subscription of this.#subscriptions.values())
       subscription.close(`this copy is no longer active: ${reason}`);
     this.#waiters.end(reason);

@@ -41,7 +41,7 @@ export class CommitWaiters {
 
   add(lsn: number, committedLsn: number): Promise<void> {
     const waiter = { lsn, sinceMs: this.#options.clock.monotonicMs(), done: Promise.withResolvers<void>() };
-    if (lsn <= committedLsn) this.#answer(waiter);
+    if (lsn <= committedLsn) this.#resolveIfLeased(waiter);
     else this.#forCommit.push(waiter);
     return waiter.done.promise;
   }
@@ -50,7 +50,7 @@ export class CommitWaiters {
     let count = 0;
     for (const waiter of this.#forCommit) {
       if (waiter.lsn > committedLsn) break;
-      this.#answer(waiter);
+      this.#resolveIfLeased(waiter);
       count += 1;
     }
     if (count > 0) this.#forCommit.splice(0, count);
@@ -59,7 +59,7 @@ export class CommitWaiters {
   leaseRenewed(): void {
     const waiters = this.#forLease;
     this.#forLease = [];
-    for (const waiter of waiters) this.#answer(waiter);
+    for (const waiter of waiters) this.#resolveIfLeased(waiter);
   }
 
   /** Those that have waited for the lease for too long. */
@@ -80,7 +80,7 @@ export class CommitWaiters {
     for (const waiter of waiters) waiter.done.reject(notActive(reason));
   }
 
-  #answer(waiter: CommitWaiter): void {
+  #resolveIfLeased(waiter: CommitWaiter): void {
     const { lease, clock, epoch } = this.#options;
     if (lease.isHeld(readClock(clock), epoch)) waiter.done.resolve();
     else this.#forLease.push(waiter);

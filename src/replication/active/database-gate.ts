@@ -11,7 +11,7 @@ import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 import { notActive } from './journal-problems.ts';
 
 /** How often the other copies are looked at. */
-const LOOK_INTERVAL_MS = 5;
+const POLL_INTERVAL_MS = 5;
 
 export interface DatabaseGateOptions {
   readonly mode: ReplicationMode;
@@ -43,7 +43,7 @@ export class DatabaseGate {
     const deadline = clock.monotonicMs() + replicationLimits.databaseWaitMs;
     this.#mustBeActive();
     while (this.#isOnItsWay(lsn) && clock.monotonicMs() < deadline) {
-      await sleep(clock, LOOK_INTERVAL_MS);
+      await sleep(clock, POLL_INTERVAL_MS);
       this.#mustBeActive();
     }
     if (this.#lacking(lsn).length === 0) {

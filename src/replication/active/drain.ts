@@ -4,7 +4,7 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import { replicationLimits } from '../limits.ts';
-import { WATCH_INTERVAL_MS } from '../maintenance/paced-watch.ts';
+import { POLL_INTERVAL_MS } from '../maintenance/adaptive-poller.ts';
 
 export interface DrainState {
   readonly endLsn: number;
@@ -32,7 +32,7 @@ export async function drain(clock: Clock, timeoutMs: number, state: () => DrainS
     const { absentCopyMs, firstConnectionMs, slowCopyMs } = replicationLimits;
     const isGone = nowMs - connectedMs >= (wasConnected ? absentCopyMs : firstConnectionMs);
     if (isGone || nowMs - progress.atMs >= slowCopyMs) return false;
-    await sleep(clock, WATCH_INTERVAL_MS / 5);
+    await sleep(clock, POLL_INTERVAL_MS / 5);
   }
   return false;
 }

@@ -8,7 +8,7 @@ import { emptyHello } from '../testing/empty-hello.ts';
 import { EarlyFollowers } from './early-followers.ts';
 
 /** A copy asks `early` for the log: why it was sent away, when it was. */
-async function ask(early: EarlyFollowers, isAboutToLead: boolean): Promise<{ sentAway: string | undefined }> {
+async function ask(early: EarlyFollowers, isActivating: boolean): Promise<{ sentAway: string | undefined }> {
   const network = new MemoryNetwork();
   const accepted: Channel[] = [];
   network.host('node2').listen('node2/copy/g', (channel) => accepted.push(channel));
@@ -17,7 +17,7 @@ async function ask(early: EarlyFollowers, isAboutToLead: boolean): Promise<{ sen
   channel.onClose((reason) => {
     seen.sentAway = reason;
   });
-  for (const each of accepted) early.accept(each, emptyHello(3), isAboutToLead);
+  for (const each of accepted) early.accept(each, emptyHello(3), isActivating);
   await settle();
   return seen;
 }
@@ -28,7 +28,7 @@ test('early followers: this copy is about to lead: they are kept, and have its l
   const subscribed: Channel[] = [];
   early.passOn((channel) => subscribed.push(channel));
   early.passOn((channel) => subscribed.push(channel));
-  early.sendAway();
+  early.closeAll();
   await settle();
   assert.deepEqual([asked.sentAway, subscribed.length], [undefined, 1]);
 });
@@ -45,7 +45,7 @@ test('early followers: this copy does not come to lead, or not soon: they ask an
   await settle();
   assert(asked.every(({ sentAway }) => sentAway !== undefined));
   const last = await ask(early, true);
-  early.sendAway();
+  early.closeAll();
   await settle();
   assert(last.sentAway !== undefined);
 });

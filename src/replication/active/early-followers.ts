@@ -22,9 +22,9 @@ export class EarlyFollowers {
     this.#clock = clock;
   }
 
-  /** `isAboutToLead`: its log has nothing yet of the last epoch that it has seen, most likely of its own takeover. */
-  accept(channel: Channel, hello: ReplicationHello, isAboutToLead: boolean): void {
-    if (!isAboutToLead || this.#waiting.size >= replicationLimits.earlyFollowers) return channel.close(NOT_ACTIVE);
+  /** `isActivating`: its log has nothing yet of the last epoch that it has seen, most likely of its own takeover. */
+  accept(channel: Channel, hello: ReplicationHello, isActivating: boolean): void {
+    if (!isActivating || this.#waiting.size >= replicationLimits.earlyFollowers) return channel.close(NOT_ACTIVE);
     const cancel = this.#clock().after(replicationLimits.earlyFollowerMs, () => channel.close(NOT_ACTIVE));
     this.#waiting.set(channel, { hello, cancel });
     channel.onClose(() => {
@@ -44,7 +44,7 @@ export class EarlyFollowers {
   }
 
   /** It will not: another one may. */
-  sendAway(): void {
+  closeAll(): void {
     for (const channel of this.#waiting.keys()) channel.close(NOT_ACTIVE);
   }
 }

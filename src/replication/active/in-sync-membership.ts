@@ -56,7 +56,7 @@ export class InSyncMembership {
   /** In sync by the register, and not any more by what they have: to be taken out. */
   readonly #outdated = new Set<string>();
   /** Told by the service since the last change of ours began, and to be kept to when that has its answer. */
-  #toldMeanwhile: readonly string[] | undefined;
+  #reportedMeanwhile: readonly string[] | undefined;
 
   constructor(options: InSyncMembershipOptions) {
     this.#options = options;
@@ -84,7 +84,7 @@ export class InSyncMembership {
   connected(host: string, hello: ReplicationHello): void {
     this.#absentSinceMs.delete(host);
     this.#seen.add(host);
-    this.#checkMemory(hello, host);
+    this.#checkForLostRecords(hello, host);
   }
 
   disconnected(host: string): void {
@@ -131,7 +131,7 @@ export class InSyncMembership {
 
   /** The register says so (it may have been changed by somebody else). */
   recorded(inSync: readonly string[]): void {
-    this.#toldMeanwhile = inSync;
+    this.#reportedMeanwhile = inSync;
     if (this.#change !== undefined) return;
     if (!inSync.includes(this.#options.host)) return this.#options.onLost(NOT_IN_SYNC);
     if (this.#commit.inSyncRecorded(inSync)) this.#options.onCommitted();
@@ -142,7 +142,7 @@ export class InSyncMembership {
    * be taken for one that could lead. It leaves the set at once, not only when a commit misses it,
    * and joins again when it holds everything.
    */
-  #checkMemory(hello: ReplicationHello, host: string): void {
+  #checkForLostRecords(hello: ReplicationHello, host: string): void {
     const endLsn = Math.max(hello.seededLsn, ...hello.ends.map(({ lastLsn }) => lastLsn));
     if (endLsn >= this.#commit.durableAt(host)) return;
     this.#commit.forget(host);
@@ -180,7 +180,7 @@ export class InSyncMembership {
 
   #begin(host: string, inSync: readonly string[], request: () => Promise<RequestResult>): void {
     this.#commit.setUndecided(host);
-    this.#toldMeanwhile = undefined;
+    this.#reportedMeanwhile = undefined;
     this.#change = this.#decide(host, inSync, request).finally(() => {
       this.#change = undefined;
     });
@@ -198,7 +198,7 @@ export class InSyncMembership {
     this.#retryAtMs = nowMs + replicationLimits.membershipRetryMs;
     if (response === 'refused') this.#refusedUntilMs.set(host, nowMs + replicationLimits.refusedJoinMs);
     if (hasEnded() || response === 'unknown') return;
-    const now = this.#toldMeanwhile ?? (response === 'changed' ? inSync : this.#commit.inSync);
+    const now = this.#reportedMeanwhile ?? (response === 'changed' ? inSync : this.#commit.inSync);
     if (!now.includes(this.#options.host)) return onLost(NOT_IN_SYNC);
     if (response === 'changed') logger.info({ inSync }, 'the in-sync set has changed');
     if (this.#commit.inSyncRecorded(now)) onCommitted();

@@ -13,7 +13,7 @@ export function notRedundant(missing: readonly string[]): Problem {
   );
 }
 
-export function shortOfRoom(): Problem {
+export function diskNearlyFull(): Problem {
   return temporaryProblem(
     'DiskFull',
     'Cannot accept the change: the disk is nearly full, and no other copy can take over. Make room on it.',

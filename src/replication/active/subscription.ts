@@ -64,10 +64,10 @@ export class Subscription {
   #sentGeneration = 0;
   #sentBytes = 0;
   /** For each batch under way: its last LSN and the stream position behind it. */
-  readonly #underWay: { lsn: number; position: number }[] = [];
+  readonly #inFlight: { lsn: number; position: number }[] = [];
   #appliedPosition = 0;
   #sentProgress: SourceProgress | undefined;
-  readonly #progressPace: Throttle;
+  readonly #progressThrottle: Throttle;
   #closed = false;
   /** True while the copy is fed from memory: it has everything but what was appended just now. */
   caughtUp = false;
@@ -78,7 +78,7 @@ export class Subscription {
   constructor(options: SubscriptionOptions) {
     this.#options = options;
     this.host = options.copy;
-    this.#progressPace = new Throttle(options.clock, replicationLimits.progressPaceMs, () => this.#sendProgress());
+    this.#progressThrottle = new Throttle(options.clock, replicationLimits.progressPaceMs, () => this.#sendProgress());
     options.channel.onFrame((frame) => this.#onFrame(frame));
     options.channel.onClose((reason) => this.#onClose(reason));
   }
@@ -189,13 +189,13 @@ export class Subscription {
 
   async #step(): Promise<void> {
     const { channel } = this.#options;
-    if (this.#windowRoom() <= 0) {
+    if (this.#freeWindowBytes() <= 0) {
       // The copy applies only what it knows to be committed: without this it would wait for us, and we for it.
       this.#sendProgress();
       return this.#more.wait();
     }
     if (channel.unsentBytes > replicationLimits.windowBytes) await channel.drained();
-    const room = Math.min(replicationLimits.fileBatchBytes, this.#windowRoom());
+    const room = Math.min(replicationLimits.fileBatchBytes, this.#freeWindowBytes());
     const items = this.#options.recent.following(this.#sentLsn, this.#sentGeneration, room);
     if (items !== undefined) {
       this.caughtUp = true;
@@ -247,7 +247,7 @@ export class Subscription {
     const { channel, epoch } = this.#options;
     const committedLsn = this.#options.progress(this.host).committedLsn;
     this.#sentBytes += frameLength(frames);
-    this.#underWay.push({ lsn: this.#sentLsn, position: this.#sentBytes });
+    this.#inFlight.push({ lsn: this.#sentLsn, position: this.#sentBytes });
     channel.send([encodeRecordsHead({ epoch, committedLsn }), ...frames]);
   }
 
@@ -255,7 +255,7 @@ export class Subscription {
   #sendProgressSoon(): void {
     const progress = this.#options.progress(this.host);
     if (progress.inSync !== this.#sentProgress?.inSync) this.#sendProgress();
-    else if (!isSameProgress(progress, this.#sentProgress)) this.#progressPace.want();
+    else if (!isSameProgress(progress, this.#sentProgress)) this.#progressThrottle.want();
   }
 
   #sendProgress(): void {
@@ -266,7 +266,7 @@ export class Subscription {
     channel.send(encodeSourceFrame({ type: 'progress', epoch, progress }));
   }
 
-  #windowRoom(): number {
+  #freeWindowBytes(): number {
     return replicationLimits.windowBytes - (this.#sentBytes - this.#appliedPosition);
   }
 
@@ -291,12 +291,12 @@ export class Subscription {
     this.appliedLsn = Math.max(this.appliedLsn, appliedLsn);
     this.generation = generation;
     for (
-      let batch = this.#underWay[0];
+      let batch = this.#inFlight[0];
       batch !== undefined && batch.lsn <= this.appliedLsn;
-      batch = this.#underWay[0]
+      batch = this.#inFlight[0]
     ) {
       this.#appliedPosition = batch.position;
-      this.#underWay.shift();
+      this.#inFlight.shift();
     }
     this.#options.onAcknowledged(this);
     this.#more.raise();
@@ -305,7 +305,7 @@ export class Subscription {
   #onClose(reason: string): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#progressPace.stop();
+    this.#progressThrottle.stop();
     this.#more.raise();
     this.#options.onClosed(this, reason);
   }

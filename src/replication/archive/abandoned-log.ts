@@ -8,7 +8,7 @@ import { joinName } from '../../log/disk.ts';
 import { closedName, decodeHeader, emptyLogFile } from '../../log/log-file.ts';
 import { readFrame } from '../../log/record.ts';
 import { factIfKnown } from '../../store/facts.ts';
-import { listTails, noteTail, QUARANTINE } from '../divergent-tails.ts';
+import { listTails, QUARANTINE, saveTail } from '../divergent-tails.ts';
 import { overlapped } from '../overlapped.ts';
 import type { Archive } from './archive.ts';
 import { checkActive, type Sending, whileActive, withLog } from './archived-copy.ts';
@@ -94,7 +94,7 @@ export async function quarantineAbandoned(sending: Sending, epoch: number): Prom
       // The note comes last: the quarantine would settle a part of the tail as if it were the whole.
       const note = { behindLsn: fork.behindLsn, isDamaged: false, returns: true, fork: 'archive' } as const;
       const hasSkipped = await skipsUidsAfter(sending, fork.behindLsn);
-      await noteTail(storage.disk, folder, { ...note, ...(hasSkipped && { forkUids: 'skipped' }) });
+      await saveTail(storage.disk, folder, { ...note, ...(hasSkipped && { forkUids: 'skipped' }) });
     }
     onPutAside();
     await putMerged(root, fork);

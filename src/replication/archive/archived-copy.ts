@@ -9,7 +9,7 @@ import type { CopyStorage } from '../copy-storage.ts';
 import type { Archive } from './archive.ts';
 import type { Fork } from './branches.ts';
 import type { ArchiveLimits } from './limits.ts';
-import { patiently } from './patience.ts';
+import { retryDuringOutage } from './outage-retry.ts';
 import type { Receipts } from './receipts.ts';
 
 export interface CopyRole {
@@ -90,7 +90,7 @@ export function whileActive<T>(
 ): Promise<T> {
   const { clock, limits, role, storageGroup } = sending;
   let isRepeated = false;
-  return patiently({ clock, limitMs: limits.upkeepPatienceMs, onWait }, () => {
+  return retryDuringOutage({ clock, limitMs: limits.upkeepPatienceMs, onWait }, () => {
     if (isRepeated && (role()?.epoch !== epoch || role()?.mayBeReplaced === true)) {
       const state = 'this copy is no longer active, or does not hold its lease';
       throw temporaryProblem('NotActive', `Cannot work on the archive of ${storageGroup}: ${state}.`);
@@ -103,7 +103,7 @@ export function whileActive<T>(
 /** The log is not cut, closed or replaced meanwhile. Problem('CopyNotOpen') */
 export function withLog<T>(sending: Sending, work: (log: TransactionLog) => T | Promise<T>): Promise<T> {
   const { files, signature, role, storageGroup } = sending;
-  return files.takeTurn(() => {
+  return files.exclusive(() => {
     if (files.isOpen && files.signature === signature && role() !== undefined) return work(files.log);
     throw temporaryProblem('CopyNotOpen', `Cannot archive ${storageGroup} from this copy: it is not open.`);
   });

@@ -10,7 +10,7 @@ import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import { quarantineAbandoned } from './abandoned-log.ts';
 import type { Archive } from './archive.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
-import { ArchiveKeeper, NOT_SURVEYED } from './archive-keeper.ts';
+import { ArchiveMaintenance, NOT_SURVEYED } from './archive-maintenance.ts';
 import type { ArchivedCopy, CopyRole, Sending } from './archived-copy.ts';
 import { branchOf, type Fork } from './branches.ts';
 import { archiveLimits } from './limits.ts';
@@ -75,7 +75,7 @@ interface Run {
 
 /** Of one activation, on one branch. */
 interface ActiveWork {
-  readonly keeper: ArchiveKeeper;
+  readonly keeper: ArchiveMaintenance;
   readonly job: Job;
   /** Fetches abandoned branches. It runs beside the keeper: neither mail nor the first base should wait. */
   readonly mergeJob: Job;
@@ -147,7 +147,7 @@ export class CopyArchiving {
     };
   }
 
-  /** Test-Archive. Problem('NotActive'), and as of ArchiveKeeper.drillNow */
+  /** Test-Archive. Problem('NotActive'), and as of ArchiveMaintenance.drillNow */
   async drill(onProgress: (line: string) => void): Promise<DrillResult> {
     const keeper = this.#run?.active?.keeper;
     if (keeper !== undefined) return await keeper.drillNow(onProgress);
@@ -178,7 +178,7 @@ export class CopyArchiving {
     if (run.parts === undefined || role.epoch === undefined) return;
     const { sending, sender } = run.parts;
     run.active ??= {
-      keeper: new ArchiveKeeper(sending, run.setup, sender, role.epoch),
+      keeper: new ArchiveMaintenance(sending, run.setup, sender, role.epoch),
       job: new Job(this.#copy),
       mergeJob: new Job(this.#copy),
       hasMerged: sending.fork === undefined,

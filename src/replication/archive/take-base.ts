@@ -15,7 +15,7 @@ import { type BaseFile, putManifest } from './base-manifest.ts';
 import type { LogSender } from './log-sender.ts';
 import { type Base, chunkName, listChunks, newBase, putAbout } from './stream.ts';
 
-export interface BaseOrder {
+export interface BaseRequest {
   readonly epoch: number;
   /**
    * Given if some chunk in the archive is damaged. Then all chunks are sent, except those in this set, which earlier
@@ -29,7 +29,7 @@ export interface BaseOrder {
 }
 
 /** Problem('BackupSourceDamaged' | 'LogTruncated' | 'DiskFull' | …), or of the store */
-export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base> {
+export async function takeBase(sending: Sending, order: BaseRequest): Promise<Base> {
   const { stream, files, clock, storageGroup, signature, limits } = sending;
   await putAbout(sending.root, { storageGroup, signature, startedMs: clock.wallMs() });
   const present = new Set(order.resent);
@@ -66,7 +66,7 @@ export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base
   }
 }
 
-interface Upload extends Pick<BaseOrder, 'checkWanted'> {
+interface Upload extends Pick<BaseRequest, 'checkWanted'> {
   readonly snapshot: SeedSnapshot;
   readonly check?: PackCheck | undefined;
   /** Names of chunks. */

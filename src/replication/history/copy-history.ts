@@ -17,7 +17,7 @@ import { type ForkNote, QUARANTINE } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import type { SharedEnd } from '../passive/continuation.ts';
 import type { SourceProgress } from '../protocol.ts';
-import { CommitNote } from './commit-note.ts';
+import { CommitMarker } from './commit-marker.ts';
 import { endBeforeUnverified, type ForkFacts, forkPoint, isFork, skipsPast } from './find-fork.ts';
 import { chainAt, type HistoryDescription, serveHistory } from './history-service.ts';
 import { PeerHistory, type PeerOptions } from './peer-history.ts';
@@ -39,7 +39,7 @@ export interface HeldFork extends ForkNote {
 
 export class CopyHistory {
   readonly #options: CopyHistoryOptions;
-  readonly #note: CommitNote;
+  readonly #note: CommitMarker;
   /** The cluster is at a format level that has the note. */
   #keepsNote = false;
   #verifiedEpoch = 0;
@@ -54,7 +54,7 @@ export class CopyHistory {
 
   constructor(options: CopyHistoryOptions) {
     this.#options = options;
-    this.#note = new CommitNote(options.storage.disk, options.logger);
+    this.#note = new CommitMarker(options.storage.disk, options.logger);
   }
 
   /** Once, when the copy's files were opened at its start. */

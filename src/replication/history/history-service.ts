@@ -66,7 +66,7 @@ export interface HistorySource {
 const handlers = [
   handler(historyMethods.describe, async (_nothing, { files, describe }: HistorySource) => {
     // Between two turns the log is never closed for a cut. The other requests see durable records only.
-    const { described, durable } = await files.takeTurn(() => ({
+    const { described, durable } = await files.exclusive(() => ({
       described: describe(),
       durable: files.generation > 0 ? files.log.durable(files.endLsn) : undefined,
     }));

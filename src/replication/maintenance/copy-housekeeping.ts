@@ -16,14 +16,14 @@ import type { CopyRole } from '../archive/archived-copy.ts';
 import { CopyArchiving } from '../archive/copy-archiving.ts';
 import { type BackupPlace, takeBackup } from '../backup/backup.ts';
 import type { BackupManifest, BackupType } from '../backup/backup-manifest.ts';
-import type { BackupTaken, BackupTimes } from '../backup/backup-note.ts';
+import type { BackupTaken, BackupTimes } from '../backup/backup-state.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyOptions } from '../copy-options.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import type { Quarantine, QuarantineFacts } from '../passive/quarantine.ts';
 import type { SeedReport } from '../seeding/seed-progress.ts';
-import { type DiskSpaceFacts, RoomWatch } from './room-watch.ts';
+import { type DiskSpaceFacts, DiskSpaceMonitor } from './disk-space-monitor.ts';
 
 export interface HousekeepingFacts {
   readonly backups: BackupTimes;
@@ -43,7 +43,7 @@ export interface HousekeepingFacts {
   readonly archive: ArchiveFacts | null;
 }
 
-export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceSizes' | 'yieldTurn'> {
+export interface CopyHousekeepingOptions extends Pick<CopyOptions, 'archive' | 'pieceSizes' | 'yieldTurn'> {
   readonly host: string;
   readonly storageGroup: string;
   readonly circularLogging: boolean;
@@ -60,23 +60,23 @@ export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceS
   /** Of the active copy; undefined on a passive one. */
   readonly mounted: () => StorageGroup | undefined;
   readonly seed: () => SeedReport | null;
-  readonly quarantine: () => Pick<Quarantine, 'facts' | 'look'>;
+  readonly quarantine: () => Pick<Quarantine, 'facts' | 'wake'>;
   readonly servedMs?: () => number | null;
 }
 
 export class CopyHousekeeping {
-  readonly #options: CopyUpkeepOptions;
-  readonly room: RoomWatch;
+  readonly #options: CopyHousekeepingOptions;
+  readonly room: DiskSpaceMonitor;
   readonly archiving: CopyArchiving;
   #isBackingUp = false;
 
-  constructor(options: CopyUpkeepOptions) {
+  constructor(options: CopyHousekeepingOptions) {
     this.#options = options;
-    this.room = new RoomWatch(options);
+    this.room = new DiskSpaceMonitor(options);
     const { obstacle, archive = () => undefined, pieceSizes: { pieceBytes } = PIECE_SIZES } = options;
     const role = () => (obstacle() === undefined ? options.role() : undefined);
     const { servedMs = () => null, quarantine } = options;
-    const onPutAside = (): void => quarantine().look();
+    const onPutAside = (): void => quarantine().wake();
     this.archiving = new CopyArchiving({ ...options, pieceBytes, role, servedMs, onPutAside }, archive);
   }
 

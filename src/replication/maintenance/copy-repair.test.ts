@@ -8,7 +8,7 @@ import { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import { encodeSourceFrame } from '../protocol.ts';
-import type { CopySeeding, SeedOrder } from '../seeding/copy-seeding.ts';
+import type { CopySeeding, SeedRequest } from '../seeding/copy-seeding.ts';
 import { emptyHello } from '../testing/empty-hello.ts';
 import { type CopyDamage, CopyRepair } from './copy-repair.ts';
 
@@ -17,7 +17,7 @@ const HELLO = emptyHello(3);
 class RepairWorld {
   readonly clock = new ManualClock();
   readonly network = new MemoryNetwork();
-  readonly orders: SeedOrder[] = [];
+  readonly orders: SeedRequest[] = [];
   readonly done: string[] = [];
   closings = 0;
   damage: CopyDamage | undefined = { what: 'database', reason: 'a page is damaged' };
@@ -26,7 +26,7 @@ class RepairWorld {
   readonly repair: CopyRepair;
 
   constructor() {
-    const receive = (order: SeedOrder): Promise<void> => {
+    const receive = (order: SeedRequest): Promise<void> => {
       this.orders.push(order);
       return this.isDiskFull ? Promise.reject(new Problem('DiskFull', 'Cannot seed: no room')) : Promise.resolve();
     };
@@ -51,7 +51,7 @@ class RepairWorld {
         this.closings += 1;
         return Promise.resolve();
       },
-      onMended: (what) => this.done.push(`${what} mended`),
+      onRepaired: (what) => this.done.push(`${what} mended`),
     });
   }
 

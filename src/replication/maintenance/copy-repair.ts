@@ -21,9 +21,9 @@ import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import { decodeSourceFrame, type ReplicationHello } from '../protocol.ts';
 import type { CopySeeding } from '../seeding/copy-seeding.ts';
-import { freshQuarantine, logFileNames } from '../seeding/seed-place.ts';
-import { SEEDED_FILE } from '../seeding/seeded-note.ts';
-import { noteLack } from './lack-note.ts';
+import { freshQuarantine, logFileNames } from '../seeding/seed-staging.ts';
+import { SEEDED_FILE } from '../seeding/seeded-marker.ts';
+import { markIncomplete } from './incomplete-marker.ts';
 
 export interface CopyDamage {
   /** `opening`: nothing is known to be damaged, the disk only did not let the files be opened. */
@@ -63,7 +63,7 @@ export interface CopyRepairOptions {
    */
   readonly replaceFiles: (work: () => Promise<void>, isNew: boolean) => Promise<void>;
   readonly closeFiles: () => Promise<void>;
-  readonly onMended: (what: CopyDamage['what']) => void;
+  readonly onRepaired: (what: CopyDamage['what']) => void;
 }
 
 export class CopyRepair {
@@ -99,7 +99,7 @@ export class CopyRepair {
     try {
       await this.#mend(found, source);
       logger.warn({ what: found.what }, 'the damaged part of this copy was reseeded');
-      this.#options.onMended(found.what);
+      this.#options.onRepaired(found.what);
     } catch (error) {
       if (!isProblem(error)) throw error;
       if (error.code === 'DiskFull') this.#waitForRoom();
@@ -172,7 +172,7 @@ export class CopyRepair {
  * `TransactionLog` may be open. Returns the quarantine folder.
  */
 async function putLogAside(disk: Disk, reason: string): Promise<string> {
-  await noteLack(disk, 0, reason);
+  await markIncomplete(disk, 0, reason);
   const names = (await logFileNames(disk)).sort();
   const signature = (await listLogFiles(disk, LOG_FOLDER)).find(({ header }) => header !== undefined)?.header
     ?.signature;

@@ -1,5 +1,5 @@
 /**
- * Why is this log file still there? The rule of truncation (log-keeping.ts), told backwards: a closed file goes when
+ * Why is this log file still there? The rule of truncation (log-retention.ts), told backwards: a closed file goes when
  * the database has come beyond it even after a loss of power, and so has every copy, when a backup has it or circular
  * logging makes that unnecessary, and when enough newer files are kept for a copy that was away.
  */
@@ -9,8 +9,8 @@ import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import { replicationLimits } from '../limits.ts';
 import type { Follower } from '../passive/follower.ts';
-import { isNeededFrom } from './log-keeping.ts';
-import { othersNeeds } from './others-needs.ts';
+import { isNeededFrom } from './log-retention.ts';
+import { othersNeeds } from './peer-log-needs.ts';
 
 export interface LogFileNeed {
   readonly name: string;

@@ -4,8 +4,8 @@ import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyOptions } from '../copy-options.ts';
 import { helloOf } from '../passive/followed-copy.ts';
+import { AutoReseed } from '../seeding/auto-reseed.ts';
 import type { CopySeeding } from '../seeding/copy-seeding.ts';
-import { OwnSeed } from '../seeding/own-seed.ts';
 import { type CopyCondition, damageOf, seedNeedOf } from './copy-condition.ts';
 import { CopyRepair, type CopyRepairOptions } from './copy-repair.ts';
 
@@ -13,12 +13,12 @@ interface SelfRepairParts extends Pick<CopyRepairOptions, 'replaceFiles'> {
   readonly files: CopyFiles;
   readonly seeding: CopySeeding;
   readonly status: () => Pick<CopyCondition, 'state' | 'isSuspended' | 'follower' | 'seedsItself'>;
-  readonly isShortOfRoom: () => boolean;
+  readonly isLowOnSpace: () => boolean;
 }
 
 export class SelfRepair {
   readonly repair: CopyRepair;
-  readonly ownSeed: OwnSeed;
+  readonly autoReseed: AutoReseed;
   /** Why the copy cannot be opened. */
   openProblem: Problem | undefined;
   /** What the scrub or a read found in the database. */
@@ -29,7 +29,7 @@ export class SelfRepair {
   constructor(options: CopyOptions, parts: SelfRepairParts) {
     this.#options = options;
     this.#parts = parts;
-    const { files, seeding, replaceFiles, isShortOfRoom } = parts;
+    const { files, seeding, replaceFiles, isLowOnSpace } = parts;
     this.repair = new CopyRepair({
       ...options,
       seeding,
@@ -38,11 +38,11 @@ export class SelfRepair {
       hello: () => ({ ...helloOf(options, files, []), logSignature: '', seededLsn: 0 }),
       logReachesBack: () => files.generation > 0 && files.log.firstReadableLsn === 0,
       closeFiles: () => files.close(),
-      onMended: (what) => options.onMended?.(what),
+      onRepaired: (what) => options.onRepaired?.(what),
     });
-    this.ownSeed = new OwnSeed({
+    this.autoReseed = new AutoReseed({
       ...options,
-      need: () => (isShortOfRoom() ? undefined : seedNeedOf(this.condition)),
+      need: () => (isLowOnSpace() ? undefined : seedNeedOf(this.condition)),
       isFollowing: () => this.condition.follower?.state.following === true,
       seed: (order) =>
         replaceFiles(() => seeding.receive(order, (line) => options.logger.info({ line }, 'seed')), true),
@@ -64,10 +64,10 @@ export class SelfRepair {
 
   /** An active copy hands over to an in-sync copy first. Without one, it ignores damage that is not proven. */
   databaseDamaged(reason: string, isProven: boolean, active: ActiveCopy | undefined): void {
-    const heir = active?.inSync.find((copy) => this.#options.copies.mayInherit(copy));
-    const isAlone = active !== undefined && heir === undefined;
+    const successor = active?.inSync.find((copy) => this.#options.copies.mayInherit(copy));
+    const isAlone = active !== undefined && successor === undefined;
     if (!this.repair.mayRepair || (isAlone && !isProven)) return;
     this.databaseDamage = reason;
-    if (heir !== undefined) active?.lose(`its database is damaged, and ${heir} has everything: ${reason}`);
+    if (successor !== undefined) active?.lose(`its database is damaged, and ${successor} has everything: ${reason}`);
   }
 }

@@ -33,7 +33,7 @@ export function followedCopy(files: CopyFiles, hello: () => ReplicationHello, re
     get lacksRecords() {
       return files.lacksRecords;
     },
-    recordsAreBack: () => files.recordsAreBack(),
+    markComplete: () => files.markComplete(),
     get hasLogFailed() {
       return files.isOpen && files.log.failure !== undefined;
     },

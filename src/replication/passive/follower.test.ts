@@ -29,7 +29,7 @@ function copyThatFails(failure: Problem): FollowedCopy {
     generation: 1,
     hasLogFailed: false,
     lacksRecords: false,
-    recordsAreBack: async () => undefined,
+    markComplete: async () => undefined,
   };
 }
 
@@ -69,7 +69,7 @@ async function followFrames(
     network: network.host('node2'),
     clock: new ManualClock(),
     logger: silentLogger,
-    isShortOfRoom: () => false,
+    isLowOnSpace: () => false,
     onFatal: (error) => fatal.push(error),
   });
   follower.start();
@@ -135,7 +135,7 @@ test('follower: a higher epoch is promised while a record is synced, and withdra
   const follower = new Follower({
     ...options,
     network: network.host('node2'),
-    isShortOfRoom: () => false,
+    isLowOnSpace: () => false,
     onFatal: (error) => heard.push(String(error)),
   });
   follower.start();
@@ -164,7 +164,7 @@ test('follower: its disk is nearly full: it lets go, says so, and follows again 
       isBegun = true;
     });
   });
-  let isShortOfRoom = false;
+  let isLowOnSpace = false;
   const follower = new Follower({
     storageGroup: 'g',
     copies: new CopyHosts('node2', { copies: ['node1', 'node2'] }),
@@ -173,19 +173,19 @@ test('follower: its disk is nearly full: it lets go, says so, and follows again 
     network: network.host('node2'),
     clock,
     logger: silentLogger,
-    isShortOfRoom: () => isShortOfRoom,
+    isLowOnSpace: () => isLowOnSpace,
     onFatal: (error) => assert.fail(String(error)),
   });
   follower.start();
   await settle();
   assert.equal(follower.state.source, 'node1');
-  isShortOfRoom = true;
-  follower.look();
+  isLowOnSpace = true;
+  follower.poll();
   await clock.advance(10_000);
   assert.equal(channels, 1);
   assert.equal(follower.state.source, null);
   assert.match(follower.hold ?? '', /^Cannot follow the active copy: the disk is nearly full\./);
-  isShortOfRoom = false;
+  isLowOnSpace = false;
   await clock.advance(1_000);
   assert.deepEqual([channels, follower.state.source], [2, 'node1']);
   await follower.stop('the test ends');

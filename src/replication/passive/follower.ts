@@ -26,7 +26,7 @@ import {
   type SourceFrame,
   type SourceProgress,
 } from '../protocol.ts';
-import type { SeedNeed } from '../seeding/own-seed.ts';
+import type { SeedNeed } from '../seeding/auto-reseed.ts';
 import type { SharedEnd } from './continuation.ts';
 
 /** What a follower may do to the copy that it is part of. */
@@ -58,7 +58,7 @@ export interface FollowedCopy {
   readonly hasLogFailed: boolean;
   /** It may not lead, because it is new or was damaged, until it holds everything that the active copy has. */
   readonly lacksRecords: boolean;
-  recordsAreBack(): Promise<void>;
+  markComplete(): Promise<void>;
 }
 
 export interface FollowerOptions {
@@ -70,8 +70,8 @@ export interface FollowerOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Of its disk (room-watch.ts): it takes no records then. */
-  readonly isShortOfRoom: () => boolean;
+  /** Of its disk (disk-space-monitor.ts): it takes no records then. */
+  readonly isLowOnSpace: () => boolean;
   /** The log device failed: this copy's process cannot go on. */
   readonly onFatal: (error: unknown) => void;
 }
@@ -96,14 +96,14 @@ export interface FollowerSeedNeed extends SeedNeed {
 const IDLE: FollowerState = { source: null, following: false, progress: null, failure: null, resynchronizing: false };
 
 /** Neither the record's doing nor the database's: the process ends, and begins again where the disk lets it. */
-const OF_THE_DISK = new Set(['DiskFull', 'DiskFailed', 'TooManyFiles']);
+const DISK_PROBLEMS = new Set(['DiskFull', 'DiskFailed', 'TooManyFiles']);
 
 /** How often the same failure may repeat before the copy counts as failed (it is still retried). */
 const FAILURES_BEFORE_FAILED = 3;
 /** What no further attempt mends. */
-const LASTING: ReadonlySet<string> = new Set(['SeedNeeded', 'Diverged', 'UnknownRecordKind']);
+const PERMANENT_PROBLEMS: ReadonlySet<string> = new Set(['SeedNeeded', 'Diverged', 'UnknownRecordKind']);
 
-const NO_ROOM = 'Cannot follow the active copy: the disk is nearly full. Make room on it.';
+const DISK_NEARLY_FULL = 'Cannot follow the active copy: the disk is nearly full. Make room on it.';
 
 export class Follower {
   readonly #options: FollowerOptions;
@@ -120,7 +120,7 @@ export class Follower {
   #applyFailure: string | null = null;
   #seedNeed: FollowerSeedNeed | undefined;
   readonly #applyWanted = new Signal();
-  readonly #applyPace: Throttle;
+  readonly #applyThrottle: Throttle;
   /** Of records that have come since replay last began. */
   #gatheredBytes = 0;
   #applying: Promise<void> | undefined;
@@ -133,7 +133,9 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#options = options;
-    this.#applyPace = new Throttle(options.clock, replicationLimits.progressPaceMs, () => this.#applyWanted.raise());
+    this.#applyThrottle = new Throttle(options.clock, replicationLimits.progressPaceMs, () =>
+      this.#applyWanted.raise(),
+    );
   }
 
   get state(): FollowerState {
@@ -142,7 +144,7 @@ export class Follower {
 
   /** Why this copy does not follow although it could. No failure: with what it has it may lead. */
   get hold(): string | null {
-    return this.#options.isShortOfRoom() ? NO_ROOM : null;
+    return this.#options.isLowOnSpace() ? DISK_NEARLY_FULL : null;
   }
 
   get sourceMayLive(): boolean {
@@ -175,8 +177,8 @@ export class Follower {
   }
 
   /** Lets go of the active copy when there is no room for what it sends. */
-  look(): void {
-    if (this.#options.isShortOfRoom()) this.#channel?.close(NO_ROOM);
+  poll(): void {
+    if (this.#options.isLowOnSpace()) this.#channel?.close(DISK_NEARLY_FULL);
     if (this.#options.copy.isLate) this.#applyWanted.raise();
   }
 
@@ -184,7 +186,7 @@ export class Follower {
   async stop(reason: string): Promise<void> {
     this.#stopped = true;
     this.#channel?.close(reason);
-    this.#applyPace.stop();
+    this.#applyThrottle.stop();
     this.#applyWanted.raise();
     await this.#applying;
     await this.#beginning;
@@ -193,14 +195,14 @@ export class Follower {
   async #connectLoop(): Promise<void> {
     const { copies, clock } = this.#options;
     const { reconnectMinMs, reconnectMaxMs, quickReconnects } = replicationLimits;
-    let [delayMs, inVain] = [reconnectMinMs, 0];
+    let [delayMs, failedRounds] = [reconnectMinMs, 0];
     for (let round = 0; !this.#stopped; round++) {
       const candidates = copies.others;
       const host = candidates[round % candidates.length];
       const progressBefore = this.#state.progress;
-      if (host !== undefined && !this.#options.isShortOfRoom()) await this.#follow(host);
-      inVain = this.#state.progress === progressBefore ? inVain + 1 : 0;
-      delayMs = inVain <= quickReconnects ? reconnectMinMs : Math.min(delayMs * 2, reconnectMaxMs);
+      if (host !== undefined && !this.#options.isLowOnSpace()) await this.#follow(host);
+      failedRounds = this.#state.progress === progressBefore ? failedRounds + 1 : 0;
+      delayMs = failedRounds <= quickReconnects ? reconnectMinMs : Math.min(delayMs * 2, reconnectMaxMs);
       this.#state = { ...this.#state, source: null, following: false, resynchronizing: false };
       if (!this.#stopped) await sleep(clock, delayMs);
     }
@@ -327,22 +329,22 @@ export class Follower {
     const { copy, onFatal } = this.#options;
     try {
       if (copy.generation > 0) await copy.durable(lsn);
-      if (copy.lacksRecords && !(await this.#isKnownWhole(lsn))) return;
+      if (copy.lacksRecords && !(await this.#mayAcknowledgeIncomplete(lsn))) return;
     } catch (error) {
       return onFatal(error);
     }
     this.#acknowledge(channel, epoch, lsn);
-    this.#applyPace.want();
+    this.#applyThrottle.want();
   }
 
   /**
    * A copy that lacks records says that it has them all only after it has noted so itself: who is recorded in sync must
    * be able to lead, whatever happens next. Until it knows where the active copy's log ends it says nothing.
    */
-  async #isKnownWhole(lsn: number): Promise<boolean> {
+  async #mayAcknowledgeIncomplete(lsn: number): Promise<boolean> {
     const { progress } = this.#state;
     if (progress === null) return false;
-    if (lsn >= progress.endLsn) await this.#options.copy.recordsAreBack();
+    if (lsn >= progress.endLsn) await this.#options.copy.markComplete();
     return true;
   }
 
@@ -366,7 +368,7 @@ export class Follower {
     if (lsn <= this.#committedLsn) return;
     this.#committedLsn = lsn;
     if (this.#gatheredBytes >= replicationLimits.replayAtOnceBytes) this.#applyWanted.raise();
-    else this.#applyPace.want();
+    else this.#applyThrottle.want();
   }
 
   async #applyLoop(): Promise<void> {
@@ -401,7 +403,7 @@ export class Follower {
    */
   #onApplyFailure(error: unknown): void {
     if (!isProblem(error)) return this.#options.onFatal(error);
-    if (isProblem(error.cause) && OF_THE_DISK.has(error.cause.code)) return this.#options.onFatal(error.cause);
+    if (isProblem(error.cause) && DISK_PROBLEMS.has(error.cause.code)) return this.#options.onFatal(error.cause);
     this.#options.logger.error({ code: error.code, reason: error.message }, 'a record cannot be applied to this copy');
     this.#applyFailure = `${error.message} Seed this copy with Update-StorageGroupCopy.`;
   }
@@ -417,7 +419,7 @@ export class Follower {
       { peer: host, code: error.code, reason: error.message, times: this.#failures },
       'cannot follow the active copy',
     );
-    const lasting = LASTING.has(error.code) || this.#failures >= FAILURES_BEFORE_FAILED;
+    const lasting = PERMANENT_PROBLEMS.has(error.code) || this.#failures >= FAILURES_BEFORE_FAILED;
     if (lasting) this.#state = { ...this.#state, failure: error.message };
   }
 }

@@ -17,7 +17,7 @@ import { DivergentTail, type TailMessage, type TailMessageState } from '../../st
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyStorage } from '../copy-storage.ts';
-import { listTails, noteSettled, noteTail, readTail, type Tail, type TailCounts } from '../divergent-tails.ts';
+import { listTails, markSettled, readTail, saveTail, type Tail, type TailCounts } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import { keyOf, type MailReturn, type Missing, partsOf, type ReturnMail, sendOne } from './mail-return.ts';
 import { isPremature, listQuarantinedChanges, type QuarantinedChange } from './quarantine-report.ts';
@@ -93,7 +93,7 @@ export class Quarantine {
   }
 
   /** Something was put aside just now, or may have been. */
-  look(): void {
+  wake(): void {
     this.#mayHaveWork = true;
     this.#nextMs = 0;
   }
@@ -180,7 +180,7 @@ export class Quarantine {
       if (this.#isStopped) return { ...counts, waiting };
       if (first + found.messages.length < found.messageCount) continue;
       if (waiting > 0) return { ...counts, waiting };
-      await noteSettled(storage.disk, tail, counts);
+      await markSettled(storage.disk, tail, counts);
       this.#progress.delete(folder);
       const outcome =
         tooOld + placeless === 0
@@ -193,7 +193,7 @@ export class Quarantine {
 
   /** Before any mail returns: a client must not confuse a message with one that it cached from the other branch. */
   async #renewFolders(tail: Tail, found: DivergentTail, host: string): Promise<void> {
-    const places = await this.#ask((queries) => {
+    const places = await this.#query((queries) => {
       if (queries.tally.appliedLsn >= tail.behindLsn) return found.changedPlaces(queries);
       throw new Problem('CopyBehind', 'Cannot merge a fork yet: this copy has not replayed the log up to it.');
     });
@@ -204,7 +204,7 @@ export class Quarantine {
     } finally {
       mail.close();
     }
-    await noteTail(this.#options.storage.disk, tail.folder, { ...tail, forkUids: 'renewed' });
+    await saveTail(this.#options.storage.disk, tail.folder, { ...tail, forkUids: 'renewed' });
     this.#options.logger.warn(
       { folder: tail.folder, folders: places.length },
       'folders of a fork got a new UIDVALIDITY',
@@ -260,13 +260,13 @@ export class Quarantine {
 
   /** Undefined: nobody can say yet. */
   #stateOf(tail: Tail, found: DivergentTail, message: TailMessage): Promise<TailMessageState | undefined> {
-    return this.#ask((queries) => {
+    return this.#query((queries) => {
       const state = found.stateOf(message, queries);
       return isPremature(state, tail, queries) ? undefined : state;
     });
   }
 
-  #ask<T>(question: (queries: Queries) => T): Promise<T> {
+  #query<T>(question: (queries: Queries) => T): Promise<T> {
     return this.#options.inTurn(({ database }) => {
       if (this.#queries?.database !== database) this.#queries = { database, queries: new Queries(database) };
       return question(this.#queries.queries);
@@ -324,11 +324,11 @@ export class Quarantine {
   }
 
   /** By an administrator's order: mail in tails that a seed put aside goes back too. Resolves with how many tails. */
-  async order(): Promise<number> {
+  async returnAll(): Promise<number> {
     const { disk } = this.#options.storage;
     const tails = (await listTails(disk)).filter(({ returns }) => !returns);
-    for (const tail of tails) await noteTail(disk, tail.folder, { ...tail, returns: true });
-    this.look();
+    for (const tail of tails) await saveTail(disk, tail.folder, { ...tail, returns: true });
+    this.wake();
     return tails.length;
   }
 
@@ -336,7 +336,7 @@ export class Quarantine {
     return listQuarantinedChanges({
       disk: this.#options.storage.disk,
       survey: (tail) => this.#survey(tail),
-      query: (read) => this.#ask(read),
+      query: (read) => this.#query(read),
       progress: this.#progress,
     });
   }

@@ -11,7 +11,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
 import type { Disk } from '../../log/disk.ts';
-import type { LogNeed } from '../maintenance/log-keeping.ts';
+import type { LogNeed } from '../maintenance/log-retention.ts';
 
 const AGES_FILE = 'log-ages.json';
 /** Marks lie this part of a lag apart, which bounds both their number and the extra delay. */

@@ -10,7 +10,7 @@ import { decodeHeader } from '../../log/log-file.ts';
 import { readFrame } from '../../log/record.ts';
 import { type RestorePoint, TimeSearch } from '../backup/time-search.ts';
 import type { CopyFiles } from '../copy-files.ts';
-import { freshQuarantine } from '../seeding/seed-place.ts';
+import { freshQuarantine } from '../seeding/seed-staging.ts';
 
 /**
  * The copy follows nobody meanwhile. Returns the last record that it has from now on.

@@ -20,9 +20,9 @@ import type { HeldFork } from '../history/copy-history.ts';
 import { introductionOf } from '../protocol.ts';
 import { SeedFetch, type SeedOptions } from './seed-fetch.ts';
 import type { SeedManifest } from './seed-manifest.ts';
-import { type ForkedCopy, logFileNames, type OldLog } from './seed-place.ts';
 import type { SeedReport } from './seed-progress.ts';
 import { SeedSource } from './seed-source.ts';
+import { type ForkedCopy, logFileNames, type OldLog } from './seed-staging.ts';
 
 export interface CopySeedingOptions {
   readonly archive?: () => ArchiveSetup | undefined;
@@ -42,7 +42,7 @@ export interface CopySeedingOptions {
   readonly yieldTurn: () => Promise<void>;
 }
 
-export interface SeedOrder {
+export interface SeedRequest {
   /** The host of the copy that gives. */
   readonly source: string;
   /** Null: as fast as it goes. */
@@ -105,7 +105,7 @@ export class CopySeeding {
   }
 
   /** Closes the copy's files and replaces them. Problems: they are as they were. */
-  async receive(order: SeedOrder, onProgress: (line: string) => void): Promise<void> {
+  async receive(order: SeedRequest, onProgress: (line: string) => void): Promise<void> {
     const { copies, files, storage, storageGroup, network, clock } = this.#options;
     const gather = order.fromArchive === true ? this.#fromArchive(onProgress) : undefined;
     const own = ownLog(files);
@@ -165,7 +165,7 @@ export class CopySeeding {
   async #decide(
     manifest: SeedManifest,
     own: OwnLog | undefined,
-    order: SeedOrder,
+    order: SeedRequest,
     fork: ForkedCopy | undefined,
   ): Promise<OldLog> {
     const { storage, logger } = this.#options;

@@ -5,7 +5,8 @@
  *
  *   manifest? -> (sums? -> read? read? ...) for each file -> read back -> exchanged -> follow from the manifest's LSN
  *
- * A connection that breaks costs what was under way: the next attempt finds the rest by its checksums (seed-place.ts).
+ * A connection that breaks costs what was under way: the next attempt finds the rest by its checksums
+ * (seed-staging.ts).
  */
 
 import { mebibytes } from '../../base/byte-progress.ts';
@@ -32,8 +33,8 @@ import {
   sumsOf,
   WAITING,
 } from './seed-manifest.ts';
-import { type FileRange, type OldLog, SEEDING, SeedPlace, windowsOf } from './seed-place.ts';
 import { SeedProgress, type SeedReport } from './seed-progress.ts';
+import { type FileRange, type OldLog, SEEDING, SeedStaging, windowsOf } from './seed-staging.ts';
 
 /** What is put into `folder` beforehand need not come from the source, where it has the source's checksums. */
 export interface Gathering {
@@ -79,7 +80,7 @@ const MANIFEST_TIMEOUT_MS = DAY_MS;
 
 export class SeedFetch {
   readonly #options: SeedOptions;
-  readonly #place: SeedPlace;
+  readonly #place: SeedStaging;
   readonly #progress: SeedProgress;
   #isStopped = false;
   #stopAttempt: () => void = () => undefined;
@@ -88,7 +89,7 @@ export class SeedFetch {
 
   constructor(options: SeedOptions) {
     this.#options = options;
-    this.#place = new SeedPlace(options.disk);
+    this.#place = new SeedStaging(options.disk);
     this.#progress = new SeedProgress(options.clock, options.onProgress, options.reason ?? null);
   }
 

@@ -7,7 +7,7 @@ import { MIB } from '../../base/units.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { replicationLimits } from '../limits.ts';
 import { bytesOf, type Files, SeedWorld } from '../testing/seed-world.ts';
-import { finishSeed } from './seed-place.ts';
+import { finishSeed } from './seed-staging.ts';
 
 function sourceFiles(): Files {
   return new Map([

@@ -10,7 +10,11 @@ import { member, type RegisterDocument } from '../../cluster/register/register-d
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { syncOwnFolder } from '../../platform/disk/folders.ts';
-import { type CopyPlace, type CopyPlaceOrder, prepareCopyPlace } from '../../processes/copy/copy-place.ts';
+import {
+  type CopyLocation,
+  type CopyLocationRequest,
+  prepareCopyLocation,
+} from '../../processes/copy/copy-location.ts';
 
 interface Parts {
   readonly config: HostConfig;
@@ -24,10 +28,10 @@ interface Parts {
 /** For the copy of a storage group that was removed a moment ago. */
 const END_OF_COPY = { limitMs: 5_000, pauseMs: 100 };
 
-export async function prepareCopy(parts: Parts, order: CopyPlaceOrder): Promise<CopyPlace> {
+export async function prepareCopy(parts: Parts, order: CopyLocationRequest): Promise<CopyLocation> {
   const document = await parts.readRegister();
   if (member(document.storageGroups, order.storageGroup) === undefined) await setAside(parts, order.storageGroup);
-  return await prepareCopyPlace(parts.config, parts.dataFolder, order, formatLevelOf(document));
+  return await prepareCopyLocation(parts.config, parts.dataFolder, order, formatLevelOf(document));
 }
 
 /** A removed storage group leaves its files. A new one of the same name would open them, with their old mailboxes. */

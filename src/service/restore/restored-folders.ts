@@ -15,7 +15,7 @@ import { type Identity, identityFolders, readIdentity, writeIdentity } from '../
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { replaceFile, syncPath } from '../../platform/disk/synced-files.ts';
-import { LACK_FILE } from '../../replication/maintenance/lack-note.ts';
+import { INCOMPLETE_FILE } from '../../replication/maintenance/incomplete-marker.ts';
 import type { ClusterDescription } from '../description/cluster-description.ts';
 import { type Founding, foundCluster } from '../formation/form-cluster.ts';
 import { etcdIn, isPrefixTaken } from '../formation/reach-etcd.ts';
@@ -142,7 +142,7 @@ function placeCopies(folder: string, name: string, group: StorageGroupRecord, fi
 /** The register has the loss on record, which is what the note of a restored copy waits for. */
 function moveIn(files: string, place: string): void {
   renameSync(files, place);
-  rmSync(join(place, LACK_FILE));
+  rmSync(join(place, INCOMPLETE_FILE));
   for (const path of [place, dirname(place)]) syncPath(path);
 }
 

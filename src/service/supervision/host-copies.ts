@@ -35,7 +35,7 @@ import type { Arrival } from '../../platform/network/socket-pipe.ts';
 import { takeFolder } from '../../processes/common/sole-process.ts';
 import { runStorageStep } from '../../processes/copy/attach-storage.ts';
 import type { CopyArguments } from '../../processes/copy/copy-arguments.ts';
-import { type CopyNews, NO_NEWS, RemoteCopy, type RemoteCopyOptions } from '../../processes/copy/copy-ipc.ts';
+import { type CopyStatusUpdate, NO_STATUS, RemoteCopy, type RemoteCopyOptions } from '../../processes/copy/copy-ipc.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import { RoleProcess } from './role-process.ts';
 import { openSharedCopy } from './shared-copy-process.ts';
@@ -314,12 +314,12 @@ export class HostCopies {
   }
 
   /** What the copy's process last told; undefined while there is none. */
-  facts(own: OwnCopy): CopyNews | undefined {
+  facts(own: OwnCopy): CopyStatusUpdate | undefined {
     const { remote, shared } = this.#entries.get(keyOf(own)) ?? {};
-    if (remote === undefined && shared !== undefined) return { ...NO_NEWS, view: shared.view() };
+    if (remote === undefined && shared !== undefined) return { ...NO_STATUS, view: shared.view() };
     // One that ends at each start is failed all the time, and not starting now and then.
     const failure = this.failureOf(own);
-    if (failure !== undefined) return { ...NO_NEWS, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
+    if (failure !== undefined) return { ...NO_STATUS, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
     return remote?.news();
   }
 

@@ -14,7 +14,7 @@ import { RebuiltFolder } from '../../platform/disk/rebuilt-files.ts';
 import { DATABASE_NAME } from '../../platform/disk/seed-files.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock, machineRandom } from '../../platform/process/machine.ts';
-import { finishSeed } from '../../replication/seeding/seed-place.ts';
+import { finishSeed } from '../../replication/seeding/seed-staging.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
 import { databaseProblem } from '../../store/database/database-problem.ts';

@@ -6,7 +6,7 @@ import { CopyFolder } from '../../platform/disk/copy-folder.ts';
 import { databaseIn } from '../../platform/disk/database-location.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../platform/process/machine.ts';
 import { CopyFiles } from '../../replication/copy-files.ts';
-import { noteRestored } from '../../replication/maintenance/lack-note.ts';
+import { markRestored } from '../../replication/maintenance/incomplete-marker.ts';
 import { Database, openReader } from '../../store/database/database.ts';
 import { type Digest, digestOf } from '../../store/digest.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
@@ -39,7 +39,7 @@ export async function replayCopy(root: string, stop?: ReplayStop): Promise<LogPo
     await files.applyAll();
     await files.commitDatabase();
     await storage.checkpointDatabase();
-    await noteRestored(storage.disk, files.appliedLsn);
+    await markRestored(storage.disk, files.appliedLsn);
     return { lsn: files.appliedLsn, generation: files.generation };
   } finally {
     await files.close();

@@ -10,7 +10,7 @@ import { FileSystemDisk } from '../../platform/disk/disk.ts';
 import { yieldTurn } from '../../platform/process/machine.ts';
 import { Archive } from '../../replication/archive/archive.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
-import { ArchiveKeeper } from '../../replication/archive/archive-keeper.ts';
+import { ArchiveMaintenance } from '../../replication/archive/archive-maintenance.ts';
 import type { CopyRole, Sending } from '../../replication/archive/archived-copy.ts';
 import { putHistory } from '../../replication/archive/histories.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
@@ -50,7 +50,7 @@ export class CopyWithArchive extends LoneCopy {
   readonly receipts = new Receipts(() => undefined);
   sending!: Sending;
   sender!: LogSender;
-  keeper!: ArchiveKeeper;
+  keeper!: ArchiveMaintenance;
   #restores = 0;
 
   /** With a mailbox, and nothing sent yet. */
@@ -93,7 +93,7 @@ export class CopyWithArchive extends LoneCopy {
     };
     this.sending = parts;
     this.sender = new LogSender(parts, { onGap: () => this.keeper.hurry(), onFork: () => undefined });
-    this.keeper = new ArchiveKeeper(parts, setup, this.sender, files.log.epoch);
+    this.keeper = new ArchiveMaintenance(parts, setup, this.sender, files.log.epoch);
   }
 
   get #role(): CopyRole {

@@ -68,7 +68,7 @@ export class LoneCopy {
       seed: () => null,
       quarantine: () => ({
         facts: { messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 },
-        look: () => undefined,
+        wake: () => undefined,
       }),
     });
     context.after(async () => {

@@ -165,7 +165,7 @@ test('maintenance: the scrub: tells of a damaged page in the database, also wher
     const { findings } = await one.scrub();
     assert.ok(findings.length > 0);
     assert.match(databaseDamage[0] ?? '', /^database\.sqlite, bytes/);
-    one.partMended();
+    one.partRepaired();
     assert.deepEqual(one.report().damage, []);
   }));
 

@@ -13,11 +13,11 @@ import { describeFinding, type Finding } from '../../../store/maintenance/findin
 import { NOTE, type ScrubPass } from '../../../store/maintenance/scrub.ts';
 import { RepairClient, serveRepair } from './body-repair.ts';
 import { CopyDefragmentation, type InTurn } from './copy-defragmentation.ts';
-import { CopyMending, type CopyMendingOptions } from './copy-mending.ts';
 import { MaintenanceJobs } from './maintenance-jobs.ts';
 import { type MaintenanceLimits, maintenanceLimits } from './maintenance-limits.ts';
+import { PartRepair, type PartRepairOptions } from './part-repair.ts';
 
-export interface CopyMaintenanceOptions extends Omit<CopyMendingOptions, 'onDiskRefuses' | 'retryMs' | 'maxDamages'> {
+export interface CopyMaintenanceOptions extends Omit<PartRepairOptions, 'onDiskRefuses' | 'retryMs' | 'maxDamages'> {
   /** The last record of the log, and whether this copy is the one that serves. */
   readonly state: () => { readonly endLsn: number; readonly isActive: boolean };
   readonly inTurn: InTurn;
@@ -32,7 +32,7 @@ export class CopyMaintenance {
   readonly #client: RepairClient;
   readonly #jobs: MaintenanceJobs;
   readonly #defragmentation: CopyDefragmentation;
-  readonly #mending: CopyMending;
+  readonly #mending: PartRepair;
   /** What only reseeding the copy can mend. */
   #otherDamage: readonly string[] = [];
   #lastScrubMs: number | null = null;
@@ -49,7 +49,7 @@ export class CopyMaintenance {
     this.#limits = { ...maintenanceLimits, ...options.limits };
     this.#client = new RepairClient(options);
     this.#jobs = new MaintenanceJobs(options.root);
-    this.#mending = new CopyMending({
+    this.#mending = new PartRepair({
       ...options,
       retryMs: this.#limits.repairRetryMs,
       maxDamages: this.#limits.maxDamages,
@@ -111,7 +111,7 @@ export class CopyMaintenance {
   }
 
   /** The database was rebuilt: what was said of it holds no longer, and a scrub says how it is now. */
-  partMended(): void {
+  partRepaired(): void {
     this.#otherDamage = [];
     void this.#quietly('scrub', () => this.scrub());
   }

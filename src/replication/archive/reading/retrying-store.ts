@@ -5,12 +5,12 @@
 import type { Clock } from '../../../base/clock.ts';
 import { archiveLimits } from '../limits.ts';
 import type { ObjectStore, StoredObject } from '../object-store.ts';
-import { type Patience, patiently } from '../patience.ts';
+import { type OutageRetry, retryDuringOutage } from '../outage-retry.ts';
 
-export function retryingStore(store: ObjectStore, clock: Clock, onWait?: Patience['onWait']): ObjectStore {
+export function retryingStore(store: ObjectStore, clock: Clock, onWait?: OutageRetry['onWait']): ObjectStore {
   let limitMs = archiveLimits.firstContactMs;
   const retried = async <T>(call: () => Promise<T>): Promise<T> => {
-    const result = await patiently({ clock, limitMs, onWait }, call);
+    const result = await retryDuringOutage({ clock, limitMs, onWait }, call);
     limitMs = archiveLimits.restorePatienceMs;
     return result;
   };

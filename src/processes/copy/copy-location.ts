@@ -28,9 +28,9 @@ import { isPortFree } from '../../platform/network/own-address.ts';
 import { runStorageStep } from './attach-storage.ts';
 import { LOCK_TRIAL_NAME } from './storage-lock.ts';
 
-export type CopyPlaceOrder = RequestOf<typeof storageMethods.prepare>;
+export type CopyLocationRequest = RequestOf<typeof storageMethods.prepare>;
 
-export type CopyPlace = ResponseOf<typeof storageMethods.prepare>;
+export type CopyLocation = ResponseOf<typeof storageMethods.prepare>;
 
 /** The file system's own, and what an interrupted command left. */
 const NOBODYS_FILES: readonly string[] = ['lost+found', SHARED_MARK, LOCK_TRIAL_NAME];
@@ -42,12 +42,12 @@ const OWN_DISK =
 const MAX_PORTS = 100;
 
 /** `formatLevel`: the cluster's. Problem('FolderUnfit' | 'PortInUse' | 'StorageCommandFailed') */
-export async function prepareCopyPlace(
+export async function prepareCopyLocation(
   config: HostConfig,
   dataFolder: string,
-  order: CopyPlaceOrder,
+  order: CopyLocationRequest,
   formatLevel: number,
-): Promise<CopyPlace> {
+): Promise<CopyLocation> {
   const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
   const usual = hostFiles.copy(dataFolder, storageGroup);
   if (wanted === undefined || sharedToken !== undefined) makeFolder(usual);
@@ -70,7 +70,12 @@ export async function prepareCopyPlace(
 }
 
 /** Nothing is mounted to have a look: that is for an owner, and only the register makes one. */
-async function prepareAttached(host: string, dataFolder: string, folder: string, order: CopyPlaceOrder): Promise<void> {
+async function prepareAttached(
+  host: string,
+  dataFolder: string,
+  folder: string,
+  order: CopyLocationRequest,
+): Promise<void> {
   const { storageGroup, others = [] } = order;
   const command = order.attached?.detach;
   const unfit = (state: string): Problem =>
@@ -149,7 +154,11 @@ function isWithin(outer: string, inner: string): boolean {
 }
 
 /** The one that it had. Or none; for hosts of earlier versions, the first free one above those of the other copies. */
-async function portFor(config: HostConfig, { storageGroup, copy }: CopyPlaceOrder, level: number): Promise<number> {
+async function portFor(
+  config: HostConfig,
+  { storageGroup, copy }: CopyLocationRequest,
+  level: number,
+): Promise<number> {
   const { address, clusterPort, copyPorts } = hostEntry(config, config.host);
   const known = copyPorts[copyPortName(storageGroup, copy)];
   if (known !== undefined) return known;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countUnneeded, type KeepingFacts, type LogBounds } from './log-keeping.ts';
+import { countUnneeded, type LogBounds, type RetentionFacts } from './log-retention.ts';
 
 const SIZE = 10;
 /** Ten records in each: the first file ends with the record 10. */
 const files = Array.from({ length: 20 }, (_, index) => ({ lastLsn: (index + 1) * 10, sizeBytes: SIZE }));
 const bounds: LogBounds = { keptLogFiles: 0, absentLogBytes: 1_000, marginBytes: 50 };
-const facts: KeepingFacts = {
+const facts: RetentionFacts = {
   files,
   checkpointedLsn: 201,
   backedUpLsn: Number.MAX_SAFE_INTEGER,
@@ -14,7 +14,7 @@ const facts: KeepingFacts = {
   freeBytes: null,
 };
 
-const count = (change: Partial<KeepingFacts>, changedBounds: Partial<LogBounds> = {}) =>
+const count = (change: Partial<RetentionFacts>, changedBounds: Partial<LogBounds> = {}) =>
   countUnneeded({ ...facts, ...change }, { ...bounds, ...changedBounds });
 
 test('log keeping: whoever goes on from a record needs the file that holds it, also when it is the last one in it', () => {

@@ -4,16 +4,16 @@ import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { replicationLimits } from '../limits.ts';
-import type { SeedOrder } from './copy-seeding.ts';
-import { OwnSeed, type SeedNeed } from './own-seed.ts';
+import { AutoReseed, type SeedNeed } from './auto-reseed.ts';
+import type { SeedRequest } from './copy-seeding.ts';
 
 const NEED: SeedNeed = { source: 'node1', reason: 'its log is gone' };
 
-function world(seed: (order: SeedOrder) => Promise<void> = async () => undefined) {
+function world(seed: (order: SeedRequest) => Promise<void> = async () => undefined) {
   const clock = new ManualClock();
-  const orders: SeedOrder[] = [];
+  const orders: SeedRequest[] = [];
   const state = { need: NEED as SeedNeed | undefined, isFollowing: false };
-  const own = new OwnSeed({
+  const own = new AutoReseed({
     clock,
     logger: silentLogger,
     need: () => state.need,

@@ -6,19 +6,22 @@
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Disk } from '../../log/disk.ts';
 
-export const LACK_FILE = 'damaged.json';
+export const INCOMPLETE_FILE = 'damaged.json';
 
 /** Durable, before anything is received: a part of the log must not pass for the whole. */
-export async function noteLack(disk: Disk, lsn: number, reason: string): Promise<void> {
-  await disk.writeAtomically(LACK_FILE, encodeCheckedJson({ lsn, reason }));
+export async function markIncomplete(disk: Disk, lsn: number, reason: string): Promise<void> {
+  await disk.writeAtomically(INCOMPLETE_FILE, encodeCheckedJson({ lsn, reason }));
 }
 
 /** What is here is whole and ends at `lsn`; an administrator may let it lead all the same. */
-export async function noteRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: number): Promise<void> {
-  await disk.writeAtomically(LACK_FILE, encodeCheckedJson({ lsn, reason: 'it comes from a backup', restored: true }));
+export async function markRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: number): Promise<void> {
+  await disk.writeAtomically(
+    INCOMPLETE_FILE,
+    encodeCheckedJson({ lsn, reason: 'it comes from a backup', restored: true }),
+  );
 }
 
-export class LackNote {
+export class IncompleteMarker {
   readonly #disk: Disk;
   #state: 'none' | 'damaged' | 'restored' = 'none';
 
@@ -36,26 +39,26 @@ export class LackNote {
 
   /** A note that is damaged itself says the worse of the two. */
   async load(): Promise<void> {
-    const size = await this.#disk.size(LACK_FILE);
+    const size = await this.#disk.size(INCOMPLETE_FILE);
     if (size === undefined) return;
-    const note = decodeCheckedJson(await this.#disk.read(LACK_FILE, 0, size));
+    const note = decodeCheckedJson(await this.#disk.read(INCOMPLETE_FILE, 0, size));
     this.#state = note?.['restored'] === true ? 'restored' : 'damaged';
   }
 
   async write(lsn: number, reason: string): Promise<void> {
-    await noteLack(this.#disk, lsn, reason);
+    await markIncomplete(this.#disk, lsn, reason);
     this.#state = 'damaged';
   }
 
   /** Again, from memory: what was on the disk is damaged. A copy that comes from a backup goes on saying so. */
   async rewrite(lsn: number): Promise<void> {
-    if (this.isRestored) await noteRestored(this.#disk, lsn);
-    else await noteLack(this.#disk, lsn, 'what its records were is not known');
+    if (this.isRestored) await markRestored(this.#disk, lsn);
+    else await markIncomplete(this.#disk, lsn, 'what its records were is not known');
   }
 
   /** Everything that was ever committed is here again, or an administrator accepted that it is not. */
   async remove(): Promise<void> {
-    await this.#disk.remove(LACK_FILE);
+    await this.#disk.remove(INCOMPLETE_FILE);
     await this.#disk.syncFolder('');
     this.#state = 'none';
   }

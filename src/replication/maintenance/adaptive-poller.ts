@@ -5,10 +5,10 @@
 import type { Cancel, Clock } from '../../base/clock.ts';
 
 /** How often it is looked while something is awaited. */
-export const WATCH_INTERVAL_MS = 25;
+export const POLL_INTERVAL_MS = 25;
 const IDLE_INTERVAL_MS = 500;
 
-export class PacedWatch {
+export class AdaptivePoller {
   readonly #options: { readonly clock: Clock; readonly isIdle: () => boolean; readonly look: () => void };
   #wasIdle = false;
   #isStopped = false;
@@ -27,7 +27,7 @@ export class PacedWatch {
     this.#cancel();
     if (this.#isStopped) return;
     this.#wasIdle = this.#options.isIdle();
-    this.#cancel = this.#options.clock.after(this.#wasIdle ? IDLE_INTERVAL_MS : WATCH_INTERVAL_MS, () => {
+    this.#cancel = this.#options.clock.after(this.#wasIdle ? IDLE_INTERVAL_MS : POLL_INTERVAL_MS, () => {
       this.#options.look();
       this.start();
     });

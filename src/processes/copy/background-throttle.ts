@@ -24,7 +24,7 @@ const PLENTY_PROCESSORS = 1;
  */
 const SCARCE_PROCESSORS = 0.5;
 /** What others leave is measured over so long a time or more. The system counts in steps of 10 ms. */
-export const LOOK_INTERVAL_MS = 250;
+export const SAMPLE_INTERVAL_MS = 250;
 /** A stretch that takes more than so many times its processor time has stood in line. */
 const USUAL_WAIT = 1.5;
 const BACKGROUND_NICE = 1;
@@ -43,7 +43,7 @@ export interface Stretch {
   readonly passedMs: number;
 }
 
-export class BackgroundRest {
+export class BackgroundThrottle {
   readonly #timesNow: () => ProcessorTimes;
   #last: (ProcessorTimes & { readonly atMs: number }) | undefined;
   /** Its own, since then. */
@@ -65,7 +65,7 @@ export class BackgroundRest {
 
   /** Then a rest is over: one busy moment must not cost seconds. */
   isQuiet(nowMs: number): boolean {
-    if (this.#last === undefined || nowMs - this.#last.atMs >= LOOK_INTERVAL_MS) this.#look(nowMs);
+    if (this.#last === undefined || nowMs - this.#last.atMs >= SAMPLE_INTERVAL_MS) this.#look(nowMs);
     return this.#isQuiet;
   }
 

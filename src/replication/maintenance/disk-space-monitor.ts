@@ -19,7 +19,7 @@ export interface WatchedFiles {
   readonly log: Pick<TransactionLog, 'isDiskFull' | 'lookForRoom'>;
 }
 
-export interface RoomWatchOptions {
+export interface DiskSpaceMonitorOptions {
   readonly storage: CopyStorage;
   readonly logger: Logger;
   readonly files: WatchedFiles;
@@ -40,7 +40,7 @@ export interface DiskSpaceFacts {
   readonly isShort: boolean;
 }
 
-export class RoomWatch {
+export class DiskSpaceMonitor {
   readonly #storage: CopyStorage;
   readonly #logger: Logger;
   readonly #files: WatchedFiles;
@@ -48,7 +48,7 @@ export class RoomWatch {
   #isLogFull = false;
   #shortage: Shortage = 'none';
 
-  constructor({ storage, logger, files }: RoomWatchOptions) {
+  constructor({ storage, logger, files }: DiskSpaceMonitorOptions) {
     this.#storage = storage;
     this.#logger = logger;
     this.#files = files;

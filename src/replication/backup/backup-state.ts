@@ -22,7 +22,7 @@ export interface BackupTaken {
   readonly endLsn: number;
 }
 
-export class BackupNote {
+export class BackupState {
   readonly #disk: Disk;
   #times: BackupTimes = { latestFullMs: null, latestIncrementalMs: null, throughLsn: 0 };
   /** LSNs behind which the log is being read. */

@@ -16,7 +16,7 @@ import { packName } from '../../../store/maintenance/pack-name.ts';
 import { bodyPlace, RepairClient, readBody, readLogFile, writeBody } from './body-repair.ts';
 import { RepairQueue } from './repair-queue.ts';
 
-export interface CopyMendingOptions {
+export interface PartRepairOptions {
   /** The copy's folder. */
   readonly root: string;
   readonly host: string;
@@ -32,14 +32,14 @@ export interface CopyMendingOptions {
   readonly maxDamages: number;
 }
 
-export class CopyMending {
-  readonly #options: CopyMendingOptions;
+export class PartRepair {
+  readonly #options: PartRepairOptions;
   readonly #client: RepairClient;
   readonly #queue: RepairQueue;
   /** Since the process began. */
   repairedBodies = 0;
 
-  constructor(options: CopyMendingOptions) {
+  constructor(options: PartRepairOptions) {
     this.#options = options;
     this.#client = new RepairClient(options);
     this.#queue = new RepairQueue(options);

@@ -33,7 +33,7 @@ type KeeperFacts = Pick<ArchiveFacts, 'isSurveyed' | 'base' | 'earliestMs' | 'dr
 export const NOT_SURVEYED: KeeperFacts = { isSurveyed: false, base: null, earliestMs: null, drill: null, work: null };
 
 /** Of one activation. */
-export class ArchiveKeeper {
+export class ArchiveMaintenance {
   readonly epoch: number;
   readonly #sending: Sending;
   readonly #setup: ArchiveSetup;

@@ -15,7 +15,7 @@ import { discard } from '../../base/discard.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
 import { LOG_FOLDER } from '../../log/folder.ts';
-import { noteTail, QUARANTINE, type TailNote } from '../divergent-tails.ts';
+import { QUARANTINE, saveTail, type TailNote } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import { forEachOverlapped } from '../overlapped.ts';
 import {
@@ -27,7 +27,7 @@ import {
   sumOfBlock,
   sumsOf,
 } from './seed-manifest.ts';
-import { SEEDED_FILE } from './seeded-note.ts';
+import { SEEDED_FILE } from './seeded-marker.ts';
 
 export const SEEDING = 'seeding';
 const COMPLETE = 'seeding/complete';
@@ -63,7 +63,7 @@ interface Exchange {
   readonly removes: readonly string[];
 }
 
-export class SeedPlace {
+export class SeedStaging {
   readonly #disk: Disk;
   /** By file, the checksums of all its blocks, as the source gave them. */
   readonly #sums = new Map<string, Buffer[]>();
@@ -177,7 +177,7 @@ export class SeedPlace {
     const aside =
       surplus.length === 0 ? undefined : (fork?.folder ?? (await freshQuarantine(disk, `before-seed-at-${lsn}`)));
     const note = fork?.note ?? (behindLsn === undefined ? undefined : { behindLsn, isDamaged: false, returns: false });
-    if (aside !== undefined && note !== undefined) await noteTail(disk, aside, note);
+    if (aside !== undefined && note !== undefined) await saveTail(disk, aside, note);
     const { moves, removes } = await this.#plan(manifest, oldLog, aside);
     const keeps = fork?.note.exportedLsn === undefined ? {} : { keeps: await this.#planKeeping(fork.folder) };
     await disk.writeAtomically(COMPLETE, encodeCheckedJson({ ...keeps, moves, removes }));

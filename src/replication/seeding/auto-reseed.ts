@@ -11,7 +11,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { replicationLimits } from '../limits.ts';
-import type { SeedOrder } from './copy-seeding.ts';
+import type { SeedRequest } from './copy-seeding.ts';
 
 export interface SeedNeed {
   /** The host of the active copy. */
@@ -19,23 +19,23 @@ export interface SeedNeed {
   readonly reason: string;
 }
 
-export interface OwnSeedOptions {
+export interface AutoReseedOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly logger: Logger;
   /** Undefined while there is none, or it is not for this copy to do. */
   readonly need: () => SeedNeed | undefined;
   readonly isFollowing: () => boolean;
-  readonly seed: (order: SeedOrder) => Promise<void>;
+  readonly seed: (order: SeedRequest) => Promise<void>;
 }
 
-export class OwnSeed {
-  readonly #options: OwnSeedOptions;
+export class AutoReseed {
+  readonly #options: AutoReseedOptions;
   #attempts = 0;
   #nextMs = 0;
   #failure: string | null = null;
   #isRunning = false;
 
-  constructor(options: OwnSeedOptions) {
+  constructor(options: AutoReseedOptions) {
     this.#options = options;
   }
 

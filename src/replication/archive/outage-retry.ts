@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import { archiveLimits } from './limits.ts';
 
-export interface Patience {
+export interface OutageRetry {
   readonly clock: Clock;
   /** For how long one call is repeated after its first failure. */
   readonly limitMs: number;
@@ -13,7 +13,7 @@ export interface Patience {
 }
 
 /** `call` must be safe to repeat, also if it took effect. Throws its last error. */
-export function patiently<T>(patience: Patience, call: () => Promise<T>): Promise<T> {
+export function retryDuringOutage<T>(patience: OutageRetry, call: () => Promise<T>): Promise<T> {
   const { firstPauseMs, longestPauseMs } = archiveLimits;
   let failedMs: number | undefined;
   return retry(patience.clock, call, (error, retries) => {

@@ -10,7 +10,7 @@ import type { Disk } from '../../log/disk.ts';
 
 const COMMIT_FILE = 'committed.json';
 
-export class CommitNote {
+export class CommitMarker {
   readonly #disk: Disk;
   readonly #logger: Logger;
   #writtenLsn = 0;

@@ -36,7 +36,7 @@ export interface LogBounds {
 
 export const logBounds: LogBounds = replicationLimits;
 
-export interface KeepingFacts {
+export interface RetentionFacts {
   /** All but the one that records go to; oldest first. */
   readonly files: readonly ClosedFile[];
   /** The database stands here even after a loss of power. */
@@ -54,7 +54,7 @@ export function isNeededFrom(lsn: number, lastLsn: number): boolean {
 }
 
 /** How many of the oldest files go now. */
-export function countUnneeded(facts: KeepingFacts, bounds: LogBounds = logBounds): number {
+export function countUnneeded(facts: RetentionFacts, bounds: LogBounds = logBounds): number {
   const { files, checkpointedLsn, backedUpLsn, needs, freeBytes } = facts;
   const own = Math.min(
     before(files, checkpointedLsn),

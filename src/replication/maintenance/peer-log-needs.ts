@@ -8,7 +8,7 @@
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { Follower } from '../passive/follower.ts';
-import type { LogNeed } from './log-keeping.ts';
+import type { LogNeed } from './log-retention.ts';
 
 export function othersNeeds(
   files: CopyFiles,

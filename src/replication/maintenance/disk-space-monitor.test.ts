@@ -4,7 +4,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
-import { RoomWatch, type WatchedFiles } from './room-watch.ts';
+import { DiskSpaceMonitor, type WatchedFiles } from './disk-space-monitor.ts';
 
 const epochs = { tryAgain: () => Promise.resolve() };
 const closed: WatchedFiles = {
@@ -15,9 +15,9 @@ const closed: WatchedFiles = {
   },
 };
 
-function watch(freeBytes: (() => Promise<number>) | undefined, files: WatchedFiles): RoomWatch {
+function watch(freeBytes: (() => Promise<number>) | undefined, files: WatchedFiles): DiskSpaceMonitor {
   const storage = (freeBytes === undefined ? {} : { freeBytes }) as CopyStorage;
-  return new RoomWatch({ storage, logger: silentLogger, files });
+  return new DiskSpaceMonitor({ storage, logger: silentLogger, files });
 }
 
 test('room: less than a second of mail fits: the shortage is new, then lasting, and over with twice as much', async () => {

@@ -8,7 +8,7 @@ import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { NO_OWN_PORT } from '../../platform/network/endpoints.ts';
 import { configurationsOf } from '../../service/formation/cluster-specification.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
-import { prepareCopyPlace } from './copy-place.ts';
+import { prepareCopyLocation } from './copy-location.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-place-'));
 after(() => rmSync(root, { recursive: true }));
@@ -19,7 +19,7 @@ const configurations = configurationsOf(root, demoSpecification(13_000, { mode: 
 const config = { ...configurations[0]!, host: 'mbx01-node1' };
 
 function prepare(folder: string, others: readonly string[] = []) {
-  return prepareCopyPlace(
+  return prepareCopyLocation(
     config,
     dataFolder,
     { storageGroup, copy: 'mbx01-node1:local', folder, others },
@@ -40,7 +40,7 @@ test('a place for a copy: an upgraded cluster: the next free port until the leve
     hosts: config.hosts.map((host) => ({ ...host, copyPorts: { [storageGroup]: first } })),
   };
   const portOf = async (name: string, level: number) =>
-    (await prepareCopyPlace(upgraded, dataFolder, { storageGroup: name, copy: config.host }, level)).port;
+    (await prepareCopyLocation(upgraded, dataFolder, { storageGroup: name, copy: config.host }, level)).port;
   assert.equal(await portOf(storageGroup, neededLevel.sharedPort), first);
   assert.equal(await portOf('Second', neededLevel.sharedPort), NO_OWN_PORT);
   assert.equal(await portOf('Second', neededLevel.sharedPort - 1), next);
@@ -68,11 +68,11 @@ test('a place for a second copy: relative, not empty, a file, in or around what 
 test('a place on shared storage: the second host finds what the first one left; another folder by the same name is not shared', async () => {
   const folder = join(root, 'shared', 'first');
   const ask = (host: string, sharedToken: string) =>
-    prepareCopyPlace(config, join(root, host), { storageGroup, copy: host, folder, sharedToken }, HIGHEST_LEVEL);
+    prepareCopyLocation(config, join(root, host), { storageGroup, copy: host, folder, sharedToken }, HIGHEST_LEVEL);
   assert.equal((await ask('node1', 'one')).isShared, false);
   assert.equal((await ask('node2', 'one')).isShared, true);
   const askLater = (host: string, inUse: 'leave' | 'find') =>
-    prepareCopyPlace(
+    prepareCopyLocation(
       config,
       join(root, host),
       { storageGroup, copy: host, folder, sharedToken: 'later', inUse },
@@ -94,7 +94,7 @@ test('a place on an attached file system: the first host has it and unmounts it,
 }, async () => {
   const folder = join(root, 'attached');
   const ask = (attached: { detach?: string }) =>
-    prepareCopyPlace(config, dataFolder, { storageGroup, copy: config.host, folder, attached }, HIGHEST_LEVEL);
+    prepareCopyLocation(config, dataFolder, { storageGroup, copy: config.host, folder, attached }, HIGHEST_LEVEL);
   const detach = 'mv "$HOLDFAST_FOLDER" "$HOLDFAST_FOLDER.away"';
   await assert.rejects(ask({ detach }), /Mount the file system there/);
   mkdirSync(folder);

@@ -4,11 +4,11 @@ import { getPriority } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
-import { BackgroundRest } from './background-rest.ts';
+import { BackgroundThrottle } from './background-throttle.ts';
 
 function machineOf(processors: number) {
   const now = { idleMs: 5_000, servingMs: 7_000, atMs: 0 };
-  const rest = new BackgroundRest(() => ({ ...now, processors }));
+  const rest = new BackgroundThrottle(() => ({ ...now, processors }));
   rest.after({ processorMs: 0, passedMs: 0 }, 0);
   /** The rest behind a stretch of `workedMs`, in so many times that. */
   return ({ passedMs = 1_000, idleMs = 0, workedMs = 10, servingMs = 1_000 * processors, waitedMs = 0 }) => {
@@ -47,7 +47,7 @@ test('rest: only the indexes of copies keep the machine busy: none, until they w
 
 test('rest: the mail that made it long has stopped: it is over at the next look', () => {
   const now = { idleMs: 0, servingMs: 0, processors: 2 };
-  const rest = new BackgroundRest(() => ({ ...now }));
+  const rest = new BackgroundThrottle(() => ({ ...now }));
   rest.isQuiet(0);
   now.servingMs += 2_000;
   assert.equal(rest.after({ processorMs: 100, passedMs: 100 }, 1_000), 10_000);
@@ -60,7 +60,7 @@ test('rest: the mail that made it long has stopped: it is over at the next look'
 test('rest: a thread that does background work: the one that serves keeps its priority', async () => {
   const before = getPriority();
   const source = `
-    const { beginBackgroundWork } = require(${JSON.stringify(join(import.meta.dirname, 'background-rest.ts'))});
+    const { beginBackgroundWork } = require(${JSON.stringify(join(import.meta.dirname, 'background-throttle.ts'))});
     const times = beginBackgroundWork()();
     require('node:worker_threads').parentPort.postMessage({ ...times, nice: require('node:os').getPriority() });`;
   const [{ nice, servingMs }] = await once(new Worker(source, { eval: true }), 'message');
