@@ -1,6 +1,6 @@
 /**
  * What a host's service is asked: by the host that carries a command out, by the other services, and by its own front
- * ends. service/commands/admin-service.ts answers.
+ * ends. service/handlers/host-handlers.ts has the handlers.
  */
 
 import * as v from 'valibot';

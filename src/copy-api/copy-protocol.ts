@@ -55,7 +55,7 @@ export const mailboxGuid = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
 /** Who calls a method of the mail service, and how long he waits. */
 export const byHubs = { callers: ['hub'], timeoutMs: 3_000 } as const;
 export const byFrontEnds = { callers: ['hub', 'access'], timeoutMs: 3_000 } as const;
-/** Front ends call some of these too. A command waits longer (service/commands/admin-service.ts). */
+/** Front ends call some of these too. A command waits longer (service/commands/command-context.ts). */
 export const byCommands = { callers: commandHosts, timeoutMs: 3_000 } as const;
 /**
  * A node has all mail in its copies anyway. A batch, or one message of the largest size, is committed on every copy.

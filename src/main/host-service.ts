@@ -4,20 +4,18 @@
  * client sends can delay a renewal of the lease.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { USER_NOTICE } from '../admin/admin-protocol.ts';
 import { storageMethods } from '../admin/host-methods.ts';
 import { AgeLedger } from '../base/age-ledger.ts';
 import type { PeriodicTask } from '../base/async/periodic-task.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
-import type { Gate } from '../base/wire/callers.ts';
 import { type Channel, silenceReasons } from '../base/wire/network.ts';
-import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import type { AddressPort } from '../cluster/addresses/address-keeper.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
 import { forgetOldRecords } from '../cluster/join/join-records.ts';
 import { RegisterChangeDetector } from '../cluster/register/change-detector.ts';
 import { formatRange, softwareName } from '../cluster/register/format-level.ts';
+import { isInMaintenance } from '../cluster/register/node-maintenance.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
@@ -35,9 +33,10 @@ import { notifySystemd } from '../platform/process/systemd-watchdog.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
 import { LocalSettingsWriter } from '../processes/common/local-settings.ts';
-import { AdminService, type AdminServiceOptions, type ShellFacts } from '../service/commands/admin-service.ts';
-import { MailboxImports } from '../service/handlers/mailbox-imports.ts';
-import { MailboxRestores } from '../service/handlers/mailbox-restores.ts';
+import { type BackgroundTasks, openBackgroundTasks } from '../service/background-tasks.ts';
+import { AdminService } from '../service/commands/admin-service.ts';
+import { CommandContexts } from '../service/commands/command-context.ts';
+import { type HandlerParts, hostHandlers } from '../service/handlers/host-handlers.ts';
 import { EditedConfig, startConfig } from '../service/host-config/edited-config.ts';
 import { HostList, refuseEvicted } from '../service/host-config/host-list.ts';
 import { watchHostList } from '../service/host-config/host-list-watch.ts';
@@ -116,17 +115,12 @@ function forgetOldTokens(document: RegisterDocument, register: Register): void {
   void register.change((current) => current && forgetOldRecords(current, ageMs), { timeoutMs: FORGET_TIMEOUT_MS });
 }
 
-/** For each look at the register: tells the keepers, and calls `onNews` when people would want to see what it says. */
-function peeksTo(onNews: () => void, admin: () => AdminService): (document: RegisterDocument | undefined) => void {
-  const news = new RegisterChangeDetector();
-  return (document) => {
-    if (news.isNews(document)) onNews();
-    if (document === undefined) return;
-    void admin().organisation.seen(document);
-    admin().description.seen(document);
-    void admin().arrivals.seen(document);
-    void admin().references.seen(document);
-    admin().placement.copies.seen(document);
+/** Passes each read of the register to the background tasks, and calls `onChange` if the console should show it. */
+function peekListener(onChange: () => void, tasks: () => BackgroundTasks) {
+  const changes = new RegisterChangeDetector();
+  return (document: RegisterDocument | undefined): void => {
+    if (changes.isNews(document)) onChange();
+    if (document !== undefined) tasks().seen(document);
   };
 }
 
@@ -140,9 +134,9 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onNews = (): void => frontEnds.clusterNews();
   const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews, () => cluster.timing);
   const { local, register, keptRegister } = votes;
-  const onPeeked = peeksTo(onNews, () => admin);
-  const ways = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
-  const cluster: ClusterService = openClusterService(parts, register, ways);
+  const onPeeked = peekListener(onNews, () => tasks);
+  const hooks = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
+  const cluster: ClusterService = openClusterService(parts, register, hooks);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   onLost.push((peer, name) => copies.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
@@ -156,23 +150,22 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const asked = { links, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
-  const reports = reportsOf(votes, cluster, () => admin);
-  const conditions = new HostConditions({ config, dataFolder, ...asked, ...reports, clock: machineClock });
+  const sources = { links, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const reports = reportsOf(config, votes, cluster, () => tasks);
+  const conditions = new HostConditions({ config, dataFolder, ...sources, ...reports, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
-  const notes = new LocalSettingsWriter(dataFolder, machineClock, logger);
+  const settings = new LocalSettingsWriter(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
-    for (const part of [frontEnds, notes, votes, admin.internet]) part.seen(document);
-    void orders.copyMoves.look(document);
+    for (const part of [frontEnds, settings, votes, tasks.internet]) part.seen(document);
+    void copyMoves.look(document);
     forgetOldTokens(document, register);
   };
-  const copyMoves = openCopyMoves(parts, copies, () => admin);
-  const orders = { ...mailboxOrders({ ...common, logger }), notes, copyMoves };
-  const served = { ...common, ...orders, keptRegister, frontEnds, onChanged: onSeen, clock: machineClock, logger };
-  const admin: AdminService = new AdminService({ ...served, addresses, local });
-  const edited = openEdited(parts, hostList, admin);
-  const stopListening = listenForQuestions(parts, admin, copies, { network, local });
+  const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
+  const administration = openAdministration({ ...served, onChanged: onSeen });
+  const { tasks, copyMoves } = administration;
+  const edited = openEdited(parts, hostList, administration);
+  const stopListening = listenForRequests(parts, administration, copies, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
   const watches: PeriodicTask[] = [];
   return {
@@ -182,14 +175,14 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         cluster.start();
         copies.start();
         addresses.start();
-        watches.push(admin.description.start(), admin.placement.copies.start());
+        watches.push(tasks.description.start(), tasks.copyMaker.start());
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       frontEnds.start();
       const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
-      watches.push(watchHostList(watched, () => void notes.written.then(() => frontEnds.onLooked())));
+      watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onLooked())));
       watches.push(watchForForcedQuorum(watched));
-      if (takesCommands(config)) watches.push(edited.watch(), admin.audit.start(), pruneTrackingLog(watched));
+      if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), pruneTrackingLog(watched));
     },
     stop: async () => {
       for (const watch of watches) watch.stop();
@@ -205,73 +198,74 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
 }
 
-/** For the host's condition. */
-function reportsOf({ register, etcdSpace }: HostRegister, cluster: ClusterService, admin: () => AdminService) {
+/** The sources of the host's status report. */
+function reportsOf({ host }: HostConfig, votes: HostRegister, cluster: ClusterService, tasks: () => BackgroundTasks) {
   return {
     overload: () => cluster.status().overload,
-    etcdFault: () => etcdFault(register, machineClock),
-    etcdSpace,
-    internet: () => admin().internet.report,
-    description: () => admin().description.report,
-    balancing: () => admin().balancing,
+    etcdFault: () => etcdFault(votes.register, machineClock),
+    etcdSpace: votes.etcdSpace,
+    internet: () => tasks().internet.report,
+    description: () => tasks().description.report,
+    balancing: () => {
+      const { document } = cluster.status();
+      const stuckMoves = tasks().arrivals.stuck;
+      return { isInMaintenance: document !== undefined && isInMaintenance(document, host), stuckMoves };
+    },
   };
 }
 
-function openCopyMoves(
-  { config, dataFolder, logger }: HostParts,
-  copies: HostCopies,
-  admin: () => AdminService,
-): CopyMoves {
-  const context = () => admin().context(() => undefined);
-  return new CopyMoves({
-    host: config.host,
-    dataFolder,
-    copies,
-    readRegister: () => context().register(),
-    changeRegister: (change) => context().changeRegister(change),
-    resume: (storageGroup, host) => context().askHost(config.host, storageMethods.resume, { storageGroup, host }),
-    clock: machineClock,
-    logger,
-  });
+type Administration = ReturnType<typeof openAdministration>;
+
+function openAdministration(parts: Omit<HandlerParts, 'contexts' | 'tasks' | 'mailboxMoves' | 'copyMoves'>) {
+  const { host } = parts.config;
+  const contexts: CommandContexts = new CommandContexts({ ...parts, handlers: () => admin.handlers });
+  const { forCommand: context, readRegister, changeRegister } = contexts;
+  const resume = (storageGroup: string, copy: string) =>
+    context().askHost(host, storageMethods.resume, { storageGroup, host: copy });
+  const copyMoves = new CopyMoves({ ...parts, host, readRegister, changeRegister, resume });
+  const mailboxMoves = new MailboxMoves(parts);
+  const tasks = openBackgroundTasks({ ...parts, contexts, mailboxMoves });
+  const handlers = hostHandlers({ ...parts, contexts, tasks, mailboxMoves, copyMoves });
+  const admin = new AdminService({ ...parts, context, handlers, audit: tasks.audit });
+  return { admin, contexts, tasks, copyMoves };
 }
 
-function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): EditedConfig {
+function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: Administration): EditedConfig {
   const report = (line: string): void => parts.logger.info({ line }, 'an edit of holdfast.yaml');
-  const context = () => admin.context(report);
   const origin = { caller: '(file)', source: 'holdfast.yaml', address: null };
   return new EditedConfig({
     ...parts,
     hostList,
     run: (request) => admin.run(request, { name: null, permission: 'Server Administrator' }, origin, report),
-    readRegister: () => context().register(),
-    changeRegister: (change) => context().changeRegister(change),
+    readRegister: contexts.readRegister,
+    changeRegister: contexts.changeRegister,
     clock: machineClock,
   });
 }
 
 /** Of other hosts, of administrators and of machines that join, and for the copies; returns what ends it. */
-function listenForQuestions(
+function listenForRequests(
   parts: HostParts,
-  admin: AdminService,
+  { admin, contexts }: Administration,
   copies: HostCopies,
   { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
 ): () => void {
   const gate = gateBy(parts.config);
-  const accept = (channel: Channel): void => serve(channel, admin, gate, voteHandler(gate, local));
+  const accept = (channel: Channel): void => admin.serve(channel, gate, voteHandler(gate, local));
   const stopListening = network.listen(`${parts.config.host}/cluster`, accept, {
-    acceptGuest: listenerForMachines(parts, admin),
+    acceptGuest: joinListener(parts, admin, contexts),
     handOver: (serverName, arrival) => copies.handOver(serverName, arrival),
   });
-  const nearby = listenerForCommands(parts, admin);
-  nearby?.start();
+  const fastPath = fastPathListener(parts, admin);
+  fastPath?.start();
   return () => {
     stopListening();
-    nearby?.stop();
+    fastPath?.stop();
   };
 }
 
 /** Only hosts that have the HTTP interface know its token. Sources that run as they are do without a front end. */
-function listenerForCommands(
+function fastPathListener(
   { config, dataFolder, logger }: HostParts,
   admin: AdminService,
 ): FastPathListener | undefined {
@@ -288,35 +282,26 @@ function listenerForCommands(
   });
 }
 
-function listenerForMachines({ config, dataFolder, logger }: HostParts, admin: AdminService) {
+function joinListener({ config, dataFolder, logger }: HostParts, admin: AdminService, contexts: CommandContexts) {
   if (!takesCommands(config)) return undefined;
-  const frontEnd = new JoinListener({
+  const listener = new JoinListener({
     config,
     dataFolder,
-    context: (reportProgress) => admin.context(reportProgress),
-    command: (body, way, reportProgress) => admin.command(body, way, reportProgress),
+    context: contexts.forCommand,
+    command: (body, sender, reportProgress) => admin.command(body, sender, reportProgress),
     clock: machineClock,
     logger,
   });
-  return (channel: Channel): void => frontEnd.accept(channel);
-}
-
-/** What is done to whole mailboxes, step by step. */
-function mailboxOrders({
-  dataFolder,
-  register,
-  network,
-  logger,
-}: Pick<AdminServiceOptions, 'dataFolder' | 'register' | 'network'> & { readonly logger: Logger }) {
-  const common = { dataFolder, register, network, clock: machineClock };
-  return {
-    mailboxRestores: new MailboxRestores(common),
-    mailboxImports: new MailboxImports({ ...common, logger }),
-    mailboxMoves: new MailboxMoves(common),
-  };
+  return (channel: Channel): void => listener.accept(channel);
 }
 
 type OnNetwork = (peer: string, network: string) => void;
+
+function notifyAll(listeners: readonly OnNetwork[]): OnNetwork {
+  return (peer, network) => {
+    for (const listener of listeners) listener(peer, network);
+  };
+}
 
 function openRegister(
   { config, dataFolder, identity, logger, fail }: HostParts,
@@ -329,12 +314,8 @@ function openRegister(
     config,
     dataFolder,
     logger,
-    onLost: (peer, name) => {
-      for (const tell of onLost) tell(peer, name);
-    },
-    onBack: (peer, name) => {
-      for (const tell of onBack) tell(peer, name);
-    },
+    onLost: notifyAll(onLost),
+    onBack: notifyAll(onBack),
     onChange,
   });
   const network = new TlsNetwork({
@@ -383,16 +364,6 @@ function openClusterService(
       fail(
         `Cannot go on as ${config.host}: another process with this host's name has joined the cluster, or this machine was reverted to a snapshot. Make sure that only one runs, and start it again.`,
       ),
-  });
-}
-
-function serve(channel: Channel, admin: AdminService, gate: Gate, vote: Readonly<Record<string, RpcHandler>>): void {
-  const shell: ShellFacts = { address: channel.remoteAddress };
-  const rpc: Rpc = new Rpc(channel, {
-    clock: machineClock,
-    handlers: { ...vote, ...admin.handlers(gate, (notice, line) => rpc.notify(notice, Buffer.from(line)), shell) },
-    notices: { [USER_NOTICE]: (name) => Object.assign(shell, { user: name.toString() }) },
-    onInternalError: (method, error) => admin.reportInternalError(method, error),
   });
 }
 

@@ -1,45 +1,19 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposableSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import type { AdminContext } from '../../admin/context.ts';
 import { FakeCluster, GROUP } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { encodeBody } from '../../base/wire/method.ts';
-import { documentOf } from '../../cluster/testing/documents.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { AdminService, type AdminServiceOptions } from './admin-service.ts';
-
-test('commands: a password is set at a host without copies: it gets keys for SCRAM where that is on', async () => {
-  const credential = (offersScram: boolean): Promise<string> => {
-    const options = {
-      dataFolder: 'unused',
-      config: { hosts: [], clients: {}, clusteredMailboxServer: { storageGroups: [] } },
-      // Only nodes start their cluster service.
-      cluster: { status: () => ({ document: undefined }) },
-      register: { peek: async () => ({ document: { ...documentOf(), imap: { offersScram } } }) },
-      addresses: { handlers: () => [] },
-      clock: machineClock,
-    };
-    return new AdminService(options as unknown as AdminServiceOptions)
-      .context(() => undefined)
-      .loginCredential('secret');
-  };
-  assert.ok((await credential(true)).length > (await credential(false)).length);
-});
 
 test('commands: a list lacks a storage group, a setting is unwise: the answer says it to whoever hears no progress', async () => {
   const cluster = new FakeCluster();
   cluster.formatLevel = 3;
   cluster.others = { Second: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
-  const dataFolder = mkdtempDisposableSync(join(tmpdir(), 'holdfast-service-'));
-  after(() => dataFolder.remove());
   const config = { host: 'hub1', hosts: [{ name: 'hub1', roles: ['access'] }] };
-  const options = { config, dataFolder: dataFolder.path, logger: silentLogger, addresses: { handlers: () => [] } };
-  const service = new AdminService({ ...options, clock: machineClock } as unknown as AdminServiceOptions);
   const context: Partial<AdminContext> = {
     configuration: { hosts: [], storageGroups: [], witness: undefined },
     register: () => cluster.register(),
@@ -49,7 +23,14 @@ test('commands: a list lacks a storage group, a setting is unwise: the answer sa
       throw new Problem('NotActive', 'It is dismounted');
     },
   };
-  service.context = (reportProgress) => ({ ...context, reportProgress }) as AdminContext;
+  const service = new AdminService({
+    config: config as unknown as AdminServiceOptions['config'],
+    context: (reportProgress) => ({ ...context, reportProgress }) as AdminContext,
+    handlers: [],
+    audit: { hasRoom: () => true, record: async () => true },
+    clock: machineClock,
+    logger: silentLogger,
+  });
   const run = async (command: string, parameters: object) =>
     JSON.parse(
       String(

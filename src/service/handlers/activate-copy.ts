@@ -1,43 +1,17 @@
-/**
- * Orders of administrators that end in the register: what the commands' port promises, over the register's outcomes.
- */
-import type { hostMethods, storageMethods } from '../../admin/host-methods.ts';
-import type { Logger } from '../../base/logger.ts';
+/** Manual activation: an administrator makes a copy on this host the active one, possibly at an earlier point. */
+import type { storageMethods } from '../../admin/host-methods.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
-import type { ClusterService } from '../../cluster/cluster-service.ts';
-import { MAX_SECURITY_KEYS } from '../../cluster/limits.ts';
-import { addSecurityKey } from '../../cluster/register/administrators.ts';
-import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import type { HostConfig } from '../../platform/config/config.ts';
+import { member } from '../../cluster/register/register-document.ts';
 import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
-import type { HostCopies } from '../supervision/host-copies.ts';
-
-/** The HTTP interface has seen it sign. Problem('KeyRefused' | 'NoQuorum' | 'OutcomeUnknown') */
-export async function keepSecurityKey(
-  given: RequestOf<typeof hostMethods.keepSecurityKey>,
-  change: (decide: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>,
-): Promise<void> {
-  if (await change((document) => addSecurityKey(document, given))) return;
-  const state = `there are ${MAX_SECURITY_KEYS} of them already, or the login has changed meanwhile`;
-  throw new Problem('KeyRefused', `Cannot keep the key: ${state}. Log in again, then try again.`);
-}
-
-export interface ActivationParts {
-  readonly config: HostConfig;
-  readonly cluster: ClusterService;
-  readonly copies: HostCopies;
-  readonly logger: Logger;
-}
-
-export type ActivationRequest = RequestOf<typeof storageMethods.activate>;
+import type { HandlerParts } from './host-handlers.ts';
 
 /**
  * Makes a copy on this host the active one, whatever it lacks; while another one on this host leads, that gives it
  * everything before. A copy that was suspended is resumed: it leads from now on.
  * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
  */
-export async function activateCopy(parts: ActivationParts, request: ActivationRequest): Promise<void> {
+export async function activateCopy(parts: HandlerParts, request: RequestOf<typeof storageMethods.activate>) {
   const { config, copies, logger } = parts;
   const { storageGroup, copy = config.host, restorePoint } = request;
   logger.warn({ storageGroup, restorePoint, event: 'forced' }, 'an administrator makes this copy the active one');
@@ -55,12 +29,7 @@ export async function activateCopy(parts: ActivationParts, request: ActivationRe
   }
 }
 
-async function makeActive(
-  parts: ActivationParts,
-  storageGroup: string,
-  copy: string,
-  isSetBack = false,
-): Promise<void> {
+async function makeActive(parts: HandlerParts, storageGroup: string, copy: string, isSetBack = false): Promise<void> {
   const { cluster, copies } = parts;
   const { document, resources } = cluster.status();
   const isPlanned = resources.get(storageGroup)?.activeEpoch !== null;
@@ -86,5 +55,4 @@ async function makeActive(
   }
   // The register has resumed it with the takeover. Its process would not follow later, unless it is told.
   if (wasSuspended) await copies.remote(storageGroup, copy).setSuspended(null);
-  return;
 }

@@ -4,43 +4,24 @@
  */
 import { join } from 'node:path';
 import { storageMethods } from '../../admin/host-methods.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
-import type { Register } from '../../cluster/register/register.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import type { HostConfig } from '../../platform/config/config.ts';
-import type { HostLinks } from '../../processes/common/host-links.ts';
 import { writeBesideBackups } from '../description/backup-descriptions.ts';
 import { type ClusterDescription, lastingPart } from '../description/cluster-description.ts';
 import { HostDescriptions } from '../description/host-descriptions.ts';
-import type { HostCopies } from '../supervision/host-copies.ts';
+import type { HandlerParts } from './host-handlers.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 
-export type BackupRequest = RequestOf<typeof storageMethods.backUp>;
-
-export type BackupNotice = RequestOf<typeof storageMethods.backupTaken>;
-
-export interface BackupParts {
-  readonly config: HostConfig;
-  readonly dataFolder: string;
-  readonly register: Register;
-  readonly copies: HostCopies;
-  readonly links: HostLinks;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
 export async function backUpCopy(
-  parts: BackupParts,
-  order: BackupRequest,
+  parts: HandlerParts,
+  request: RequestOf<typeof storageMethods.backUp>,
   onProgress: (line: string) => void,
 ): Promise<ResponseOf<typeof storageMethods.backUp>> {
   const { register, copies, logger } = parts;
-  const { storageGroup, copy, path, type } = order;
+  const { storageGroup, copy, path, type } = request;
   const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
   const group = member(document?.storageGroups ?? {}, storageGroup);
   if (document === undefined || group === undefined) {
@@ -59,7 +40,7 @@ export async function backUpCopy(
 }
 
 /** `before`: the register when the backup began, which will do if it cannot be read now. */
-async function describe(parts: BackupParts, before: RegisterDocument): Promise<ClusterDescription> {
+async function describe(parts: HandlerParts, before: RegisterDocument): Promise<ClusterDescription> {
   const { config, register, clock } = parts;
   const hosts = new HostDescriptions(parts);
   await hosts.gather();
@@ -70,8 +51,8 @@ async function describe(parts: BackupParts, before: RegisterDocument): Promise<C
 
 /** A copy that does not hear of it keeps its log until the next backup. */
 async function notifyCopy(
-  { config, copies, links, logger }: BackupParts,
-  notice: BackupNotice & { copy: string },
+  { config, copies, links, logger }: HandlerParts,
+  notice: RequestOf<typeof storageMethods.backupTaken> & { copy: string },
 ): Promise<void> {
   const { storageGroup, copy, taken } = notice;
   try {

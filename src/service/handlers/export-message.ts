@@ -9,12 +9,10 @@ import { call, type RequestOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-export type ExportMessageRequest = RequestOf<typeof transferMethods.exportMessage>;
-
 /** Problem('FileUnwritable' | 'MessageNotFound' | 'NotActive' | …); then there is no file. */
 export async function exportMessage(
   parts: ActiveCopyParts,
-  { storageGroup, messageId, path }: ExportMessageRequest,
+  { storageGroup, messageId, path }: RequestOf<typeof transferMethods.exportMessage>,
 ): Promise<{ readonly sizeBytes: number }> {
   const copy = new ActiveCopy(parts, storageGroup);
   const piece = (from: number): Promise<Buffer> => call(copy, outgoingMethods.export, { messageId, from });

@@ -1,0 +1,59 @@
+/** The work that a host's service does without being asked. Most of it reacts to what the register says. */
+import type { AdminContext } from '../admin/context.ts';
+import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import { accessOf } from '../platform/archive/archive-access.ts';
+import { openForSending } from '../platform/archive/open-archive.ts';
+import { ageFileOf } from '../platform/config/age-file.ts';
+import { hostFiles } from '../platform/config/cluster-files.ts';
+import { ArrivalKeeper } from '../transfer/arrival-keeper.ts';
+import type { MailboxMoves } from '../transfer/mailbox-moves.ts';
+import { AuditLog } from './audit/audit-log.ts';
+import type { CommandContextOptions, CommandContexts } from './commands/command-context.ts';
+import { DescriptionArchiver } from './description/description-archiver.ts';
+import { HostDescriptions } from './description/host-descriptions.ts';
+import { InternetTasks } from './internet/internet-tasks.ts';
+import { OrganisationSync } from './organisation/organisation-sync.ts';
+import { ReferenceMigrator } from './organisation/reference-migrator.ts';
+import { CopyMaker } from './placement/copy-maker.ts';
+import { otherCommandHosts } from './security/host-callers.ts';
+
+type Options = Pick<CommandContextOptions, 'config' | 'dataFolder' | 'register' | 'links' | 'clock' | 'logger'> & {
+  readonly contexts: CommandContexts;
+  readonly mailboxMoves: MailboxMoves;
+};
+
+export type BackgroundTasks = ReturnType<typeof openBackgroundTasks>;
+
+/** The caller starts the periodic ones, since that depends on the host's roles. */
+export function openBackgroundTasks(options: Options) {
+  const { config, dataFolder, links, contexts } = options;
+  const ask: AdminContext['askActiveCopy'] = async (storageGroup, method, request) =>
+    contexts.askActiveCopy(await contexts.peekRegister(), storageGroup, method, request);
+  const common = { ...options, host: config.host, ask, context: contexts.forBackground };
+  const organisation = new OrganisationSync({ ...common, changeRegister: contexts.changeRegister });
+  const arrivals = new ArrivalKeeper(common);
+  const references = new ReferenceMigrator(common);
+  const internet = new InternetTasks(common);
+  const description = new DescriptionArchiver({
+    ...options,
+    hosts: new HostDescriptions(options),
+    ageFile: ageFileOf(`${dataFolder}/descriptions`),
+    open: (to) => openForSending(accessOf(to, dataFolder)),
+  });
+  const audit = new AuditLog({
+    ...options,
+    folder: hostFiles.audit(dataFolder),
+    others: () => otherCommandHosts(config),
+    ask: (host, method, request) => links.ask(host, method, request),
+  });
+  const copyMaker = new CopyMaker(common);
+  /** Called for each read of the register. */
+  const seen = (document: RegisterDocument): void => {
+    void organisation.seen(document);
+    description.seen(document);
+    void arrivals.seen(document);
+    void references.seen(document);
+    copyMaker.seen(document);
+  };
+  return { organisation, arrivals, internet, description, audit, copyMaker, seen };
+}

@@ -1,0 +1,143 @@
+/**
+ * The table of requests that a host's service handles (admin/host-methods.ts). They come from commands, which may run
+ * on any host, and from the front ends.
+ */
+import { testAlertMethod } from '../../admin/alerts/alert-methods.ts';
+import { etcdMethods } from '../../admin/cluster/etcd-methods.ts';
+import { descriptionMethods, hostMethods, transferMethods } from '../../admin/host-methods.ts';
+import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
+import { DirectoryPlaces } from '../../admin/placement/directory-places.ts';
+import { openSessionsMethod } from '../../admin/recipients/access/session-methods.ts';
+import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { handler } from '../../base/wire/method.ts';
+import { cachedAmong } from '../../directory/cached-directory.ts';
+import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
+import { askDirectory } from '../../integrations/ldap/directory-query.ts';
+import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { FileDirectoryCache } from '../../platform/disk/directory-cache.ts';
+import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
+import type { BackgroundTasks } from '../background-tasks.ts';
+import type { Call, RequestHandler } from '../commands/admin-service.ts';
+import type { CommandContextOptions, CommandContexts } from '../commands/command-context.ts';
+import { describeHostHandler } from '../description/host-descriptions.ts';
+import { runDrill } from '../failover-test/run-drill.ts';
+import type { AddHostRequest, HostList } from '../host-config/host-list.ts';
+import { learnDescription, learnHosts, learnMailScope } from '../host-config/host-list-watch.ts';
+import type { HostAddresses } from '../network/host-addresses.ts';
+import { etcdWarnings } from '../register/etcd-warnings.ts';
+import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
+import type { HostRegister } from '../register/host-register.ts';
+import type { CopyMoves } from '../supervision/copy-moves.ts';
+import { trackingHandlers } from '../tracking/host-tracking.ts';
+import { archiveHandlers } from './archive-handlers.ts';
+import { copySendingSettings } from './copy-sending-settings.ts';
+import { exportMessage } from './export-message.ts';
+import { handOffServer, handOffStorageGroup } from './hand-offs.ts';
+import { MailboxImports } from './mailbox-imports.ts';
+import { MailboxRestores } from './mailbox-restores.ts';
+import { storageHandlers } from './storage-handlers.ts';
+
+const PEEK_TIMEOUT_MS = 2_000;
+
+export interface HandlerParts
+  extends Omit<CommandContextOptions, 'handlers'>,
+    Pick<HostRegister, 'keptRegister' | 'local'> {
+  readonly contexts: CommandContexts;
+  readonly tasks: BackgroundTasks;
+  readonly mailboxMoves: MailboxMoves;
+  readonly copyMoves: CopyMoves;
+  readonly hostList: HostList;
+  readonly addresses: Pick<HostAddresses, 'handlers'>;
+}
+
+export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
+  return [
+    ...[statusHandlers, clusterHandlers, configHandlers, mailboxHandlers].flatMap((table) => table(parts)),
+    ...storageHandlers(parts),
+    ...archiveHandlers(parts),
+    ...forcedQuorumHandlers(parts),
+    ...trackingHandlers(parts.dataFolder),
+    ...parts.addresses.handlers(),
+    ...parts.tasks.internet.answers,
+    ...parts.tasks.audit.answers,
+  ];
+}
+
+function statusHandlers(parts: HandlerParts): readonly RequestHandler[] {
+  const { config, contexts, frontEnds, clock } = parts;
+  const watch = new ClusterWatch({ ...parts, context: contexts.forBackground });
+  return [
+    handler(hostMethods.picture, () => watch.picture()),
+    handler(hostMethods.ping, () => ({
+      links: parts.networks.status(),
+      wallMs: clock.wallMs(),
+      storageGroups: config.clusteredMailboxServer.storageGroups,
+      highestLevel: HIGHEST_LEVEL,
+    })),
+    handler(hostMethods.copyReports, () => contexts.reports.local()),
+    handler(hostMethods.condition, () => parts.conditions.own()),
+    handler(hostMethods.probe, (storageGroups) => contexts.reports.localProbe(storageGroups)),
+    describeHostHandler(parts),
+    handler(lastLoginsMethod, (addresses) => frontEnds.lastLogins(addresses)),
+    handler(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
+    handler(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
+    handler(testAlertMethod, () => frontEnds.testAlert()),
+  ];
+}
+
+function clusterHandlers(parts: HandlerParts): readonly RequestHandler[] {
+  const { config, cluster, register, keptRegister } = parts;
+  return [
+    handler(hostMethods.nudge, () => cluster.nudge()),
+    handler(hostMethods.handOff, (request) => handOffServer(parts, request)),
+    handler(hostMethods.handOffGroup, (request) => handOffStorageGroup(parts, request)),
+    handler(hostMethods.runDrill, (request, { onProgress }: Call) => runDrill(config, request, onProgress)),
+    handler(etcdMethods.check, (settings) => checkEtcd(settings)),
+    handler(etcdMethods.warnings, (settings) => etcdWarnings(settings)),
+    handler(etcdMethods.keptRegister, async () => {
+      const isInUse = (await register.peek({ timeoutMs: PEEK_TIMEOUT_MS })) !== undefined;
+      return { document: keptRegister.document ?? null, isInUse };
+    }),
+  ];
+}
+
+function configHandlers(parts: HandlerParts): readonly RequestHandler[] {
+  const { hostList, contexts, tasks } = parts;
+  return [
+    handler(descriptionMethods.addHost, (request) => hostList.add(request as AddHostRequest)),
+    handler(descriptionMethods.removeHost, (request) => hostList.remove(request)),
+    handler(descriptionMethods.changeNetworks, (change) => hostList.changeNetworks(change)),
+    handler(descriptionMethods.changeStorageGroups, (list) => hostList.changeStorageGroups(list)),
+    handler(descriptionMethods.changeDomains, (change) => hostList.changeDomains(change)),
+    handler(descriptionMethods.learnDescription, () => learnDescription(parts)),
+    handler(descriptionMethods.learnHosts, () => learnHosts(parts)),
+    handler(descriptionMethods.learnSettings, async () => {
+      parts.onChanged(await contexts.peekRegister());
+      await Promise.all([parts.settings.written, tasks.internet.filesWritten()]);
+      await Promise.all([parts.frontEnds.rereadSettings(), parts.copies.rereadSettings()]);
+      parts.conditions.forget();
+    }),
+    handler(descriptionMethods.mailScope, () => learnMailScope(parts)),
+    handler(hostMethods.settleOrganisation, async () => tasks.organisation.settle(await contexts.readRegister())),
+  ];
+}
+
+function mailboxHandlers(parts: HandlerParts): readonly RequestHandler[] {
+  const { dataFolder, contexts, mailboxMoves, clock } = parts;
+  const places = new DirectoryPlaces({ ...parts, context: contexts.forBackground });
+  const [restores, imports] = [new MailboxRestores(parts), new MailboxImports(parts)];
+  return [
+    handler(hostMethods.placeMailbox, ({ address }) => places.place(address)),
+    handler(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
+      cachedAmong(await new FileDirectoryCache(hostFiles.recipients(dataFolder)).load(), storageGroup, addresses),
+    ),
+    handler(hostMethods.askDirectory, (request) => askDirectory(request, clock)),
+    handler(transferMethods.restoreMailbox, (request, { onProgress }: Call) => restores.run(request, onProgress)),
+    handler(transferMethods.importMailbox, (request, { onProgress }: Call) => imports.run(request, onProgress)),
+    handler(transferMethods.exportMailbox, (request, { onProgress }: Call) => imports.export(request, onProgress)),
+    handler(transferMethods.moveMailbox, (request, { onProgress }: Call) => mailboxMoves.run(request, onProgress)),
+    handler(transferMethods.exportMessage, (request) => exportMessage(parts, request)),
+    handler(transferMethods.copySendingSettings, (request) => copySendingSettings(parts, request)),
+  ];
+}
