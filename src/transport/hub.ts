@@ -7,12 +7,8 @@ import { receptionLimits } from './limits.ts';
 import type { IncomingMessage, Verdict } from './reception/acceptance.ts';
 import { knownClients } from './reception/known-clients.ts';
 import { ReceivingMemory } from './reception/receiving-memory.ts';
-import {
-  type ReceptionKind,
-  type ReceptionPorts,
-  type ServerCertificate,
-  SmtpListener,
-} from './reception/smtp-listener.ts';
+import type { ReceptionKind, ReceptionPorts } from './reception/reception-ports.ts';
+import { type ServerCertificate, SmtpListener } from './reception/smtp-listener.ts';
 
 export interface HubListener {
   readonly kind: ReceptionKind;

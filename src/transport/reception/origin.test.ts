@@ -5,7 +5,7 @@ import { replies } from '../replies.ts';
 import { begun, loginWords, sendMessage } from '../testing/reception-dialogue.ts';
 import { ReceptionStory } from '../testing/reception-story.ts';
 import { knownClients } from './known-clients.ts';
-import type { ReceptionKind } from './smtp-listener.ts';
+import type { ReceptionKind } from './reception-ports.ts';
 
 const ANNA = 'anna@example.com';
 const BOSS = 'boss@example.com';

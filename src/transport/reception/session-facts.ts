@@ -1,5 +1,7 @@
 /** What the library's session object knows of a client and of its transaction. */
 import type { SMTPServerSession } from 'smtp-server';
+import type { AcceptedRecipient } from './acceptance.ts';
+import type { Login, LoginOutcome } from './reception-ports.ts';
 
 export function senderOf({ envelope: { mailFrom } }: SMTPServerSession): string {
   return mailFrom === false ? '' : mailFrom.address;
@@ -11,13 +13,16 @@ export function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): nu
   return parameters ? Number(parameters['SIZE'] ?? 0) : 0;
 }
 
-export interface Login {
-  readonly address: string;
-  readonly storageGroup: string;
-  /** Absent below format level 7. */
-  readonly guid?: string | undefined;
-  /** Further addresses of the same mailbox. */
-  readonly others: readonly string[];
+export interface SessionState {
+  failedLogins: number;
+  outcome?: LoginOutcome;
+  /** The connection is closing; a client that goes on sending gets nothing through. */
+  hasLostAccount?: true;
+  releaseAccount?: (() => void) | undefined;
+  /** By each RCPT of the transaction that was accepted; `name`: as it was given. A group gives several to one. */
+  recipients: (AcceptedRecipient & { readonly name: string })[];
+  /** For each accepted RCPT: its first recipient. */
+  rcpts: number[];
 }
 
 /** As onAuth has left it there; undefined before a login. */

@@ -18,63 +18,26 @@ import {
   type SMTPServerSession,
 } from 'smtp-server';
 import { present } from '../../base/assert.ts';
-import { runInTurns } from '../../base/async/turns.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import type { ConnectionLimiter } from '../../base/wire/connection-limiter.ts';
-import type { RecipientLookup } from '../../directory/recipients.ts';
-import { authorsOf } from '../../mail/transit/authors.ts';
 import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { isCatchAll } from '../../mail/transit/recipient-names.ts';
-import { withSubject } from '../../mail/transit/rewritten-subject.ts';
-import { asSubmitted } from '../../mail/transit/submitted-message.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
-import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
-import type { KnownClient } from './known-clients.ts';
-import type { LoginExchange, LoginOutcome, LoginPort } from './login-port.ts';
+import type { AcceptedRecipient, Verdict } from './acceptance.ts';
+import { type CheckOptions, checkAndAccept, isOwnLmtp } from './message-checks.ts';
 import type { WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reception, trackReception } from './reception-events.ts';
-import type { CheckedMessage, ReceivedMessage, SenderChecks } from './sender-checks.ts';
-import { declaredBytes, type Login, loginOf, senderOf } from './session-facts.ts';
+import type { Login, LoginExchange, LoginOutcome } from './reception-ports.ts';
+import { declaredBytes, loginOf, type SessionState, senderOf } from './session-facts.ts';
 import { combine, type RefusedCommand, type SessionHost, SmtpSession } from './smtp-session.ts';
-import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
-import { type Authorship, originOfSubmitted } from './submitted-authors.ts';
-import { maySendAs, refusalOfSender } from './submitted-sender.ts';
-import { traceOf } from './trace.ts';
-import { wasDeliveredToAll } from './was-delivered.ts';
-
-export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
-
-export type WayOut = 'open' | keyof typeof replies.wayOut;
-
-/** What the reception wants from the rest of the hub. */
-export interface ReceptionPorts {
-  /** `sizeBytes`: as the client declared it, or 0. */
-  resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
-  /** For an address in another domain: may somebody of this storage group send there? */
-  wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
-  /** For an address that is none of the user's own. */
-  maySendAs(sender: string, login: Login): Promise<'allowed' | keyof typeof replies.sendAs>;
-  /** For a return address of forwarded mail: who gets the report, or why nobody can. Undefined for all others. */
-  wayBack(recipient: string): Promise<AcceptedRecipient | Exclude<WayOut, 'open'> | undefined>;
-  /** As of AuthorRules. */
-  mayRedirect(): boolean;
-  /** Changes in place. */
-  readonly acceptedDomains: readonly string[];
-  clientAt(address: string): KnownClient;
-  accept(message: IncomingMessage): Promise<Verdict>;
-  /** Absent: nobody looks who a message is really from. */
-  readonly checks?: SenderChecks | undefined;
-  readonly spamFilter?: SpamFilter | undefined;
-  readonly login: LoginPort;
-}
+import { refusalOfSender } from './submitted-authors.ts';
 
 /** PEM. */
 export interface ServerCertificate {
@@ -82,11 +45,9 @@ export interface ServerCertificate {
   readonly key: string;
 }
 
-export interface SmtpListenerOptions extends ReceptionPorts {
-  readonly kind: ReceptionKind;
+export interface SmtpListenerOptions extends CheckOptions {
   /** TLS from the first byte on, without STARTTLS. */
   readonly implicitTls: boolean;
-  readonly hostName: string;
   /** Absent: as `hostName`. */
   readonly greetsAs?: (() => string) | undefined;
   /** Of the cluster. Absent: the first one. */
@@ -95,11 +56,9 @@ export interface SmtpListenerOptions extends ReceptionPorts {
   readonly certificate: ServerCertificate;
   /** Passwords may come without TLS: only sensible over loopback. */
   readonly allowPlaintextLogin: boolean;
-  readonly limits: ReceptionLimits;
   readonly room: ConnectionLimiter;
   readonly memory: ReceivingMemory;
   readonly openFile: OpenTempFile;
-  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -115,20 +74,6 @@ const SCRAM = 'SCRAM-SHA-256';
 
 /** Shutdown: so long a message that is being accepted may take to get its answer. */
 const CLOSE_TIMEOUT_MS = 2_000;
-
-const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
-
-interface SessionState {
-  failedLogins: number;
-  outcome?: LoginOutcome;
-  /** The connection is closing; a client that goes on sending gets nothing through. */
-  hasLostAccount?: true;
-  releaseAccount?: (() => void) | undefined;
-  /** By each RCPT of the transaction that was accepted; `name`: as it was given. A group gives several to one. */
-  recipients: (AcceptedRecipient & { readonly name: string })[];
-  /** For each accepted RCPT: its first recipient. */
-  rcpts: number[];
-}
 
 export class SmtpListener extends SMTPServer implements SessionHost {
   readonly limits: ReceptionLimits;
@@ -198,18 +143,13 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     let sameAddress = 0;
     for (const connection of this.connections) if (connection.remoteAddress === session.remoteAddress) sameAddress += 1;
     // This one is among them.
-    const hasRoom = this.#isOwnLmtp(session) || this.#ports.room.hasRoomFrom(session.remoteAddress, sameAddress - 1);
+    const hasRoom =
+      isOwnLmtp(this.#ports, session) || this.#ports.room.hasRoomFrom(session.remoteAddress, sameAddress - 1);
     callback(hasRoom ? undefined : errorOf(replies.tooManyFromAddress));
   }
 
   maxErrorsOf(session: SMTPServerSession): number {
-    return this.#isOwnLmtp(session) ? Number.POSITIVE_INFINITY : this.limits.maxErrors;
-  }
-
-  /** The port is open to the world like the others: whoever else comes to it is a stranger. */
-  #isOwnLmtp({ remoteAddress }: SMTPServerSession): boolean {
-    const client = this.isLmtp ? this.#ports.clientAt(remoteAddress) : undefined;
-    return client !== undefined && (client.isNear || client.isInternal);
+    return isOwnLmtp(this.#ports, session) ? Number.POSITIVE_INFINITY : this.limits.maxErrors;
   }
 
   override onSecure(_socket: net.Socket, session: SMTPServerSession, callback: Callback): void {
@@ -275,23 +215,10 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const login = loginOf(session);
     if (login === undefined) return callback(errorOf(replies.loginFirst));
     if (sender.address !== '' && !sender.address.includes('@')) sender.address += `@${domainOf(login.address)}`;
-    this.#refusalOfSender(sender.address, session).then(
+    refusalOfSender(this.#ports, login, state.outcome, sender.address).then(
       (refusal) => callback(refusal === undefined ? null : errorOf(refusal)),
       (error: unknown) => this.#fail(error, callback),
     );
-  }
-
-  #refusalOfSender(sender: string, session: SMTPServerSession): Promise<Reply | undefined> {
-    return refusalOfSender(this.#ports, { login: loginOf(session), outcome: this.#stateOf(session).outcome }, sender);
-  }
-
-  /** A name without a domain, as devices write it, is free unless it is somebody else's. */
-  async #mayBeAuthor(login: Login, author: string): Promise<'allowed' | keyof typeof replies.sendAs> {
-    if (author.includes('@')) return maySendAs(this.#ports, login, author);
-    const address = `${author}@${domainOf(login.address)}`;
-    const owner = await this.#ports.resolve(address, 0, true);
-    const isFree = owner.outcome === 'known' ? isCatchAll(owner.address) : /unknown|not-local/.test(owner.outcome);
-    return isFree ? 'allowed' : maySendAs(this.#ports, login, address);
   }
 
   override onRcptTo(recipient: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
@@ -338,43 +265,15 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   async accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict> {
-    const { rcpts } = this.#stateOf(session);
-    const { verdict, ...found } = await this.#offer(message, session);
+    const state = this.#stateOf(session);
+    const { rcpts } = state;
+    const { verdict, ...found } = await checkAndAccept(this.#ports, session, state, message);
     const { bytes, rest } = message;
     const reception = { ...this.#receptionOf(session), bytes, sizeBytes: piecesOf(bytes, rest).sizeBytes, ...found };
     const all = verdict.kind === 'answer' ? verdict.replies : undefined;
     const told = all && rcpts.map((first, index) => combine(all.slice(first, rcpts[index + 1])));
     trackReception(this.#ports.track ?? noTracking, reception, this.#namesOf(session), told);
     return told === undefined || !this.isLmtp ? verdict : { kind: 'answer', replies: told };
-  }
-
-  /** The verdict has a reply for each recipient behind the groups. */
-  async #offer(message: WholeMessage, session: SMTPServerSession): Promise<{ verdict: Verdict } & Partial<Reception>> {
-    const { recipients, rcpts, hasLostAccount } = this.#stateOf(session);
-    const toAll = (reply: Reply): Verdict => ({ kind: 'answer', replies: recipients.map(() => reply) });
-    // The sender is checked again, because a client can wait for minutes between MAIL and the end of its message.
-    const refusal = hasLostAccount ? replies.accountChanged : await this.#refusalOfSender(senderOf(session), session);
-    if (refusal !== undefined) return { verdict: toAll(refusal) };
-    const login = loginOf(session);
-    const authorship = this.#refusal(message, session) ?? (await this.#originOf(message.bytes, session));
-    if ('code' in authorship) return { verdict: toAll(authorship) };
-    const { origin, needsSender = false } = authorship;
-    const sender = senderOf(session);
-    const [{ bytes, results }, judged] = this.#isOwnLmtp(session)
-      ? [{ bytes: message.bytes, results: undefined }, NOT_JUDGED]
-      : await this.#examined(this.#receivedFrom(session, message, sender), session);
-    if (judged.kind === 'stopped')
-      return { verdict: toAll(judged.reply), results, spam: 'stopped by the filter', isDiscarded: true };
-    const spam = judged.kind === 'judged' ? judged.status : undefined;
-    const content = login === undefined ? { bytes } : await this.#submitted(bytes, login, session, needsSender);
-    const acceptedMs = this.clock.wallMs();
-    const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
-    const facts = { login: login?.address, origin, hostName: this.#ports.hostName, mailboxes, results, spam };
-    const trace = traceOf(session, { ...facts, submitter: login?.guid, wallMs: acceptedMs });
-    // Of a group too: one reply speaks for its members.
-    const hasOneReply = !this.isLmtp || recipients.length > rcpts.length;
-    const incoming = { login, sender, recipients, ...content, rest: message.rest, hasOneReply, trace, acceptedMs };
-    return { verdict: await this.#ports.accept(incoming), bytes: content.bytes, trace, acceptedMs, results, spam };
   }
 
   /** Of a message that has no Received field yet. */
@@ -387,61 +286,6 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   #namesOf(session: SMTPServerSession): readonly string[] {
     const { recipients, rcpts } = this.#stateOf(session);
     return rcpts.map((first) => recipients[first]?.name ?? '');
-  }
-
-  #receivedFrom(session: SMTPServerSession, { bytes, rest }: WholeMessage, sender: string): ReceivedMessage {
-    const { remoteAddress: clientAddress, hostNameAppearsAs } = session;
-    const isSubmitted = this.#ports.kind === 'submission';
-    return { bytes, rest, sender, clientAddress, clientName: String(hostNameAppearsAs), isSubmitted };
-  }
-
-  /** The spam filter sees only what strangers bring. */
-  async #examined(message: ReceivedMessage, session: SMTPServerSession): Promise<[CheckedMessage, SpamVerdict]> {
-    const { checks, spamFilter, kind } = this.#ports;
-    const names = [...new Set(this.#stateOf(session).recipients.map(({ name }) => name))];
-    const way = { id: session.id, tls: session.tlsOptions || undefined };
-    const isChecked = message.isSubmitted || !this.#ports.clientAt(message.clientAddress).isInternal;
-    const [checked, verdict] = await Promise.all([
-      (isChecked ? checks?.check(message) : undefined) ?? { ...message, results: undefined },
-      spamFilter !== undefined && kind !== 'submission' ? spamFilter.judge(message, names, way) : NOT_JUDGED,
-    ]);
-    if (verdict.kind !== 'judged' || verdict.subject === undefined) return [checked, verdict];
-    const bytes = await runInTurns(withSubject(checked.bytes, verdict.subject), () => sleep(this.clock, 0));
-    return [{ ...checked, bytes }, verdict];
-  }
-
-  #refusal(message: WholeMessage, session: SMTPServerSession): Reply | undefined {
-    if (message.receivedCount > this.limits.maxReceivedFields) return replies.loop;
-    if (this.#isOwnLmtp(session)) return undefined;
-    // Behind the limits a second From, or Authentication-Results in our name, would be seen by readers alone.
-    if (!message.isHeaderWithinLimits) return replies.headerTooLarge;
-    const names = this.#stateOf(session).recipients.map(({ name }) => name);
-    if (this.#ports.kind !== 'submission' && wasDeliveredToAll(message.bytes, names)) return replies.returned;
-    return undefined;
-  }
-
-  /** Or why a submitted message is refused. */
-  async #originOf(message: Buffer, session: SMTPServerSession): Promise<Authorship | Reply> {
-    const login = loginOf(session);
-    const ports = this.#ports;
-    if (login === undefined)
-      return { origin: ports.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
-    const authors = await runInTurns(authorsOf(message), () => sleep(this.clock, 0));
-    const mayUse = (author: string) => this.#mayBeAuthor(login, author);
-    return originOfSubmitted(authors, {
-      mayUse,
-      mayRedirect: ports.mayRedirect(),
-      acceptedDomains: ports.acceptedDomains,
-    });
-  }
-
-  #submitted(message: Buffer, login: Login, session: SMTPServerSession, needsSender: boolean) {
-    const acceptedMs = this.clock.wallMs();
-    const id = `${acceptedMs.toString(36)}.${session.id}.${session.transaction}`;
-    const identity = { id, sender: senderOf(session) || login.address, acceptedMs };
-    return runInTurns(asSubmitted(message, identity, needsSender ? login.address : undefined), () =>
-      sleep(this.clock, 0),
-    );
   }
 
   #stateOf(session: SMTPServerSession): SessionState {

@@ -20,10 +20,9 @@ import { type Reply, replies } from '../replies.ts';
 import type { Verdict } from './acceptance.ts';
 import { standardGreeting, standardPath } from './dialects.ts';
 import { DotDecoder } from './dot-decoder.ts';
-import type { LoginExchange, LoginOutcome } from './login-port.ts';
 import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
-import type { Login } from './session-facts.ts';
+import type { Login, LoginExchange, LoginOutcome } from './reception-ports.ts';
 
 /** `5.7.1 text`: then the library adds no code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;

@@ -1,0 +1,78 @@
+/** The interfaces through which an SMTP listener uses the rest of the hub: recipients, logins and acceptance. */
+import type { CurrentAddresses } from '../../directory/login/own-addresses.ts';
+import type { RecipientLookup } from '../../directory/recipients.ts';
+import type { replies } from '../replies.ts';
+import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
+import type { KnownClient } from './known-clients.ts';
+import type { SenderChecks } from './sender-checks.ts';
+import type { SpamFilter } from './spam-filter.ts';
+
+export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
+
+type WayOut = 'open' | keyof typeof replies.wayOut;
+
+/** What the reception wants from the rest of the hub. */
+export interface ReceptionPorts {
+  /** `sizeBytes`: as the client declared it, or 0. */
+  resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
+  /** For an address in another domain: may somebody of this storage group send there? */
+  wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
+  /** For an address that is none of the user's own. */
+  maySendAs(sender: string, login: Login): Promise<'allowed' | keyof typeof replies.sendAs>;
+  /** For a return address of forwarded mail: who gets the report, or why nobody can. Undefined for all others. */
+  wayBack(recipient: string): Promise<AcceptedRecipient | Exclude<WayOut, 'open'> | undefined>;
+  /** False while a hub of an earlier version may send the message: it would sign a redirect as its author's. */
+  mayRedirect(): boolean;
+  /** Changes in place. */
+  readonly acceptedDomains: readonly string[];
+  clientAt(address: string): KnownClient;
+  accept(message: IncomingMessage): Promise<Verdict>;
+  /** Absent: nobody looks who a message is really from. */
+  readonly checks?: SenderChecks | undefined;
+  readonly spamFilter?: SpamFilter | undefined;
+  readonly login: LoginPort;
+}
+
+export interface Login {
+  readonly address: string;
+  readonly storageGroup: string;
+  /** Absent below format level 7. */
+  readonly guid?: string | undefined;
+  /** Further addresses of the same mailbox. */
+  readonly others: readonly string[];
+}
+
+interface LoginMailbox {
+  readonly mailboxId: number;
+  readonly address: string;
+  readonly storageGroup: string;
+  /** Absent below format level 7. */
+  readonly guid?: string | undefined;
+  /** Further addresses of the same mailbox, if it has some. */
+  readonly others?: readonly string[] | undefined;
+}
+
+/** `delegate`: who has logged in, where the name was that of another one's mailbox too. */
+export type LoginOutcome =
+  | (LoginMailbox & { readonly outcome: 'ok'; readonly delegate?: LoginMailbox | undefined })
+  | { readonly outcome: 'wrong' | 'unavailable' };
+
+/** A login in several steps, in which no password is sent. What is said in it is without its base64. */
+export interface LoginExchange {
+  next(message: string): Promise<{ readonly outcome: 'challenge'; readonly message: string } | LoginOutcome>;
+}
+
+export interface LoginPort {
+  (request: {
+    user: string;
+    authorizationId?: string | undefined;
+    password: string;
+    remoteAddress: string;
+  }): Promise<LoginOutcome>;
+  /** Absent: never. */
+  readonly scram?: { isOffered(): boolean; begin(remoteAddress: string): LoginExchange } | undefined;
+  /** Calls `end` when the account of this very outcome has changed. Returns the undo. */
+  readonly watch?: ((login: LoginOutcome, end: () => void) => () => void) | undefined;
+  /** The addresses that the user of this very outcome has now. Absent: they stay as at the login. */
+  readonly addresses?: ((login: LoginOutcome) => Promise<CurrentAddresses>) | undefined;
+}
