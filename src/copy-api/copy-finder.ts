@@ -45,8 +45,6 @@ export interface CopyFinderOptions {
 
 export class CopyFinder {
   readonly storageGroup: string;
-  readonly #clock: Clock;
-  readonly #logger: Logger;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -56,8 +54,6 @@ export class CopyFinder {
 
   constructor(options: CopyFinderOptions) {
     this.storageGroup = options.storageGroup;
-    this.#clock = options.clock;
-    this.#logger = options.logger;
     this.#options = options;
     this.lookOn(options.hosts);
   }
@@ -93,7 +89,7 @@ export class CopyFinder {
         resolve(active);
       };
       const undo = this.onChange((active) => active !== undefined && finish(active));
-      const cancel = this.#clock.after(timeoutMs, () => finish(undefined));
+      const cancel = this.#options.clock.after(timeoutMs, () => finish(undefined));
     });
   }
 
@@ -135,8 +131,8 @@ export class CopyFinder {
     const next = this.#best();
     if (sameCopy(next, this.#active)) return;
     this.#active = next;
-    const { storageGroup } = this;
-    this.#logger.info({ storageGroup, host: next?.host ?? null, epoch: next?.epoch ?? null }, 'active copy changed');
+    const { storageGroup, logger } = this.#options;
+    logger.info({ storageGroup, host: next?.host ?? null, epoch: next?.epoch ?? null }, 'active copy changed');
     // One that is added by another hears of the next change.
     const listeners = [...this.#listeners];
     for (const listener of listeners) listener(next);
@@ -148,15 +144,9 @@ export class CopyFinder {
       const { rpc, state } = peer.connection ?? {};
       if (rpc === undefined || state === undefined || !state.active) continue;
       if (best === undefined || state.epoch > best.epoch) {
-        best = {
-          host: state.host,
-          epoch: state.epoch,
-          lossy: state.lossy,
-          mode: state.mode,
-          rpc,
-          takingEverything: peer.takingEverything,
-          further: (handlers) => peer.further(handlers),
-        };
+        const { host, epoch, lossy, mode } = state;
+        const { takingEverything } = peer;
+        best = { host, epoch, lossy, mode, rpc, takingEverything, further: (handlers) => peer.further(handlers) };
       }
     }
     return best;

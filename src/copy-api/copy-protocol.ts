@@ -3,7 +3,9 @@
  * channel names the service that the channel is for, so that the copy's process needs one port. Whoever reaches that
  * port reaches all mail and every password behind it, so each service and each method names the roles that need it.
  */
+
 import * as v from 'valibot';
+import { MINUTE_MS } from '../base/units.ts';
 import { type CallerRole, commandHosts } from '../base/wire/callers.ts';
 import { decodeBody, encodeBody } from '../base/wire/method.ts';
 import { count, mailAddress, text } from '../base/wire/schemas.ts';
@@ -60,7 +62,7 @@ export const byCommands = { callers: commandHosts, timeoutMs: 3_000 } as const;
 /**
  * A node has all mail in its copies anyway. A batch, or one message of the largest size, is committed on every copy.
  */
-export const byNodes = { callers: ['mailbox'], timeoutMs: 60_000 } as const;
+export const byNodes = { callers: ['mailbox'], timeoutMs: MINUTE_MS } as const;
 
 /** What is said on a channel of the mail service without an answer. */
 export const copyNotices = {

@@ -30,7 +30,7 @@ export const directoryLimits = {
   referencesAPage: 5_000,
   /** How often a hub asks again for a mailbox that is being moved, and for how long after it accepted the mail. */
   movingPauseMs: 250,
-  movingWaitMs: 60_000,
+  movingWaitMs: MINUTE_MS,
   /** Unknown addresses that may be asked about at the same time; a dictionary attack waits for nobody. */
   maxOpenLookups: 64,
   /** How long a recipient that is not in the remembered list waits for an active copy. */
@@ -109,7 +109,7 @@ export const directoryLimits = {
   /** Of a DKIM key: RSA with 4096 bits and its frame. */
   maxKeyCharacters: 8_000,
   /** What a directory of people has said is good for so long without asking, and for so long while it is away. */
-  peopleFreshMs: 60_000,
+  peopleFreshMs: MINUTE_MS,
   peopleKeptMs: 12 * HOUR_MS,
   /** Whether the address of a mailbox has changed hands is asked again after so long. */
   ownerFreshMs: 2_000,
@@ -123,7 +123,7 @@ export const directoryLimits = {
   maxDirectoryServers: 5,
   maxDirectoryWordCharacters: 4_000,
   /** Certificates of its authority, as PEM. */
-  maxAuthorityCharacters: 64 * 1024,
+  maxAuthorityCharacters: 64 * KIB,
   /** Messages that one hub sends at the same time. */
   maxHeldMessages: 1_000,
   /** A message goes to the hub in pieces: neither side holds large ones as a whole and as a frame too. */

@@ -3,10 +3,16 @@
  * its address can change or pass to another user. The front ends' lists are searched by address, so the copies are
  * asked for each such recipient: first the one that had the mailbox last. Concurrent lookups share one request.
  */
+
+import { isProblem } from '../base/problem.ts';
+import { call } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { totalUse } from '../copy-api/domain-methods.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
+import { domainOf } from '../mail/transit/outgoing.ts';
+import { type LimitsByDomain, limitsOfDomain } from '../settings/domain-limits.ts';
 
 /** Without `guid`, below format level 8 or before the mailbox exists, the address counts. */
 export interface PostmasterSetting {
@@ -80,5 +86,31 @@ export class ConfiguredPostmaster {
       if (finder !== undefined) return { finder, address };
     }
     return undefined;
+  }
+}
+
+/**
+ * Creates the mailbox for postmaster when none is configured. It is an ordinary mailbox without a password, which can
+ * be read once an administrator sets one. True if it exists afterwards, false if its copy cannot confirm that now.
+ */
+export async function makePostmaster(finder: CopyFinder, address: string, limits?: LimitsByDomain): Promise<boolean> {
+  const copy = finder.active();
+  if (copy === undefined) return false;
+  const domain = domainOf(address);
+  const { defaultQuotaBytes } = limitsOfDomain(limits, domain) ?? {};
+  // It is created in a full domain too, but not with unlimited space.
+  const within =
+    defaultQuotaBytes === undefined ? {} : { room: { domain, limits: { defaultQuotaBytes }, elsewhere: totalUse([]) } };
+  try {
+    await call(copy.rpc, recipientMethods.createMailbox, {
+      address,
+      displayName: 'Postmaster',
+      credential: null,
+      ...within,
+    });
+    return true;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return error.code === 'MailboxExists';
   }
 }

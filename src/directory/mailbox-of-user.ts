@@ -4,17 +4,19 @@
  * him from then on. Whoever has none gets one, with his first mail or his first login. It has no password of its own:
  * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
  */
+import { sha256 } from '../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
+import { claimMethods } from '../copy-api/claim-methods.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
+import { tryActive } from '../copy-api/try-active.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
 import { isAnothers, ownerNow } from './changing-hands.ts';
-import { whileClaimed } from './claimed-address.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-requests.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
-import { placeOfNew } from './place-of-new.ts';
 import { type LimitedDomains, roomInDomain } from './room-in-domain.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
 
@@ -220,4 +222,56 @@ async function makeMailbox(
     }
     return { finder, address };
   });
+}
+
+/**
+ * Runs `write` while this front end holds the claim for the address (store/recipients/address-claims.ts). `undecided`:
+ * a recipient of another storage group has or claims the address, or a copy does not respond.
+ */
+async function whileClaimed<T>(
+  finders: readonly CopyFinder[],
+  { finder, address }: FoundMailbox,
+  write: () => Promise<T>,
+): Promise<T | 'undecided'> {
+  if (finders.length === 1) return await write();
+  const claim = { addresses: [address], storageGroup: finder.storageGroup };
+  const responses = await Promise.all(
+    finders.map((each) => tryActive(each, claimMethods.claim, claim, { ofEarlier: [] })),
+  );
+  try {
+    const isFree = responses.every((uses, index) =>
+      uses?.every(({ state }) => state === 'left' || (state === 'taken' && finders[index] === finder)),
+    );
+    return isFree ? await write() : 'undecided';
+  } finally {
+    const holders = finders.filter((_finder, index) => responses[index] !== undefined);
+    await Promise.all(holders.map((each) => tryActive(each, claimMethods.release, claim)));
+  }
+}
+
+/**
+ * Chooses the storage group of a new mailbox. All front ends must reach the same choice. `isMade`: another front end
+ * has created the mailbox meanwhile. The host logs why it cannot choose.
+ */
+async function placeOfNew(
+  { finders, place }: KnownGroups,
+  address: string,
+): Promise<{ readonly mailbox: FoundMailbox; readonly isMade: boolean } | 'undecided'> {
+  let chosen: string | null;
+  try {
+    chosen = (await place?.(address)) ?? null;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return 'undecided';
+  }
+  const finder = chosen === null ? byAddress(finders, address) : finders.find((each) => each.storageGroup === chosen);
+  // The choice may have taken as long as a failover, in which an earlier claim for the address was forgotten.
+  const found = chosen === null ? 'unknown' : await askForMailbox(finders, [address], 0);
+  if (typeof found === 'object') return { mailbox: found, isMade: true };
+  return finder === undefined || found === 'undecided' ? 'undecided' : { mailbox: { finder, address }, isMade: false };
+}
+
+function byAddress(finders: readonly CopyFinder[], address: string): CopyFinder | undefined {
+  const sorted = finders.toSorted((left, right) => (left.storageGroup < right.storageGroup ? -1 : 1));
+  return sorted[sha256(Buffer.from(canonicalAddress(address))).readUInt32BE() % Math.max(1, sorted.length)];
 }

@@ -31,12 +31,11 @@ import {
 import { addressIn, guidIn, referenceOrAddress } from '../mail/transit/recipient-reference.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import { AddressWatch } from './changing-hands.ts';
-import { ConfiguredPostmaster, type PostmasterSetting } from './configured-postmaster.ts';
+import { ConfiguredPostmaster, makePostmaster, type PostmasterSetting } from './configured-postmaster.ts';
 import { locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-to-directory-users.ts';
-import { makePostmaster } from './postmaster-mailbox.ts';
 import { QuotaCheck } from './quota-check.ts';
 import type { LimitedDomains } from './room-in-domain.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';

@@ -39,7 +39,6 @@ import { placementHandlers } from './handlers/placement-handlers.ts';
 import { pinnedAnswer, recipientHandlers } from './handlers/recipient-handlers.ts';
 import { referenceHandlers } from './handlers/reference-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
-import { sendAsHandlers } from './handlers/send-as-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { renewalAnswer, returnHandler } from './returned-mail.ts';
@@ -64,20 +63,12 @@ export const copyAnswers: readonly CopyResponse[] = [
   ...placementHandlers,
   ...groupHandlers,
   ...referenceHandlers,
-  ...sendAsHandlers,
   ...accessHandlers,
   ...reviewHandlers,
   ...ruleHandlers,
   ...deletedItemHandlers,
   ownerHandler([...recipientHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
-  pinnedAnswer([
-    ...recipientHandlers,
-    ...groupHandlers,
-    ...sendAsHandlers,
-    ...accessHandlers,
-    ...ruleHandlers,
-    ...deletedItemHandlers,
-  ]),
+  pinnedAnswer([...recipientHandlers, ...groupHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
   ...mergeHandlers,
   ...importHandlers,
   exportHandler,
@@ -171,13 +162,8 @@ export class CopyService {
       for (const client of this.#clients)
         if (this.#followers.has(client)) client.notify(copyNotices.addresses, encodeBody(change));
     });
-    this.#change({
-      ...this.#state,
-      active: true,
-      epoch: activation.epoch,
-      lossy: activation.lossy,
-      mode: activation.mode,
-    });
+    const { epoch, lossy, mode } = activation;
+    this.#change({ ...this.#state, active: true, epoch, lossy, mode });
   }
 
   /** From now on this copy serves nobody. `epoch` is the highest that it has seen. */
@@ -206,14 +192,8 @@ export class CopyService {
       throw temporaryProblem('NotActive', message);
     }
     const outgoing = (): OutgoingWork => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options }));
-    return {
-      store,
-      caller,
-      source: 'administrator',
-      outgoing,
-      site: this.#options.site,
-      track: this.#options.track ?? noTracking,
-    };
+    const { site, track = noTracking } = this.#options;
+    return { store, caller, source: 'administrator', outgoing, site, track };
   }
 
   /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */

@@ -3,9 +3,7 @@
  * that stands in while no copy can answer. It runs unchanged in a simulated world; what speaks SMTP is in hub.ts.
  */
 
-import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
-import type { Logger } from '../base/logger.ts';
 import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { OpenTempFile } from '../base/temp-file.ts';
@@ -42,6 +40,7 @@ import {
 } from './reception/acceptance.ts';
 import { DeliveryIds } from './reception/delivery-id.ts';
 import { InternalRelay } from './reception/internal-relay.ts';
+import type { LoginAccount } from './reception/reception-ports.ts';
 import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
 import { Clearance } from './sending/clearance.ts';
@@ -57,24 +56,11 @@ export interface HubStorageGroup {
   readonly mode: () => CommitMode;
 }
 
-export interface HubCoreOptions
-  extends Pick<
-    RecipientDirectoryOptions,
-    | 'acceptedDomains'
-    | 'domainLimits'
-    | 'domainAdministrators'
-    | 'tagSeparator'
-    | 'postmaster'
-    | 'people'
-    | 'catchUp'
-    | 'place'
-  > {
+export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders' | 'cache'> {
   /** To begin with. */
   readonly storageGroups: readonly HubStorageGroup[];
   readonly directoryCache: DirectoryCache;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   /** Takes mail to other domains; absent: none leaves from here. */
   readonly outgoing?: OutgoingTransport;
   readonly signer?: MailSigner;
@@ -89,8 +75,6 @@ export interface HubCoreOptions
   readonly limits?: Partial<typeof deliveryClientLimits & typeof queueLimits>;
   /** Asked again and again: they may change. Absent: the defaults. */
   readonly settings?: () => TransportSettings;
-  /** Of the cluster, asked again and again. Absent: the first one. */
-  readonly formatLevel?: () => number;
   /** So that what waits here is on a second hub's disk. Absent: one disk counts. */
   readonly hubs?: HubsOptions;
 }
@@ -106,13 +90,6 @@ export interface HubStatus {
     /** The same of those in the dumpster. */
     readonly exposedDumpsterMessages: number;
   } & QueueStatus)[];
-}
-
-interface SendingUser {
-  readonly guid?: string | undefined;
-  readonly address: string;
-  readonly others?: readonly string[] | undefined;
-  readonly storageGroup: string;
 }
 
 interface GroupPipeline {
@@ -145,7 +122,8 @@ export class HubCore {
 
   private constructor(options: HubCoreOptions) {
     const { hubs, acceptedDomains, track, clock, logger, random } = options;
-    const directory = directoryOf(options);
+    const firstFinders = options.storageGroups.map((group) => group.finder);
+    const directory = new RecipientDirectory({ ...options, finders: firstFinders, cache: options.directoryCache });
     const relay = new InternalRelay({ directory, domains: () => options.settings?.().relayDomains ?? [] });
     const host = hubs?.host ?? '';
     const reports = new OwedReports({ directory, relay, acceptedDomains, host, track, clock, logger });
@@ -209,7 +187,7 @@ export class HubCore {
   }
 
   /** May this user send from an address that is none of his own? */
-  async maySendAs(sender: string, login: SendingUser): Promise<SendAsResponse> {
+  async maySendAs(sender: string, login: LoginAccount): Promise<SendAsResponse> {
     const finders = [...this.#ways.values()].map(({ finder }) => finder);
     await this.#directory.refreshPostmasterFor(sender);
     const response = await askForSendAs(finders, login, this.#directory.namesFor(sender));
@@ -217,7 +195,7 @@ export class HubCore {
   }
 
   /** By an alias that a directory of people gives him. */
-  async #getsMailFor(sender: string, { address, others = [], storageGroup }: SendingUser): Promise<boolean> {
+  async #getsMailFor(sender: string, { address, others = [], storageGroup }: LoginAccount): Promise<boolean> {
     const response = await this.#directory.locate(sender);
     if (response.outcome !== 'known' || response.others !== undefined || response.storageGroup !== storageGroup)
       return false;
@@ -277,11 +255,9 @@ export class HubCore {
     await this.#passOnFrom(way);
     await way.queue.close();
     const { queuedMessages } = way.queue.status;
+    const { logger } = this.#options;
     if (queuedMessages > 0)
-      this.#options.logger.warn(
-        { storageGroup, queuedMessages },
-        'queue: mail stays behind in a removed storage group',
-      );
+      logger.warn({ storageGroup, queuedMessages }, 'queue: mail stays behind in a removed storage group');
   }
 
   async #passOnFrom({ storageGroup, queue }: GroupPipeline): Promise<void> {
@@ -306,25 +282,6 @@ export class HubCore {
   }
 }
 
-function directoryOf(options: HubCoreOptions): RecipientDirectory {
-  const { clock, logger, acceptedDomains, tagSeparator, postmaster, people, storageGroups } = options;
-  return new RecipientDirectory({
-    acceptedDomains,
-    tagSeparator,
-    postmaster,
-    people,
-    catchUp: options.catchUp,
-    domainLimits: options.domainLimits,
-    domainAdministrators: options.domainAdministrators,
-    formatLevel: options.formatLevel,
-    finders: storageGroups.map((group) => group.finder),
-    place: options.place,
-    cache: options.directoryCache,
-    clock,
-    logger,
-  });
-}
-
 /** What the storage groups of a hub share. */
 interface Common {
   /** Of all that are open. */
@@ -337,11 +294,8 @@ interface Common {
   readonly relay: InternalRelay;
 }
 
-async function openPipeline(
-  group: HubStorageGroup,
-  options: HubCoreOptions,
-  { queues, shadows, reports, sendingOn, departures, clearance, relay }: Common,
-): Promise<GroupPipeline> {
+async function openPipeline(group: HubStorageGroup, options: HubCoreOptions, common: Common): Promise<GroupPipeline> {
+  const { queues, shadows, reports, ...sending } = common;
   const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
   const { storageGroup } = finder;
@@ -363,27 +317,9 @@ async function openPipeline(
   const secondDisk = shadows?.add({ storageGroup, queue, finder });
   const route = new Route({ storageGroup, client, queue, mode, clock, logger, secondDisk, track: options.track });
   reports.routes.set(storageGroup, route);
-  return {
-    storageGroup,
-    queue,
-    redelivery: new Redelivery({ queue, finder, clock, logger, queueOf, reports }),
-    route,
-    finder,
-    sender:
-      transport &&
-      new OutgoingSender({
-        finder,
-        transport,
-        sendingOn,
-        departures,
-        clearance,
-        relay,
-        signer,
-        openFile,
-        clock,
-        logger,
-      }),
-  };
+  const redelivery = new Redelivery({ queue, finder, clock, logger, queueOf, reports });
+  const sender = transport && new OutgoingSender({ ...sending, finder, transport, signer, openFile, clock, logger });
+  return { storageGroup, queue, redelivery, route, finder, sender };
 }
 
 async function closePipeline(way: GroupPipeline): Promise<void> {

@@ -87,7 +87,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
 }
 
 export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
-  const { hostName, certificate, allowPlaintextLogin, openFile, login, checks, spamFilter, clock, logger } = options;
+  const { clock } = options;
   const limits = { ...receptionLimits, ...options.limits };
   const memory = new ReceivingMemory(clock, limits);
   const room = new ConnectionLimiter(options.connections ?? (() => defaultSmtpConnections));
@@ -101,29 +101,17 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
   return options.listeners.map(
     ({ kind, implicitTls = false }) =>
       new SmtpListener({
+        ...options,
         kind,
         implicitTls,
-        hostName,
-        certificate,
-        allowPlaintextLogin,
         limits,
         room,
         memory,
-        openFile,
-        clock,
-        logger,
-        login,
-        checks,
-        spamFilter,
-        formatLevel: options.formatLevel,
-        track: options.track,
-        greetsAs: options.greetsAs,
         resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
         wayOut: (recipient, storageGroup) => core.wayOut(recipient, storageGroup),
         maySendAs: (sender, login) => core.maySendAs(sender, login),
         wayBack: (recipient) => core.wayBack(recipient),
         mayRedirect: () => core.knowsOrigins,
-        acceptedDomains: options.acceptedDomains,
         clientAt,
         accept,
       }),

@@ -114,7 +114,7 @@ export const redeliveryLimits = {
    * A message that was refused, although the hub has answered for it, is tried again
    * after this, doubled up to the next bound.
    */
-  parkedRetryMs: 60_000,
+  parkedRetryMs: MINUTE_MS,
   maxParkedRetryMs: 15 * MINUTE_MS,
   /** Attempts for a mailbox that refuses have one id for so long: far less than a storage group remembers it. */
   idLifeMs: 12 * HOUR_MS,
@@ -213,7 +213,7 @@ export const unansweredLimits = {
 export const spamFilterLimits = {
   /** Above the 8 seconds after which rspamd answers with what it has. */
   timeoutMs: 10_000,
-  maxAnswerBytes: 1024 * KIB,
+  maxAnswerBytes: MIB,
   /** Of the list that it is told. It takes 80 KiB of header. */
   recipientBytes: 32 * KIB,
   loggedRecipients: 20,

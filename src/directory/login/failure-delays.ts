@@ -2,15 +2,17 @@
  * Wrong logins make their address wait: 100 ms, doubled each time, to a bound. Addresses of IPv6 count by their /64,
  * which one person has to himself. The memory is bounded; the oldest are forgotten first.
  */
+
 import { backoffMs } from '../../base/async/retry.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 
 export const failureDelayLimits = {
   firstDelayMs: 100,
   maxDelayMs: 5_000,
   /** Without a failure for this long, an address starts afresh. */
-  forgetMs: 15 * 60_000,
+  forgetMs: 15 * MINUTE_MS,
   maxAddresses: 10_000,
 };
 

@@ -7,6 +7,7 @@ import type { YieldTurn } from '../../base/async/turns.ts';
 import { asBuffer, ByteWriter } from '../../base/bytes.ts';
 import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
+import { KIB } from '../../base/units.ts';
 import { type Frame, frameLength, frameParts } from '../../base/wire/network.ts';
 import {
   type Delivery,
@@ -20,7 +21,7 @@ import {
 export const FIRST_BYTES = 1_024;
 
 /** What stands before a message is seldom longer. */
-const USUAL_HEAD_BYTES = 32 * 1024;
+const USUAL_HEAD_BYTES = 32 * KIB;
 
 export interface LargeDelivery {
   /** Everything before the message. */

@@ -8,6 +8,7 @@
 
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, partOf, streamOfPieces } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
 import { MAX_MENDED_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
 import { findField, parseHeader } from '../message/header.ts';
 import { type Part, parseMessageInTurns } from '../message/mime.ts';
@@ -23,7 +24,7 @@ export interface WireOptions {
   readonly pieceBytes?: number;
 }
 
-const PIECE_BYTES = 64 * 1024;
+const PIECE_BYTES = 64 * KIB;
 const ENCODING = 'Content-Transfer-Encoding';
 const UNENCODED = new Set(['7bit', '8bit', 'binary']);
 const SEALED = new Set(['signed', 'encrypted']);

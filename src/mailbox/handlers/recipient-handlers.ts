@@ -38,6 +38,13 @@ export const recipientHandlers: readonly CopyResponse[] = [
     const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
     await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
   }),
+  committed(recipientMethods.senders, (store, { address }) => {
+    const mailbox = store.mailboxByAddress(address);
+    return { found: mailbox === undefined ? null : { guid: mailbox.guid, senders: store.people.senders(mailbox.id) } };
+  }),
+  committed(recipientMethods.setSenders, (store, { address, senders }) =>
+    store.people.setSenders(mailboxAt(store, address).id, senders),
+  ),
   committed(recipientMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
     checkAddress(mailbox.address);
     const made = await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox));

@@ -71,7 +71,8 @@ export async function attemptDelivery(
         : deliverLarge(copy, parcel, timeoutMs, () => sleep(clock, 0));
     const body = await Promise.race([response, replaced]);
     if (body === undefined) {
-      response.catch(ignoreLateAnswer);
+      // The store deduplicates by id, so a late response of the former copy makes no difference.
+      response.catch(() => undefined);
       return { kind: 'unknown', asked: true };
     }
     return { kind: 'answered', results: decodeDeliveryResults(body), epoch: copy.epoch };
@@ -114,11 +115,6 @@ async function furtherLine(copy: ActiveCopy, message: RemoteBytes): Promise<Rpc 
     if (!isProblem(error)) throw error;
     return undefined;
   }
-}
-
-/** The store remembers the id: what the former copy still says makes no difference any more. */
-function ignoreLateAnswer(): undefined {
-  return undefined;
 }
 
 /** A copy whose channel is lost counts as replaced: its answer cannot come any more. */

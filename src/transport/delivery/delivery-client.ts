@@ -6,16 +6,13 @@
 
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { Problem } from '../../base/problem.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
-import type { DeliveryResult } from '../../mail/transit/delivery.ts';
 import { type Parcel, parcelBytes } from '../../mail/transit/large-delivery.ts';
 import type { DeliveryClientLimits } from '../limits.ts';
-import { attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
+import { type Attempt, attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
 
 export type DeliveryOutcome =
-  | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[]; readonly epoch: number }
-  | { readonly kind: 'refused'; readonly problem: Problem }
+  | Exclude<Attempt, { readonly kind: 'unknown' }>
   /** `asked`: some copy may have taken it without our hearing of it. */
   | { readonly kind: 'unavailable'; readonly asked: boolean };
 

@@ -13,7 +13,6 @@ import { OwedMail } from './owed-mail.ts';
 import { type Place, placeOf, type QueueJournal } from './queue-journal.ts';
 import { messageConfirmed, messageStands, queueRecordKinds } from './queue-records.ts';
 import type { QueuedMessage } from './queued-message.ts';
-import { type Amount, ShadowCount } from './shadow-count.ts';
 import { addressesOwed, afterAttempt, afterLoss, isUntouched, type Standing, stillWaiting } from './standing.ts';
 
 export interface Entry {
@@ -300,4 +299,39 @@ export function idOf(key: string): Buffer {
 
 export function keyOf(deliveryId: Buffer): string {
   return deliveryId.toString('latin1');
+}
+
+interface Amount {
+  readonly messages: number;
+  readonly bytes: number;
+}
+
+const NOTHING: Amount = { messages: 0, bytes: 0 };
+
+/** Counts the shadows that this hub keeps for each other hub. */
+class ShadowCount {
+  readonly #byHost = new Map<string, Amount>();
+
+  get all(): Amount {
+    let all = NOTHING;
+    for (const { messages, bytes } of this.#byHost.values())
+      all = { messages: all.messages + messages, bytes: all.bytes + bytes };
+    return all;
+  }
+
+  /** Hubs for which there is something here. */
+  get hosts(): readonly string[] {
+    return [...this.#byHost.keys()];
+  }
+
+  add(host: string, sizeBytes: number): void {
+    const { messages, bytes } = this.#byHost.get(host) ?? NOTHING;
+    this.#byHost.set(host, { messages: messages + 1, bytes: bytes + sizeBytes });
+  }
+
+  remove(host: string, sizeBytes: number): void {
+    const { messages, bytes } = this.#byHost.get(host) ?? NOTHING;
+    if (messages > 1) this.#byHost.set(host, { messages: messages - 1, bytes: bytes - sizeBytes });
+    else this.#byHost.delete(host);
+  }
 }

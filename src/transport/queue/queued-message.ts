@@ -2,6 +2,7 @@
 
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, partOf } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
 import { type Delivery, decodeDelivery, encodeDelivery } from '../../mail/transit/delivery.ts';
 import { asRemoteBytes, beginningOf, encodedInPieces } from '../../mail/transit/large-delivery.ts';
 
@@ -22,7 +23,7 @@ export interface WaitingMessage {
 export type Envelope = Pick<Delivery, 'deliveryId' | 'recipients' | 'acceptedMs'>;
 
 /** Of a large message: more than a report to its sender shows of its header. */
-const FIRST_BYTES = 128 * 1024;
+const FIRST_BYTES = 128 * KIB;
 
 /** Who reads pieces from the log need not give way: others have their turn while he waits for each. */
 export const whileTheDiskReads: YieldTurn = () => Promise.resolve();

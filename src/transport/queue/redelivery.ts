@@ -127,19 +127,17 @@ export class Redelivery {
 
   /** What goes after a mailbox is in the other queue before it leaves this one. */
   async #passOn(message: WaitingMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
+    const { queueOf, logger } = this.#options;
     const passed = new Set<string>();
     for (const [storageGroup, recipients] of movedRecipients(results)) {
       const rest = passedOn(message.delivery, recipients);
       try {
-        const queue = this.#options.queueOf?.(storageGroup);
+        const queue = queueOf?.(storageGroup);
         await queue?.add({ deliveryId: rest.deliveryId, encoded: encodedInPieces(rest) }, 'waiting');
         if (queue !== undefined) for (const recipient of recipients) passed.add(recipient);
       } catch (error) {
         if (!isProblem(error)) throw error;
-        this.#options.logger.warn(
-          { storageGroup, problem: error.code },
-          'queue: a message cannot go after its mailbox',
-        );
+        logger.warn({ storageGroup, problem: error.code }, 'queue: a message cannot go after its mailbox');
       }
     }
     return results.map((result) =>
@@ -151,11 +149,8 @@ export class Redelivery {
   async #deliver(copy: ActiveCopy, message: WaitingMessage): Promise<boolean> {
     const { queue, finder, clock, logger, reports } = this.#options;
     const deliveryId = message.deliveryId.toString('hex');
-    const attempt = await attemptDelivery(
-      { finder, clock, limits: deliveryClientLimits },
-      copy,
-      parcelOf(message.delivery),
-    );
+    const parcel = parcelOf(message.delivery);
+    const attempt = await attemptDelivery({ finder, clock, limits: deliveryClientLimits }, copy, parcel);
     if (attempt.kind === 'unknown') return false;
     const isAnswered = attempt.kind === 'answered';
     const results = isAnswered ? await this.#passOn(message, attempt.results) : refusedByAll(message, attempt.problem);

@@ -11,6 +11,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
+import type { RecipientMailbox } from '../../directory/recipients.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
@@ -21,13 +22,8 @@ import type { Route } from '../route.ts';
 import type { DeliveryIds } from './delivery-id.ts';
 import type { HeldMessage } from './received-bytes.ts';
 
-export interface AcceptedRecipient {
-  /** Of the mailbox that takes the mail, whatever form or tag the envelope has. */
-  readonly address: string;
-  readonly storageGroup: string;
-  /** In another domain: the message goes to the outbox of this storage group, its sender's. */
-  readonly isOutgoing?: true;
-}
+/** With `isOutgoing`, the storage group is the one whose outbox takes the message: usually the sender's. */
+export type AcceptedRecipient = RecipientMailbox;
 
 export interface IncomingMessage extends HeldMessage {
   /** Whoever has submitted it. */
@@ -46,11 +42,8 @@ export interface IncomingMessage extends HeldMessage {
 }
 
 export type Verdict =
-  | {
-      readonly kind: 'answer';
-      /** One for each recipient, in their order. */
-      readonly replies: readonly Reply[];
-    }
+  /** One reply for each recipient, in their order. */
+  | { readonly kind: 'answer'; readonly replies: readonly Reply[] }
   /** Nobody knows whether the message was taken: the connection ends without a word. */
   | { readonly kind: 'no-answer' };
 
@@ -71,11 +64,9 @@ interface Findings extends Pick<Delivery, 'structure' | 'coming'> {
 
 export class Acceptance {
   readonly #options: AcceptanceOptions;
-  readonly #routes: ReadonlyMap<string, Route>;
 
   constructor(options: AcceptanceOptions) {
     this.#options = options;
-    this.#routes = options.routes;
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {
@@ -122,10 +113,12 @@ export class Acceptance {
   async #take(message: IncomingMessage, whole: Delivery): Promise<Answers | undefined> {
     const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
     if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
-    const [outgoing, incoming] = partition(message.recipients, (recipient) => recipient.isOutgoing === true);
+    const { outgoing = [], incoming = [] } = Object.groupBy(message.recipients, (recipient) =>
+      recipient.isOutgoing ? 'outgoing' : 'incoming',
+    );
     const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
     const parts = [...this.#partsOf(incoming, whole), ...leaving];
-    const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#routes)));
+    const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#options.routes)));
     if (!all.every((responses) => responses !== undefined)) return undefined;
     const responses = new Map(all.flatMap((each) => [...each]));
     const successes = [...responses.values()].filter(isSuccess).length;
@@ -136,19 +129,15 @@ export class Acceptance {
   #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
     return [...Map.groupBy(all, (recipient) => recipient.storageGroup)].map(([storageGroup, recipients]) => {
       const addresses = new Set(recipients.map((recipient) => recipient.address));
-      return { route: this.#routes.get(storageGroup), delivery: { ...whole, recipients: [...addresses] } };
+      return { route: this.#options.routes.get(storageGroup), delivery: { ...whole, recipients: [...addresses] } };
     });
   }
 
   #log(delivery: Delivery, responses: readonly Reply[]): void {
     const accepted = responses.filter(isSuccess).length;
+    const deliveryId = delivery.deliveryId.toString('hex');
     this.#options.logger.info(
-      {
-        deliveryId: delivery.deliveryId.toString('hex'),
-        bytes: sizeOf(delivery),
-        recipients: responses.length,
-        accepted,
-      },
+      { deliveryId, bytes: sizeOf(delivery), recipients: responses.length, accepted },
       'message',
     );
   }
@@ -164,10 +153,6 @@ async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn):
     position += piece.length;
   }
   return { coming: { ...pieces, crc32: checksum }, content: digest.digest() };
-}
-
-function partition<T>(all: readonly T[], isFirst: (each: T) => boolean): [first: T[], rest: T[]] {
-  return [all.filter(isFirst), all.filter((each) => !isFirst(each))];
 }
 
 /** With an id of its own: the same storage group may get the message for a mailbox too, and its queue knows ids. */

@@ -12,6 +12,7 @@ import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
+import { KIB } from '../../base/units.ts';
 import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
 import { ContentScanner } from '../../mail/message/content.ts';
 import { deliveryClientLimits, type ReceptionLimits } from '../limits.ts';
@@ -22,9 +23,9 @@ import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
  * Up to this size a message is read at once and stays in memory, whatever others send: with a file it would wait behind
  * their writes. It is less than one chunk of Node's, which each connection may hold anyway.
  */
-export const SHORT_MESSAGE_BYTES = 32 * 1024;
+export const SHORT_MESSAGE_BYTES = 32 * KIB;
 /** Of a message that has a file. */
-const STORED_AT_ONCE_BYTES = 128 * 1024;
+const STORED_AT_ONCE_BYTES = 128 * KIB;
 /** Of a large message so much is in memory behind its header. */
 const BEHIND_HEADER_BYTES = 1_024;
 

@@ -1,4 +1,5 @@
 /** The hub's events for message tracking: what a client was answered, with all that only the hub knows. */
+import { KIB } from '../../base/units.ts';
 import { decodedWords } from '../../mail/message/encoded-word.ts';
 import { FieldNames } from '../../mail/message/field-names.ts';
 import { findField, findFields, headerText } from '../../mail/message/header.ts';
@@ -7,7 +8,7 @@ import type { Reply } from '../replies.ts';
 
 const TRACKED_FIELDS = new FieldNames(['subject', 'message-id']);
 /** A longer header is searched no further. */
-const HEADER_BYTES = 64 * 1024;
+const HEADER_BYTES = 64 * KIB;
 const FIELD_BYTES = 1_000;
 const AUTHENTICATION_RESULT = /(?:^|; ?)((?:spf|dkim|dmarc)=[a-z]+)/g;
 

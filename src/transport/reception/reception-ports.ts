@@ -33,24 +33,17 @@ export interface ReceptionPorts {
   readonly login: LoginPort;
 }
 
-export interface Login {
+export interface LoginAccount {
   readonly address: string;
   readonly storageGroup: string;
   /** Absent below format level 7. */
   readonly guid?: string | undefined;
   /** Further addresses of the same mailbox. */
-  readonly others: readonly string[];
-}
-
-interface LoginMailbox {
-  readonly mailboxId: number;
-  readonly address: string;
-  readonly storageGroup: string;
-  /** Absent below format level 7. */
-  readonly guid?: string | undefined;
-  /** Further addresses of the same mailbox, if it has some. */
   readonly others?: readonly string[] | undefined;
 }
+
+export type Login = LoginAccount & { readonly others: readonly string[] };
+type LoginMailbox = LoginAccount & { readonly mailboxId: number };
 
 /** `delegate`: who has logged in, where the name was that of another one's mailbox too. */
 export type LoginOutcome =

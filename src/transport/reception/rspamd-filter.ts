@@ -3,10 +3,12 @@
  * sender hears it. rspamd lets mail pass that it could not scan for viruses, so that is looked for in its answer, and
  * counts like its own silence: the administrator has said whether mail then waits.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import type { HttpPost } from '../../base/wire/http-post.ts';
 import { printSpamStatus } from '../../mail/transit/spam-status.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
@@ -140,7 +142,7 @@ export class RspamdFilter implements SpamFilter {
     const { missedMs } = spamFilterLimits;
     const missed = this.#missed[part];
     if (missed === undefined || this.#options.clock.monotonicMs() - missed.atMs >= missedMs) return this.#faults[part];
-    return this.#faults[part] ?? `for a message in the last ${missedMs / 60_000} minutes: ${missed.reason}`;
+    return this.#faults[part] ?? `for a message in the last ${missedMs / MINUTE_MS} minutes: ${missed.reason}`;
   }
 
   /** Or why it has said nothing. */

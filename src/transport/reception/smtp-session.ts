@@ -7,6 +7,7 @@
  * Members with an underscore are the library's inner ones; its version is pinned, and the tests beside this file hold
  * each of them to what is used here.
  */
+
 import type { SMTPServer, SMTPServerSession } from 'smtp-server';
 import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
 import type { Clock } from '../../base/clock.ts';
@@ -14,11 +15,11 @@ import { discard } from '../../base/discard.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
+import { KIB } from '../../base/units.ts';
 import { READ_BYTES_A_TURN } from '../../base/wire/read-scheduler.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Verdict } from './acceptance.ts';
-import { standardGreeting, standardPath } from './dialects.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
@@ -85,7 +86,7 @@ const DOTS_A_TURN = 500;
  */
 const FREE_COMMANDS = 8;
 /** A command and the system call for its reply are about as much work as so many bytes of a message. */
-const COMMAND_WORK_BYTES = 16 * 1024;
+const COMMAND_WORK_BYTES = 16 * KIB;
 
 type SocketAndOptions = ConstructorParameters<typeof SMTPConnection> extends [unknown, ...infer Rest] ? Rest : never;
 
@@ -342,4 +343,27 @@ export function combine(all: readonly Reply[]): Reply {
   const [first = replies.internal] = all;
   const isSame = all.every(({ code }) => code === first.code || (code >= 500 && first.code >= 500));
   return isSame ? first : replies.mixed;
+}
+
+/**
+ * Scanners, cameras and old programs do not follow RFC 5321, and cannot be fixed. Commands that are unambiguous are
+ * rewritten in the standard form, so that one strict parser still reads every address.
+ */
+const PATH_COMMAND = /^(MAIL\s+FROM|RCPT\s+TO)\s*:(.*)$/is;
+/** Also behind a display name, in two pairs of brackets, and with blanks inside. */
+const IN_BRACKETS = /^[^<>]*<{1,2} ?([^<>\s]*) ?>{1,2}([^<>]*)$/;
+const BARE = /^([^<>\s]+)(\s[^<>]*)?$/;
+
+/** `MAIL FROM:<address> parameters`, or the same of RCPT. A line that is neither stays as it is. */
+function standardPath(line: string): string {
+  const [, command, rest = ''] = PATH_COMMAND.exec(line) ?? [];
+  const [, address, parameters = ''] = IN_BRACKETS.exec(rest.trim()) ?? BARE.exec(rest.trim()) ?? [];
+  if (command === undefined || address === undefined) return line;
+  return `${command.replace(/\s+/, ' ')}:<${address}> ${parameters.trim()}`.trimEnd();
+}
+
+/** A greeting with one word for a name, where a device has none or several. */
+function standardGreeting(line: string): string {
+  const [command, ...words] = line.trim().split(/\s+/);
+  return `${command} ${words.join('_') || 'unknown'}`;
 }
