@@ -11,10 +11,10 @@ import { mailMethods } from '../copy-api/mail-methods.ts';
 import { Copies } from '../mailbox/testing/copies.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
-import { cachedAmong } from './cached-directory.ts';
 import { askForMailbox, listedMailbox } from './locator.ts';
 import { Authenticator } from './login/authentication.ts';
 import { hashPassword } from './login/password-hash.ts';
+import { cachedAmong } from './recipient-cache.ts';
 import { RecipientDirectory } from './recipients.ts';
 
 const [ANNA, BERND] = ['anna@example.test', 'bernd@example.test'];

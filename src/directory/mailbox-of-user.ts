@@ -13,11 +13,11 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
-import { isAnothers, ownerNow } from './changing-hands.ts';
+import { isAnothers, ownerNow } from './address-reassignment.ts';
+import { type LimitedDomains, roomInDomain } from './domain-capacity.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-requests.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
-import { type LimitedDomains, roomInDomain } from './room-in-domain.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
 
 export interface MailboxOfUserParts extends KnownGroups, LimitedDomains {

@@ -13,8 +13,8 @@ import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
-import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import { QuotaCheck } from './quota-check.ts';
+import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
 import { type DirectoryCache, RecipientDirectory, type RecipientDirectoryOptions } from './recipients.ts';
 import type { DirectoryMatch, DirectoryUser } from './user-directory.ts';
 

@@ -29,15 +29,15 @@ import {
   recipientNames,
 } from '../mail/transit/recipient-names.ts';
 import { addressIn, guidIn, referenceOrAddress } from '../mail/transit/recipient-reference.ts';
-import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
-import { AddressWatch } from './changing-hands.ts';
+import { AddressWatch } from './address-reassignment.ts';
 import { ConfiguredPostmaster, makePostmaster, type PostmasterSetting } from './configured-postmaster.ts';
+import type { LimitedDomains } from './domain-capacity.ts';
 import { locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-to-directory-users.ts';
 import { QuotaCheck } from './quota-check.ts';
-import type { LimitedDomains } from './room-in-domain.ts';
+import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
 
 /** Where the list outlives a restart. `save` replaces the whole atomically; what it is, is no business of the port. */

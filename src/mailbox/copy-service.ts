@@ -15,7 +15,7 @@ import { Rpc } from '../base/wire/rpc.ts';
 import { type CopyState, copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
-import { PlaceClaims } from '../copy-api/place-claims.ts';
+import { PlaceClaims } from '../copy-api/placement-claims.ts';
 import { placementMethods } from '../copy-api/placement-methods.ts';
 import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';

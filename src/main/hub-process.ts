@@ -33,8 +33,8 @@ import { endWithService, type RoleHandlers } from '../processes/common/lifeline.
 import { localSettings, readPostmaster } from '../processes/common/local-settings.ts';
 import { takeFolder } from '../processes/common/sole-process.ts';
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
+import { RestingLogDevice } from '../processes/hub/idle-log-device.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
-import { RestingLogDevice } from '../processes/hub/resting-log-device.ts';
 import { readDerivedKey } from '../service/security/heartbeat-key.ts';
 import { gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
@@ -43,9 +43,9 @@ import {
   defaultTransportSettings,
   type TransportSettings,
 } from '../settings/transport-settings.ts';
+import { type ModeFile, ModeMemory } from '../transport/commit-mode-cache.ts';
 import { type Hub, type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
 import { spamFilterLimits } from '../transport/limits.ts';
-import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
 import { openQueueLog } from '../transport/queue/queue-log.ts';
 import { RspamdFilter } from '../transport/reception/rspamd-filter.ts';
 import { SmtpSender } from '../transport/sending/smtp-sender.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type DeliveryTrace, encodeTrace } from '../mail/transit/delivery-trace.ts';
 import type { AcceptedRecipient } from '../transport/reception/acceptance.ts';
-import { wasDeliveredToAll } from '../transport/reception/was-delivered.ts';
+import { wasDeliveredToAll } from '../transport/reception/delivery-loop.ts';
 import { ANNA, BO, CARLA, FIRST, TwoStorageGroups } from './testing/two-storage-groups.ts';
 
 const [HOME, PRIVATE, BANK] = ['anna@home.test', 'private@home.test', 'notice@bank.test'];

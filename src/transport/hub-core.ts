@@ -27,10 +27,10 @@ import { noSendingLimits } from '../settings/transport-settings.ts';
 import { DeliveryClient } from './delivery/delivery-client.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
 import { HubShadows, type HubsOptions } from './queue/hub-shadows.ts';
-import { passOnLeftBehind } from './queue/left-behind.ts';
 import { OwedReports } from './queue/owed-reports.ts';
 import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue/queue.ts';
 import { Redelivery } from './queue/redelivery.ts';
+import { passOnLeftBehind } from './queue/removed-storage-group.ts';
 import {
   Acceptance,
   type AcceptanceOptions,
@@ -45,9 +45,9 @@ import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
 import { Clearance } from './sending/clearance.ts';
 import { Departures } from './sending/departures.ts';
+import { SendingOn } from './sending/internal-forwarder.ts';
 import type { MailSigner } from './sending/mail-signer.ts';
 import { OutgoingSender, type OutgoingTransport } from './sending/outgoing-sender.ts';
-import { SendingOn } from './sending/sending-on.ts';
 
 export interface HubStorageGroup {
   /** Finder, log and disk stay the caller's: he closes them after the hub. */

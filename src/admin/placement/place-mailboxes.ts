@@ -1,7 +1,7 @@
 /**
  * Storage groups for new mailboxes, for commands and for the directory: measured once, chosen by
  * cluster/placement/choose-storage-groups.ts, and claimed just before the mailboxes are made
- * (copy-api/place-claims.ts).
+ * (copy-api/placement-claims.ts).
  */
 import { Problem } from '../../base/problem.ts';
 import {

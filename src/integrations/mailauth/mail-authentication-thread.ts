@@ -12,7 +12,7 @@ import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 import { signedFields } from '../../mail/transit/signed-fields.ts';
 import { trustAuthoritiesByDefault } from '../../platform/certificates/trusted-authorities.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { isNear } from '../../transport/reception/near-address.ts';
+import { isNear } from '../../transport/reception/private-address.ts';
 import { messagePieces } from './message-pieces.ts';
 
 export interface SigningJob {

@@ -8,7 +8,7 @@ import { piecesOf } from '../../base/pieces.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
 import { dkimName, dkimText, type SigningKey } from '../../mail/transit/dkim-key.ts';
-import { isNear } from '../../transport/reception/near-address.ts';
+import { isNear } from '../../transport/reception/private-address.ts';
 import { AuthenticationWorker } from './authentication-worker.ts';
 import { MESSAGE_WORK_MS } from './limits.ts';
 import { MailAuthentication, type MailAuthenticationOptions } from './mail-authentication.ts';

@@ -7,7 +7,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { printResults, withoutForgedResults } from '../../mail/transit/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/transit/dkim-key.ts';
-import { isNear } from '../../transport/reception/near-address.ts';
+import { isNear } from '../../transport/reception/private-address.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transport/reception/sender-checks.ts';
 import type { MailSigner } from '../../transport/sending/mail-signer.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';

@@ -53,7 +53,7 @@ export function departureOf(trace: DeliveryTrace, sender: string, to?: Destinati
     sender: to === undefined || to.isOurs || sender === '' ? 'kept' : senderOf(trace, sender, to),
     sharedFields: [{ name: 'Received', value: withoutLogin(trace.received) }],
     ownFields: [
-      // By this it is known when somebody sends it back (transport/reception/was-delivered.ts).
+      // By this it is known when somebody sends it back (transport/reception/delivery-loop.ts).
       ...(name === undefined ? [] : [{ name: 'Delivered-To', value: name }]),
       ...(isSpam ? [{ name: 'X-Spam-Status', value: trace.spam ?? '' }] : []),
     ],

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
-import { PlaceClaims } from '../../copy-api/place-claims.ts';
+import { PlaceClaims } from '../../copy-api/placement-claims.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';

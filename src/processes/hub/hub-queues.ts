@@ -11,8 +11,8 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { GroupFinders } from '../../directory/known-groups.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
+import type { ModeMemory } from '../../transport/commit-mode-cache.ts';
 import type { HubCore, HubStorageGroup } from '../../transport/hub-core.ts';
-import type { ModeMemory } from '../../transport/mode-memory.ts';
 import type { ScrubbedQueue } from './queue-scrub.ts';
 
 /** A queue that cannot be opened, say on a full disk, is tried again after this. */

@@ -11,7 +11,7 @@ import { openSessionsMethod } from '../../admin/recipients/access/session-method
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { handler } from '../../base/wire/method.ts';
-import { cachedAmong } from '../../directory/cached-directory.ts';
+import { cachedAmong } from '../../directory/recipient-cache.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { askDirectory } from '../../integrations/ldap/directory-query.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';

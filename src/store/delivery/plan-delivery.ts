@@ -4,8 +4,8 @@
  * lost, the message was deleted since, or another copy is active now.
  *
  * Who gets it by way of a group or a forwarding and lives in another storage group is owed it by this one: in the same
- * step it is in the outbox, and a hub takes it there (transport/sending/sending-on.ts). So are the redirects and
- * replies of scripts.
+ * step it is in the outbox, and a hub takes it there (transport/sending/internal-forwarder.ts). So are the redirects
+ * and replies of scripts.
  *
  * A log may end between two records, and then the hub tries again. So the records stand in an order in which that does
  * everything once: first the outbox, whose ids the next attempt finds; then the scripts' marks; last the delivery.

@@ -34,7 +34,7 @@ import type { InternalRelay } from '../reception/internal-relay.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryQueue } from './queue.ts';
 import type { WaitingMessage } from './queued-message.ts';
-import type { OwedReport } from './standing.ts';
+import type { OwedReport } from './recipient-status.ts';
 
 export interface OwedReportsOptions {
   readonly directory: Pick<RecipientDirectory, 'locateAll'>;

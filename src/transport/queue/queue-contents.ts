@@ -13,7 +13,14 @@ import { OwedMail } from './owed-mail.ts';
 import { type Place, placeOf, type QueueJournal } from './queue-journal.ts';
 import { messageConfirmed, messageStands, queueRecordKinds } from './queue-records.ts';
 import type { QueuedMessage } from './queued-message.ts';
-import { addressesOwed, afterAttempt, afterLoss, isUntouched, type Standing, stillWaiting } from './standing.ts';
+import {
+  addressesOwed,
+  afterAttempt,
+  afterLoss,
+  isUntouched,
+  type Standing,
+  stillWaiting,
+} from './recipient-status.ts';
 
 export interface Entry {
   readonly place: Place;

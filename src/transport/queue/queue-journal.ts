@@ -21,7 +21,7 @@ import {
   queueRecordKinds,
 } from './queue-records.ts';
 import { type EncodedMessage, sizeOfEncoded, whileTheDiskReads } from './queued-message.ts';
-import type { Standing } from './standing.ts';
+import type { Standing } from './recipient-status.ts';
 
 export interface QueueJournalOptions {
   /** Its caller's to close, after the queue. */

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { decode, encode } from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { type MessageStands, messageStands } from './queue-records.ts';
-import type { RecipientState } from './standing.ts';
+import type { RecipientState } from './recipient-status.ts';
 
 const ms = fc.nat({ max: Number.MAX_SAFE_INTEGER });
 const state: fc.Arbitrary<RecipientState> = fc.oneof(

@@ -9,7 +9,7 @@
  */
 import * as b from '../../base/binary.ts';
 import { DELIVERY_HEAD_BYTES, deliveryLimits } from '../../mail/transit/delivery.ts';
-import type { Standing } from './standing.ts';
+import type { Standing } from './recipient-status.ts';
 
 export const queueRecordKinds = {
   /** No payload: a log begins with a record. */

@@ -9,7 +9,7 @@ import type { QueueLimits } from '../limits.ts';
 import { type Entry, idOf, keyOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
 import { type EncodedMessage, type Envelope, envelopeOf, type QueuedMessage, sizeOfEncoded } from './queued-message.ts';
-import { firstStanding } from './standing.ts';
+import { firstStanding } from './recipient-status.ts';
 
 export interface QueueShadowsOptions {
   /** The name of this hub. */

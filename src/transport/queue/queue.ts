@@ -10,8 +10,8 @@
  *      ▼                  │     │
  *    waiting ◄────────────┴─────┘        refused, as a whole or by a recipient ─► parked ─► waiting
  *
- * Memory holds the places, and how a message stands where its recipients fare differently (standing.ts); the messages
- * are read back from the log, in its order.
+ * Memory holds the places, and how a message stands where its recipients fare differently (recipient-status.ts); the
+ * messages are read back from the log, in its order.
  */
 import { assert } from '../../base/assert.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
@@ -32,7 +32,6 @@ import {
   sizeOfEncoded,
   type WaitingMessage,
 } from './queued-message.ts';
-import { SharedDumpster } from './shared-dumpster.ts';
 import {
   addressesOwed,
   afterAttempt,
@@ -46,7 +45,8 @@ import {
   reportDue,
   type Standing,
   stillWaiting,
-} from './standing.ts';
+} from './recipient-status.ts';
+import { SharedDumpster } from './shared-dumpster.ts';
 
 export type { QueueStatus };
 

@@ -14,7 +14,7 @@ export interface QueuedMessage {
   readonly encoded: EncodedMessage;
 }
 
-/** An attempt that is to be made. It may have another id than the message has in the queue (standing.ts). */
+/** An attempt that is to be made. It may have another id than the message has in the queue (recipient-status.ts). */
 export interface WaitingMessage {
   readonly deliveryId: Buffer;
   readonly delivery: Delivery;

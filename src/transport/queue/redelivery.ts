@@ -12,12 +12,12 @@ import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { type DeliveryResult, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodedInPieces, parcelOf } from '../../mail/transit/large-delivery.ts';
 import { attemptDelivery, changeOrDelay } from '../delivery/delivery-attempt.ts';
-import { movedRecipients, passedOn } from '../delivery/passing-on.ts';
+import { movedRecipients, passedOn } from '../delivery/rerouting.ts';
 import { deliveryClientLimits, redeliveryLimits } from '../limits.ts';
 import type { OwedReports } from './owed-reports.ts';
 import type { DeliveryQueue } from './queue.ts';
 import type { WaitingMessage } from './queued-message.ts';
-import { RoomForOwed } from './room-for-owed.ts';
+import { RoomForOwed } from './quota-poller.ts';
 
 export interface RedeliveryOptions {
   readonly queue: DeliveryQueue;

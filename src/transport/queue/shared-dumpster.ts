@@ -10,7 +10,7 @@
 import { type Entry, idOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
 import { type EncodedMessage, envelopeOf, type QueuedMessage } from './queued-message.ts';
-import { firstStanding } from './standing.ts';
+import { firstStanding } from './recipient-status.ts';
 
 export interface SharedDumpsterOptions {
   /** The name of this hub. */
@@ -107,7 +107,9 @@ export class SharedDumpster {
   }
 }
 
-/** Who was owed a message for many hours has got it under another id (standing.ts), which only this hub knows. */
+/**
+ * Who was owed a message for many hours has got it under another id (recipient-status.ts), which only this hub knows.
+ */
 function deliveredOf({ phase, epoch, standing, acceptedMs }: Entry): Delivered | undefined {
   if (phase !== 'retained') return undefined;
   if (standing === undefined) return { epoch, recipients: undefined };

@@ -16,7 +16,7 @@ import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
-import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
+import { type Answers, answersOf, isSuccess, type Part } from '../delivery/recipient-replies.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryIds } from './delivery-id.ts';

@@ -4,7 +4,7 @@
  */
 import { AddressSet } from '../../base/wire/address-set.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
-import { isNear } from './near-address.ts';
+import { isNear } from './private-address.ts';
 
 export interface KnownClient {
   /** On this machine or in a private network. */

@@ -11,15 +11,15 @@ import { asSubmitted } from '../../mail/transit/submitted-message.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Verdict } from './acceptance.ts';
+import { wasDeliveredToAll } from './delivery-loop.ts';
 import type { WholeMessage } from './message-reader.ts';
 import type { Reception } from './reception-events.ts';
 import type { Login, ReceptionKind, ReceptionPorts } from './reception-ports.ts';
 import type { CheckedMessage } from './sender-checks.ts';
-import { loginOf, type SessionState, senderOf } from './session-facts.ts';
+import { loginOf, type SessionState, senderOf } from './session-state.ts';
 import type { SpamVerdict } from './spam-filter.ts';
-import { type Authorship, originOfSubmitted, refusalOfSender } from './submitted-authors.ts';
+import { type Authorship, originOfSubmitted, refusalOfSender } from './submission-identity.ts';
 import { traceOf } from './trace.ts';
-import { wasDeliveredToAll } from './was-delivered.ts';
 
 export interface CheckOptions extends ReceptionPorts {
   readonly kind: ReceptionKind;

@@ -35,9 +35,9 @@ import type { WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reception, trackReception } from './reception-events.ts';
 import type { Login, LoginExchange, LoginOutcome } from './reception-ports.ts';
-import { declaredBytes, loginOf, type SessionState, senderOf } from './session-facts.ts';
+import { declaredBytes, loginOf, type SessionState, senderOf } from './session-state.ts';
 import { combine, type RefusedCommand, type SessionHost, SmtpSession } from './smtp-session.ts';
-import { refusalOfSender } from './submitted-authors.ts';
+import { refusalOfSender } from './submission-identity.ts';
 
 /** PEM. */
 export interface ServerCertificate {

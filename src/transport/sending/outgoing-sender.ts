@@ -25,11 +25,11 @@ import type { InternalRelay } from '../reception/internal-relay.ts';
 import { replies } from '../replies.ts';
 import type { Clearance } from './clearance.ts';
 import type { Departures, Envelope } from './departures.ts';
-import { LeavingForms } from './leaving-forms.ts';
-import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
+import type { SendingOn } from './internal-forwarder.ts';
 import type { MailSigner } from './mail-signer.ts';
+import { type LeavingBytes, LeavingMessage } from './outgoing-content.ts';
+import { LeavingForms } from './outgoing-encodings.ts';
 import { ResultBatches } from './result-batches.ts';
-import type { SendingOn } from './sending-on.ts';
 import { SlowDomains } from './slow-domains.ts';
 
 export interface SignedBytes extends LeavingBytes {

@@ -1,7 +1,7 @@
 /**
  * Takes mail to other servers, by the SMTP client of nodemailer: one attempt at a time, which ends with an answer for
- * each recipient. Which server is asked, and for whom, is in server-turns.ts; what it may be given in
- * announced-form.ts; how a connection is opened in smtp-session.ts.
+ * each recipient. Which server is asked, and for whom, is in server-fallback.ts; what it may be given in
+ * server-extensions.ts; how a connection is opened in smtp-session.ts.
  */
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -14,14 +14,14 @@ import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { connectionShare, type HubRank, serverOf } from '../../mail/transit/send-connector.ts';
 import { smtpSenderLimits } from '../limits.ts';
 import { AccessTokens, type TokenRequest } from './access-tokens.ts';
-import { type Announced, fitTo, hasEightBit, onTheWire, sizeOnTheWire } from './announced-form.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import { type AddressLookup, ofIpVersion, smartHostTargets } from './ip-version.ts';
 import type { Exchangers, MailExchangers, MailServerPolicies, SendTarget } from './mail-exchangers.ts';
 import { cutReply, deferAll, type OutgoingJob, type OutgoingTransport } from './outgoing-sender.ts';
-import { askInTurn, isOverRecipientLimit, type Turn } from './server-turns.ts';
+import { type Announced, fitTo, hasEightBit, onTheWire, sizeOnTheWire } from './server-extensions.ts';
+import { askInTurn, isOverRecipientLimit, type Turn } from './server-fallback.ts';
 import { openSession, type SessionOptions, type SmtpError, type SmtpSession } from './smtp-session.ts';
-import { UnreachedServers } from './unreached-servers.ts';
+import { UnreachedServers } from './unreachable-servers.ts';
 
 export interface SmtpSenderOptions extends SessionOptions {
   readonly exchangers: MailExchangers;

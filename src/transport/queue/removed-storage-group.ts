@@ -1,11 +1,11 @@
 /**
  * A storage group is removed when its mailboxes have moved, and a hub that had not heard of either may have answered
- * for mail to them. No copy is left to say where they went (passing-on.ts), so the directory is asked.
+ * for mail to them. No copy is left to say where they went (rerouting.ts), so the directory is asked.
  */
 import type { RecipientDirectory } from '../../directory/recipients.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { encodedInPieces } from '../../mail/transit/large-delivery.ts';
-import { passedOn } from '../delivery/passing-on.ts';
+import { passedOn } from '../delivery/rerouting.ts';
 import type { DeliveryQueue } from './queue.ts';
 
 export interface LeftBehindOptions {

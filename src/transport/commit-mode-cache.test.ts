@@ -4,7 +4,7 @@ import { silentLogger } from '../base/logger.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
-import { ModeMemory } from './mode-memory.ts';
+import { ModeMemory } from './commit-mode-cache.ts';
 
 function memoryOver(text: string | undefined) {
   const clock = new ManualClock();

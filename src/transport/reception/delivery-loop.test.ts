@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { begun, sendMessage } from '../testing/reception-dialogue.ts';
 import { ReceptionStory } from '../testing/reception-story.ts';
-import { wasDeliveredToAll } from './was-delivered.ts';
+import { wasDeliveredToAll } from './delivery-loop.ts';
 
 test('was delivered: by the field in front, in any spelling of the address; not by the text', () => {
   const message = Buffer.from(

@@ -5,7 +5,7 @@
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { type Reply, refusalOf, replies } from '../replies.ts';
 import type { Route, Taken } from '../route.ts';
-import { MAX_PASSED_ON, movedRecipients, passedOn } from './passing-on.ts';
+import { MAX_PASSED_ON, movedRecipients, passedOn } from './rerouting.ts';
 
 /** By address. */
 export type Answers = ReadonlyMap<string, Reply>;

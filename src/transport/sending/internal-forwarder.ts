@@ -20,7 +20,7 @@ import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
-import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
+import { type Answers, answersOf, isSuccess, type Part } from '../delivery/recipient-replies.ts';
 import type { HeldMessage } from '../reception/received-bytes.ts';
 import { isPermanent, type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';

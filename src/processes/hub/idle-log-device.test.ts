@@ -7,7 +7,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { diskPortSuite } from '../../log/disk.port-suite.ts';
 import { FileSystemDisk } from '../../platform/disk/disk.ts';
 import { ThreadLogDevice } from '../../platform/disk/log-device.ts';
-import { LOG_REST_AFTER_MS, RestingLogDevice } from './resting-log-device.ts';
+import { LOG_REST_AFTER_MS, RestingLogDevice } from './idle-log-device.ts';
 
 function world() {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-resting-'));

@@ -8,7 +8,7 @@ import { piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import { wireMessage } from '../../mail/transit/wire-message.ts';
-import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
+import { type LeavingBytes, LeavingMessage } from './outgoing-content.ts';
 import type { OutgoingJob, SignedBytes } from './outgoing-sender.ts';
 
 export interface LeavingFormsOptions {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import type { SendTarget } from './mail-exchangers.ts';
-import { askInTurn, inTurn, type Turn } from './server-turns.ts';
+import { askInTurn, inTurn, type Turn } from './server-fallback.ts';
 
 function server(host: string, count = 1, prefix = '192.0.2.'): readonly SendTarget[] {
   return Array.from({ length: count }, (_, index) => ({ host, address: `${prefix}${index}`, port: 25 }));
