@@ -3,23 +3,12 @@
  * All chance comes from one seed, all time from one queue, so the same seed tells the same story.
  */
 import { assert } from '../base/assert.ts';
-import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { copyFacts, type SummaryCopyStatus, summaryCopyStatus } from '../cluster/copy-status.ts';
-import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
-import type { Register } from '../cluster/register/register.ts';
-import {
-  type RegisterDocument,
-  type ReplicationMode,
-  type StorageGroupRecord,
-  traitsOf,
-} from '../cluster/register/register-document.ts';
+import { type ReplicationMode, type StorageGroupRecord, traitsOf } from '../cluster/register/register-document.ts';
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
-import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
-import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
-import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
@@ -27,12 +16,10 @@ import { type Checker, Violation } from './checkers/checker.ts';
 import { DOMAIN, SimulatedClient } from './client.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { CopyHome } from './copy-home.ts';
-import { keptByAdministrator } from './etcd/kept-on-disk.ts';
-import { etcdPlace, SimulatedEtcd } from './etcd/simulated-etcd.ts';
+import type { SimulatedEtcd } from './etcd/simulated-etcd.ts';
 import { writeFirstRegister } from './first-register.ts';
 import { FrontEnds } from './front-ends/front-ends.ts';
 import { History } from './history.ts';
-import { PortDisk } from './machine/disk-ports.ts';
 import { SimulatedArchive } from './machine/simulated-archive.ts';
 import { MachineClock } from './machine/simulated-clock.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
@@ -40,22 +27,18 @@ import { SimulatedNetwork } from './machine/simulated-network.ts';
 import { SimulatedProcess } from './machine/simulated-process.ts';
 import { SimulatedTime } from './machine/simulated-time.ts';
 import { Story } from './machine/story.ts';
-import { MovingVotes } from './moving-votes.ts';
 import type { BugPorts } from './planted-bugs/planted-bug.ts';
 import { PowerSwitch } from './power-switch.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { type HubOptions, receptionEndpoint, SimulatedHub } from './simulated-hub.ts';
-import { remoteVote, SimulatedVote, type VoteRules } from './simulated-vote.ts';
+import { IDENTITY, SHARE, SimulatedQuorum, SPARE_SHARE } from './simulated-quorum.ts';
 import { presentSoftware } from './software.ts';
-import { TrueRegister } from './true-register.ts';
+import type { TrueRegister } from './true-register.ts';
 
 export const STORAGE_GROUP = 'First Storage Group';
 export const SERVER = 'mbx01';
-const SHARE = 'share';
-const SPARE_SHARE = 'share2';
 /** The machine of clients and administrators. */
 export const CLIENTS = 'client';
-const IDENTITY = { clusterId: 'simulated', incarnation: 1 };
 
 type HostBasics = 'timing' | 'fileSizeBytes' | 'nodes' | 'locals';
 
@@ -79,7 +62,7 @@ export class SimulatedCluster {
   /** The witness that votes beside an even number of nodes, and one that can take its place. */
   readonly share = SHARE;
   readonly spareVote = SPARE_SHARE;
-  readonly #movingVotes: MovingVotes | undefined;
+  readonly #quorum: SimulatedQuorum;
   /** Names of the first acceptors. etcd stands where the share does. */
   readonly votes: readonly string[];
   readonly etcd: SimulatedEtcd | undefined;
@@ -111,18 +94,21 @@ export class SimulatedCluster {
     this.story = new Story(this.time);
     this.power = new PowerSwitch(this.time, options.sharedStorage?.fence);
     this.archive = options.archive && new SimulatedArchive(this.time, seed, options.archive);
-    const etcd = { seed, time: this.time, network: this.network, share: SHARE, nodes };
-    this.etcd = options.etcd && new SimulatedEtcd({ ...etcd, onWritten: (...what) => this.#onWrittenInEtcd(...what) });
-    this.beginsInEtcd = options.etcd === 'has the register';
-    const acceptors = options.quorumDisk === true || this.beginsInEtcd ? [] : nodes;
-    this.votes = acceptors.length % 2 === 0 ? [...acceptors, SHARE] : acceptors;
-    if (options.movesVotes === true || this.etcd !== undefined)
-      this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
+    this.#quorum = new SimulatedQuorum(options, nodes, {
+      time: this.time,
+      network: this.network,
+      story: this.story,
+      clients: CLIENTS,
+      chance: () => this.#chance(),
+      hosts: () => this.hosts,
+      register: () => this.register,
+      check: (visit) => this.#check(visit),
+    });
+    this.etcd = this.#quorum.etcd;
+    this.beginsInEtcd = this.#quorum.beginsInEtcd;
+    this.votes = this.#quorum.votes;
     this.hosts = this.#makeHosts({ ...options, timing, fileSizeBytes, nodes, locals });
-    const share = this.#share(SHARE);
-    if (this.#movingVotes !== undefined) this.#share(SPARE_SHARE);
-    const votes = this.votes.map((name) => (name === SHARE ? share : this.host(name)).disk);
-    this.register = new TrueRegister(votes, 'cluster/vote', this.#onChosen, this.#movingVotes);
+    this.register = this.#quorum.startWitnesses((name) => this.host(name).disk);
     const hub = {
       time: this.time,
       random: this.#chance(),
@@ -161,7 +147,7 @@ export class SimulatedCluster {
       storageGroup: STORAGE_GROUP,
       ports: options.ports ?? {},
       software: options.software ?? presentSoftware,
-      movingVotes: this.#movingVotes,
+      movingVotes: this.#quorum.movingVotes,
       etcd: this.etcd,
       time: this.time,
       network: this.network,
@@ -175,7 +161,7 @@ export class SimulatedCluster {
     const make = (name: string, machine?: SimulatedHost): SimulatedHost => {
       const drift = (this.random.below(2_001) / 1_000 - 1) * maxDrift;
       const own = { name, machine, drift, standby: traits[name]?.standby, random: this.#chance() };
-      return new SimulatedHost({ ...common, ...own, onVoteStored: this.#onVoteStored(name) });
+      return new SimulatedHost({ ...common, ...own, onVoteStored: this.#quorum.onVoteStored(name) });
     };
     const machines = nodes.map((name) => make(name));
     const machineOf = (copy: string): SimulatedHost | undefined => machines.find(({ name }) => name === hostOf(copy));
@@ -185,27 +171,6 @@ export class SimulatedCluster {
   #sharedHome(): CopyHome {
     const disk = new SimulatedDisk(this.time, this.#chance(), { syncMs: 2 });
     return new CopyHome(disk, (what) => this.break(new Violation('S24', what)));
-  }
-
-  readonly #onChosen = (before: RegisterDocument | undefined, after: RegisterDocument): void =>
-    this.#check((checker) => checker.chosen?.(before, after));
-
-  #firstPlaces(): readonly AcceptorPlace[] {
-    if (this.beginsInEtcd) return [etcdPlace];
-    return this.votes.map((name) => ({ kind: name === SHARE ? 'process' : 'host', name }));
-  }
-
-  /** The third vote: a machine that is always up, with a file. */
-  #share(name: string): { disk: SimulatedDisk } {
-    const process = new SimulatedProcess(name);
-    const disk = new SimulatedDisk(this.time, this.#chance());
-    const clock = new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process);
-    const vote = new SimulatedVote(new PortDisk({ disk, process, root: 'cluster' }), {
-      onStored: this.#onVoteStored(name),
-      isOnShare: true,
-    });
-    vote.listen(this.network.of(name, process), name, clock);
-    return { disk };
   }
 
   #makeFrontEnds(hub: HubOptions, count: number, ports: BugPorts = {}): FrontEnds {
@@ -243,22 +208,11 @@ export class SimulatedCluster {
   #administrator(): Administrator {
     const process = new SimulatedProcess('administrator');
     const clock = new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process);
-    const network = this.network.of(CLIENTS, process);
-    const acceptors = this.votes.map((vote) => remoteVote(vote, IDENTITY, network, clock));
-    const proposer = 'settings';
-    // Its own chances: whether somebody administers the cluster changes nothing of what else befalls it.
+    // A random generator of its own, so that administering the cluster does not change the other events of a seed.
     const random = new SeededRandom(this.seed ^ 0xad);
-    const register =
-      this.#openSet(proposer, process, clock, random) ?? new CasPaxosRegister({ acceptors, proposer, clock, random });
+    const register = this.#quorum.open('settings', process, clock, random);
     const looksAround = this.etcd !== undefined;
     return new Administrator({ register, clock, story: this.story, storageGroup: STORAGE_GROUP, looksAround });
-  }
-
-  /** Of an administrator, where the set of votes changes. */
-  #openSet(name: string, process: SimulatedProcess, clock: Clock, random: SeededRandom): AcceptorSet | undefined {
-    const etcd = this.etcd?.access({ machine: CLIENTS, clock, memory: keptByAdministrator(this.hosts) });
-    const network = this.network.of(CLIENTS, process);
-    return this.#movingVotes?.open({ name, network, clock, random, logger: this.story.logger(name), etcd });
   }
 
   #chance(): SeededRandom {
@@ -304,41 +258,11 @@ export class SimulatedCluster {
 
   async #form(): Promise<void> {
     const process = new SimulatedProcess('administrator');
-    const register = await this.#admitFirstVotes(process);
+    const register = await this.#quorum.admitFirstVotes(process);
     const formatLevel = Math.min(...this.hosts.map(({ software }) => software.highest));
     const names = { server: SERVER, storageGroup: STORAGE_GROUP, copies: this.hosts.map(({ name }) => name) };
     await writeFirstRegister(register, { clusterId: IDENTITY.clusterId, formatLevel, ...names }, this.#options);
     process.kill();
-  }
-
-  async #admitFirstVotes(process: SimulatedProcess): Promise<Register> {
-    const clock = new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process);
-    const set = this.beginsInEtcd ? this.#openSet('administrator', process, clock, this.#chance()) : undefined;
-    const acceptors = this.register.disks.map((disk, index) => {
-      const name = this.votes[index] ?? '';
-      const onStored = this.#movingVotes && this.#onVoteStored(name);
-      const vote = new SimulatedVote(new PortDisk({ disk, process, root: 'cluster' }), onStored && { onStored });
-      return vote.as(name, IDENTITY);
-    });
-    for (const acceptor of set?.acceptors ?? acceptors) await acceptor.initialise(NO_BALLOT, undefined);
-    return set ?? new CasPaxosRegister({ acceptors, proposer: 'administrator', clock, random: this.#chance() });
-  }
-
-  #onWrittenInEtcd(document: RegisterDocument, incarnation: number, isAfterLoss: boolean): void {
-    const before = this.register.chosen();
-    const isNext = before !== undefined && !isAfterLoss && before.votes?.incarnation === document.votes?.incarnation;
-    if (isNext) this.#check((checker) => checker.writtenInEtcd?.(before, document));
-    const seen = [...(this.etcd?.memories.values() ?? [])].map((memory) => memory.document?.version ?? 0);
-    this.#movingVotes?.noteWrittenInEtcd(document, incarnation, isAfterLoss, Math.max(0, ...seen));
-    this.register.noteStored(this.time.nowMs);
-  }
-
-  #onVoteStored(name: string): VoteRules['onStored'] {
-    return (before, after) => {
-      this.#movingVotes?.noteStored(name, before, after);
-      this.register.noteStored(this.time.nowMs);
-      if (before !== undefined) this.#check((checker) => checker.voted?.(before, after));
-    };
   }
 
   #onServing(host: SimulatedHost, serving: Serving | undefined): void {

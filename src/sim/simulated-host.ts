@@ -3,15 +3,13 @@
  * copy, each a process of its own that can end at any moment. The production code runs in them unchanged;
  * what is simulated is everything it touches.
  */
-import { AssertionError, present } from '../base/assert.ts';
+import { present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
-import { messageOf, type Problem } from '../base/problem.ts';
+import type { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
-import type { CopyControl, CopyView } from '../cluster/copy-control.ts';
-import { RestartPause } from '../cluster/decisions/restart-pause.ts';
+import type { CopyView } from '../cluster/copy-control.ts';
 import type { Heartbeats } from '../cluster/heartbeat/heartbeats.ts';
-import { type OpenFiles, SharedCopy } from '../cluster/ownership/shared-copy.ts';
 import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
 import type { Register } from '../cluster/register/register.ts';
 import { stepAcceptor } from '../cluster/votes/acceptor-state.ts';
@@ -20,6 +18,7 @@ import type { Serving } from '../replication/copy-options.ts';
 import { replicationLimits } from '../replication/limits.ts';
 import type { Database } from '../store/database/database.ts';
 import { CopyHome } from './copy-home.ts';
+import { CopySupervisor } from './copy-supervisor.ts';
 import type { SimulatedFrontEnd } from './front-ends/simulated-front-end.ts';
 import type { HostOptions } from './host-options.ts';
 import { openHostRegister } from './host-register.ts';
@@ -27,10 +26,7 @@ import { PortDisk } from './machine/disk-ports.ts';
 import { MachineClock } from './machine/simulated-clock.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedProcess } from './machine/simulated-process.ts';
-import type { SimulatedStorage } from './machine/simulated-storage.ts';
 import { OpenShrinks } from './open-shrinks.ts';
-import { portedCopy } from './ported-copy.ts';
-import type { SimulatedCopy } from './simulated-copy.ts';
 import { startHeartbeats } from './simulated-heartbeats.ts';
 import { SimulatedVote } from './simulated-vote.ts';
 import { presentSoftware, type SimulatedSoftware } from './software.ts';
@@ -50,16 +46,9 @@ export class SimulatedHost {
   /** Of its copy: on its disk, or where other machines reach it, too. */
   readonly home: CopyHome;
   #service: SimulatedProcess | undefined;
-  #copyProcess: SimulatedProcess | undefined;
-  /** Of the copy's process; it ends with the service that keeps it. */
-  #restartPause = new RestartPause();
-  #copyStartedMs = 0;
+  readonly #supervisor: CopySupervisor;
   #clusterService: ClusterService | undefined;
-  #copy: SimulatedCopy | undefined;
   #heartbeats: Heartbeats | undefined;
-  #starts = 0;
-  /** The register gives a copy to this host, as far as it has heard. */
-  #hasCopy: boolean;
   #isDark = false;
   /** Further copies on other disks of this machine. */
   readonly #locals: SimulatedHost[] = [];
@@ -69,13 +58,26 @@ export class SimulatedHost {
     this.name = options.name;
     this.isStandby = options.standby !== undefined;
     this.software = options.software;
-    this.#hasCopy = options.copies.includes(options.name);
     const { time, drift } = options;
     this.clock =
       options.machine?.clock ?? new MachineClock(time, { drift, startMs: 1_000 + options.random.below(1_000_000) });
     if (options.machine !== undefined) options.machine.#locals.push(this);
     this.disk = new SimulatedDisk(time, this.#derivedRandom(), { syncMs: 2, ...options.ports.disk });
     this.home = options.sharedHome ?? new CopyHome(this.disk, options.onInternalError);
+    this.#supervisor = new CopySupervisor(options, {
+      clock: this.clock,
+      disk: this.disk,
+      home: this.home,
+      shrinks: this.shrinks,
+      software: () => this.software,
+      service: () => this.#service,
+      clusterService: () => this.#clusterService,
+      clockOf: (process) => this.#clockOf(process),
+      derivedRandom: () => this.#derivedRandom(),
+      onServing: (serving) => options.onServing(this, serving),
+      onAnswer: (epoch, lsn) => options.onAnswer(this, epoch, lsn),
+      onLease: (forMs) => options.onLease(this, forMs),
+    });
   }
 
   get isUp(): boolean {
@@ -88,7 +90,7 @@ export class SimulatedHost {
 
   /** For faults that befall one of them alone. */
   get processes(): Readonly<Record<'service' | 'copy', SimulatedProcess | undefined>> {
-    return { service: this.#service, copy: this.#copyProcess };
+    return { service: this.#service, copy: this.#supervisor.process };
   }
 
   get refusedHeartbeats(): number {
@@ -100,27 +102,26 @@ export class SimulatedHost {
   }
 
   get serving(): Serving | undefined {
-    return this.#copyProcess?.isAlive === true ? this.#serving : undefined;
+    return this.#supervisor.process?.isAlive === true ? this.#supervisor.serving : undefined;
   }
-  #serving: Serving | undefined;
 
   get copy(): Copy {
-    return present(this.#copy, 'The host has a copy').copy;
+    return present(this.#supervisor.copy, 'The host has a copy').copy;
   }
 
   /** Of the present copy, or of the last one that ran; undefined before the first. */
   get view(): CopyView | undefined {
-    return this.#copy?.copy.view();
+    return this.#supervisor.copy?.copy.view();
   }
 
   /** Of the copy that runs here now. */
   get liveView(): CopyView | undefined {
-    return this.#copyProcess?.isAlive === true ? this.view : undefined;
+    return this.#supervisor.process?.isAlive === true ? this.view : undefined;
   }
 
   /** Who asks its copy for mail. */
   get callers(): readonly string[] {
-    return this.#copy?.callers ?? [];
+    return this.#supervisor.copy?.callers ?? [];
   }
 
   /** How far its log is surely durable: as its copy says, or said before it ended. */
@@ -128,17 +129,9 @@ export class SimulatedHost {
     return this.home.durableLsn;
   }
 
-  #noteDurable(): void {
-    const view = this.view;
-    // A log that is closed, to be cut, says nothing.
-    if (view !== undefined && view.state !== 'starting' && view.durableLsn > 0)
-      this.home.noteDurable(this.#copyProcess, view.durableLsn);
-  }
-
   get database(): Database | undefined {
-    return this.#storage?.database;
+    return this.#supervisor.storage?.database;
   }
-  #storage: SimulatedStorage | undefined;
 
   /** By which people come in, where nodes have one. */
   frontEnd: SimulatedFrontEnd | undefined;
@@ -162,11 +155,9 @@ export class SimulatedHost {
     if (this.#isDark) network.lighten(this.name);
     this.#isDark = false;
     story.tell(this.name, 'starts');
-    this.#starts += 1;
     this.refusal = undefined;
     const service = new SimulatedProcess(`${this.name}/service`);
     this.#service = service;
-    this.#restartPause = new RestartPause();
     const clock = this.#clockOf(service);
     this.#heartbeats = this.#startHeartbeats(service);
     const port = network.of(this.name, service, this.#isDown);
@@ -196,9 +187,7 @@ export class SimulatedHost {
         });
       },
     });
-    this.#clusterService = clusterService;
-    this.#startCopy(clusterService, service);
-    for (const local of this.#locals) local.#startOn(clusterService, service);
+    for (const host of [this, ...this.#locals]) host.#startOn(clusterService, service);
     clusterService.start();
     this.frontEnd?.watchReach(clusterService, clock, story.logger(this.name));
   }
@@ -207,9 +196,7 @@ export class SimulatedHost {
   #startOn(clusterService: ClusterService, service: SimulatedProcess): void {
     this.#service = service;
     this.#clusterService = clusterService;
-    this.#starts += 1;
-    this.#restartPause = new RestartPause();
-    this.#startCopy(clusterService, service);
+    this.#supervisor.start(clusterService, service);
   }
 
   /**
@@ -255,121 +242,20 @@ export class SimulatedHost {
     return this.#options.ports.wrapClock?.(clock, this) ?? clock;
   }
 
-  #startCopy(clusterService: ClusterService, service: SimulatedProcess): void {
-    const { storageGroup, sharedHome, ports } = this.#options;
-    if (!this.#hasCopy) return;
-    if (sharedHome === undefined) {
-      const { control, process, opened } = this.#makeCopy(clusterService, service);
-      clusterService.attach(storageGroup, control, this.name);
-      opened.catch((error: unknown) => this.#options.time.after(0, () => this.#copyFailed(process, error)));
-      return;
-    }
-    const open = async (): Promise<OpenFiles> => {
-      const { control, process, opened } = this.#makeCopy(clusterService, service);
-      await opened;
-      const close = async (): Promise<void> => this.#closeFiles(process);
-      return { control, close: ports.wrapClose?.(close) ?? close };
-    };
-    const attach = (): void => {
-      const copy = new SharedCopy({ copy: this.name, open, onClosed: attach });
-      clusterService.attach(storageGroup, copy, this.name);
-    };
-    attach();
-  }
-
-  #closeFiles(process: SimulatedProcess): void {
-    if (!process.isAlive) return;
-    this.#options.story.tell(this.name, 'closes the files');
-    this.#end(process);
-    this.#options.onServing(this, undefined);
-  }
-
-  /** The process of a copy, which opens its files. */
-  #makeCopy(
-    clusterService: ClusterService,
-    service: SimulatedProcess,
-  ): { readonly control: CopyControl; readonly process: SimulatedProcess; readonly opened: Promise<void> } {
-    const { time } = this.#options;
-    const process = new SimulatedProcess(`${this.name}/copy`);
-    this.#copyProcess = process;
-    this.#copyStartedMs = time.nowMs;
-    const storage = this.home.open(process, this.#derivedRandom(), () => this.#noteDurable());
-    this.#storage = storage;
-    const { copy, control } = portedCopy({
-      host: this.#options,
-      service,
-      process,
-      requests: this.shrinks.watching(clusterService),
-      clock: this.#clockOf(process),
-      machineClock: this.clock,
-      random: this.#derivedRandom(),
-      storage,
-      disk: this.disk,
-      software: this.software,
-      incarnation: this.#starts,
-      onServing: (serving) => {
-        this.#serving = serving;
-        this.#options.onServing(this, serving);
-      },
-      onAnswer: (epoch, lsn) => this.#options.onAnswer(this, epoch, lsn),
-      onFatal: (error) => time.after(0, () => this.#copyFailed(process, error)),
-      onUnreadableFile: () => void this.home.mendOldLogFile(copy.copy.parts),
-      onLease: (forMs) => this.#options.onLease(this, forMs),
-      onHung: () => process.isAlive && this.killCopy('it hangs', true),
-    });
-    this.#copy = copy;
-    return { control, process, opened: copy.open() };
-  }
-
-  #copyFailed(process: SimulatedProcess, error: unknown): void {
-    if (!process.isAlive) return;
-    this.#options.story.tell(this.name, `the copy's process ends: ${messageOf(error)}`);
-    if (error instanceof AssertionError) this.#options.onInternalError(error);
-    this.killCopy('it failed');
-  }
-
-  /** It hears that its copy was removed: the process ends and is not started again. The files stay. */
+  /** The host is notified that its copy was removed. The process ends and is not restarted; the files stay. */
   endCopy(): void {
-    this.#hasCopy = false;
-    const process = this.#copyProcess;
-    if (process?.isAlive !== true) return;
-    this.#options.story.tell(this.name, 'the copy was removed: its process ends');
-    this.#end(process);
-    this.#options.onServing(this, undefined);
-    this.#service?.run(() => this.#clusterService?.detach(this.#options.storageGroup, this.name));
+    this.#supervisor.endCopy();
   }
 
-  /** It hears that it has a copy again. */
+  /** The host is notified that it has a copy again. */
   beginCopy(): void {
-    if (this.#hasCopy) return;
-    this.#hasCopy = true;
-    const [service, clusterService] = [this.#service, this.#clusterService];
-    if (service === undefined || clusterService === undefined) return;
-    // A service that stands still may hear of it twice before it goes on.
-    service.run(() => this.#copyProcess?.isAlive !== true && this.#startCopy(clusterService, service));
+    this.#supervisor.beginCopy();
   }
 
   // ── what can happen to it ────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The copy's process ends; its supervisor notices, and starts it again when the cluster service agrees. */
   killCopy(why: string, hasHung = false): void {
-    const [process, service, clusterService] = [this.#copyProcess, this.#service, this.#clusterService];
-    if (process === undefined || service === undefined || clusterService === undefined || !process.isAlive) return;
-    const { time, story, storageGroup } = this.#options;
-    story.tell(this.name, `copy killed: ${why}`);
-    this.#end(process);
-    this.#options.onServing(this, undefined);
-    const pauseMs = this.#restartPause.afterRun(time.nowMs - this.#copyStartedMs);
-    // Its copy may have been removed and given to it again meanwhile, and then runs already.
-    const startAgain = (): void => {
-      if (this.#copyProcess === process) this.#startCopy(clusterService, service);
-    };
-    service.run(() => {
-      clusterService.copyDied(storageGroup, this.name, hasHung).then(
-        () => time.after(pauseMs, () => service.run(startAgain)),
-        (error: unknown) => story.tell(this.name, `error: ${messageOf(error)}`),
-      );
-    });
+    this.#supervisor.killCopy(why, hasHung);
   }
 
   /** kill -9 of all its processes. The machine lives, and so does what they had written. */
@@ -380,13 +266,14 @@ export class SimulatedHost {
     this.#options.story.tell(this.name, `killed ${why}`);
     this.clock.thaw();
     for (const copy of [this, ...this.#locals]) copy.#endWithMachine();
-    this.#end(service);
+    this.#supervisor.end(service);
     this.acceptorSet = undefined;
   }
 
   #endWithMachine(): void {
-    const wasServing = this.#serving !== undefined;
-    if (this.#copyProcess !== undefined) this.#end(this.#copyProcess);
+    const wasServing = this.#supervisor.serving !== undefined;
+    const { process } = this.#supervisor;
+    if (process !== undefined) this.#supervisor.end(process);
     this.#service = undefined;
     this.#clusterService = undefined;
     if (wasServing) this.#options.onServing(this, undefined);
@@ -401,7 +288,7 @@ export class SimulatedHost {
   /** The plug is pulled. */
   losePower(): void {
     if (this.#options.machine !== undefined) return this.#options.machine.losePower();
-    const hadFiles = this.#copyProcess?.isAlive === true;
+    const hadFiles = this.#supervisor.process?.isAlive === true;
     this.#options.network.darken(this.name);
     this.#isDark = true;
     this.kill('by a loss of power');
@@ -419,7 +306,7 @@ export class SimulatedHost {
 
   /** There is an empty one in its place. */
   #replaceCopyDisk(): void {
-    this.#noteDurable();
+    this.#supervisor.noteDurable();
     this.home.loseEverything();
     this.losses.disks += 1;
     this.#options.story.tell(this.name, 'the disk with its copy is lost');
@@ -454,25 +341,13 @@ export class SimulatedHost {
     return true;
   }
 
-  #end(process: SimulatedProcess): void {
-    this.#noteDurable();
-    process.kill();
-    this.#options.network.processDied(process);
-    if (process !== this.#copyProcess) return;
-    this.#serving = undefined;
-    if (this.#options.sharedHome === undefined) return;
-    // What it had applied is nothing that this machine has.
-    this.#copy = undefined;
-    this.#storage = undefined;
-  }
-
   /** `frozen`: the whole machine with its monotonic clock; otherwise its processes only. */
   pause(frozen: boolean): void {
     if (this.#options.machine !== undefined) return this.#options.machine.pause(frozen);
     if (this.#service === undefined) return;
     this.#options.story.tell(this.name, frozen ? 'frozen' : 'stopped (SIGSTOP)');
     if (frozen) this.clock.freeze();
-    for (const process of [this.#service, ...[this, ...this.#locals].map((copy) => copy.#copyProcess)]) {
+    for (const process of [this.#service, ...[this, ...this.#locals].map((copy) => copy.#supervisor.process)]) {
       if (process === undefined) continue;
       process.pause();
       this.#options.network.paused(process);
@@ -488,7 +363,7 @@ export class SimulatedHost {
     this.clock.thaw();
     const later = (work: () => void): void => void time.after(0, work);
     this.#service.resume(later);
-    for (const copy of [this, ...this.#locals]) copy.#copyProcess?.resume(later);
+    for (const copy of [this, ...this.#locals]) copy.#supervisor.process?.resume(later);
     this.frontEnd?.hub.resume();
   }
 
