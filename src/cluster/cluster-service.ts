@@ -15,43 +15,35 @@
 import { type PeriodicTask, runPeriodically } from '../base/async/periodic-task.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { messageOf } from '../base/problem.ts';
 import { AddressKeeper } from './addresses/address-keeper.ts';
-import type { ActivationGrant, CopyControl, CopyRequests, RequestResult } from './copy-control.ts';
+import type { CopyControl, CopyRequests, RequestResult } from './copy-control.ts';
 import { isOn } from './copy-name.ts';
-import { decideForced, decideTakeOver } from './decisions/take-over.ts';
 import { leaseMarkOf } from './lease.ts';
+import { Activator } from './ownership/activator.ts';
 import { ActiveCare } from './ownership/active-care.ts';
-import { CopyResource } from './ownership/copy-resource.ts';
+import { CopyResource, inBackground } from './ownership/copy-resource.ts';
 import { FailedCopies } from './ownership/failed-copies.ts';
-import { Fencing } from './ownership/fencing.ts';
 import { LeaseRenewal } from './ownership/lease-renewal.ts';
 import { NodeSession } from './ownership/node-session.ts';
 import { ObeyedTiming } from './ownership/obeyed-timing.ts';
 import { OverloadWatch } from './ownership/overload-watch.ts';
 import { type MoveResponse, PlannedMove } from './ownership/planned-move.ts';
-import { reportFindings } from './ownership/report-findings.ts';
-import { answerOf } from './ownership/request-result.ts';
+import { reconcile } from './ownership/reconcile.ts';
+import { reportClosedFiles, reportFindings } from './ownership/report-findings.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
-import { type Taken, TakeOverDriver } from './ownership/take-over-driver.ts';
-import { closeFiles, shrinkInSync } from './register/changes.ts';
-import { formatLevelOf } from './register/format-level.ts';
-import type { Register } from './register/register.ts';
+import { type OwnerClaim, shrinkInSync } from './register/changes.ts';
+import type { ChangeOutcome, Register } from './register/register.ts';
 import {
   isEvicted,
-  knownCopies,
   type LogPosition,
   member,
   type RegisterDocument,
   type StorageGroupRecord,
-  serverOf,
 } from './register/register-document.ts';
 import { growCompared } from './register/rollback-findings.ts';
 import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
 
-/** A copy that is called to lead begins within this time, unless something is wrong with it. */
-const CALLED_MS = 1_000;
 /** A stopping service waits no longer for the register, whatever the takeover time. */
 const STOP_TIMEOUT_MS = 3_000;
 
@@ -59,13 +51,12 @@ export class ClusterService implements CopyRequests {
   readonly #host: string;
   readonly #register: Register;
   readonly #session: NodeSession;
-  readonly #driver: TakeOverDriver;
+  readonly #activator: Activator;
   readonly #care: ActiveCare;
   readonly #steppingDown: SteppingDown;
   readonly #renewal: LeaseRenewal;
   readonly #addresses: AddressKeeper | undefined;
   readonly #plannedMove: PlannedMove;
-  readonly #fencing: Fencing;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #obeyed: ObeyedTiming;
@@ -114,27 +105,24 @@ export class ClusterService implements CopyRequests {
     const { addresses: port } = options;
     const addresses = port && new AddressKeeper({ ...options, port, session, timing });
     this.#addresses = addresses;
-    this.#driver = new TakeOverDriver({ ...options, session, timing, addresses });
     const steppingDown = new SteppingDown({ ...options, session, timing });
     this.#steppingDown = steppingDown;
-    this.#renewal = new LeaseRenewal({
-      ...options,
-      session,
-      timing,
-      steppingDown,
-      resources: this.#resources,
-      addresses,
-    });
-    this.#plannedMove = new PlannedMove({ ...options, session, timing, steppingDown });
-    this.#fencing = new Fencing({ ...options, session });
+    const common = { ...options, session, timing, steppingDown, resources: this.#resources, addresses };
+    this.#renewal = new LeaseRenewal(common);
+    this.#plannedMove = new PlannedMove(common);
     const groupOf = (resource: CopyResource) =>
       member(this.#peeked?.document.storageGroups ?? {}, resource.storageGroup);
     const hasBusySibling = (resource: CopyResource): boolean => this.#hasBusySibling(resource);
-    this.#failed = new FailedCopies({ ...options, timing, steppingDown, groupOf, hasBusySibling });
+    this.#failed = new FailedCopies({ ...common, groupOf, hasBusySibling });
+    this.#activator = new Activator({
+      ...common,
+      renewal: this.#renewal,
+      overload: this.#overload,
+      hasBusySibling,
+      isStopped: () => this.#isStopped,
+    });
     this.#care = new ActiveCare({
-      ...options,
-      timing,
-      steppingDown,
+      ...common,
       handOff: (storageGroup, target) => this.handOff(storageGroup, target),
       change: (decide) => this.#session.change(decide),
     });
@@ -264,35 +252,9 @@ export class ClusterService implements CopyRequests {
     return this.#plannedMove.move(this.#resourceOf(storageGroup), target);
   }
 
-  /**
-   * An administrator's force: leads with what is here, and records the loss. Not while another may be active.
-   * `isSetBack`: the copy's log was cut before, on purpose.
-   */
-  async force(storageGroup: string, copy = this.#host, isSetBack = false): Promise<MoveResponse> {
-    const resource = this.#resources.get(keyOf(storageGroup, copy));
-    const document = this.#peeked?.document;
-    if (resource === undefined || document === undefined)
-      return { kind: 'not-moved', reason: 'its state is not known yet' };
-    if (resource.isBusy || resource.active !== undefined)
-      return { kind: 'not-moved', reason: 'it is active, or about to be' };
-    const isOwnerIdle = this.#isOwnerIdle(resource, document);
-    const decide: typeof decideForced = (facts, timing) => decideForced({ ...facts, isOwnerIdle, isSetBack }, timing);
-    const decision = decide(resource.facts(document, this.#clock.monotonicMs()), this.#timing);
-    if (decision.kind !== 'take') {
-      return { kind: 'not-moved', reason: 'reason' in decision ? decision.reason : 'nothing is to be done' };
-    }
-    await this.#take(resource, document, decide);
-    if (resource.unsettledEpoch !== undefined)
-      return { kind: 'unknown', reason: 'the register did not answer in time' };
-    return resource.active === undefined
-      ? { kind: 'not-moved', reason: resource.waitReason ?? 'somebody else was faster' }
-      : { kind: 'moved' };
-  }
-
-  /** The register names another copy of this host, and that one neither leads nor is about to. */
-  #isOwnerIdle(resource: CopyResource, document: RegisterDocument): boolean {
-    const owner = member(document.storageGroups, resource.storageGroup)?.active;
-    return isOn(owner, this.#host) && !this.#hasBusySibling(resource);
+  /** Manual activation of a copy on this host: see `Activator.force`. */
+  force(storageGroup: string, copy = this.#host, isSetBack = false): Promise<MoveResponse> {
+    return this.#activator.force(this.#resources.get(keyOf(storageGroup, copy)), this.#peeked?.document, isSetBack);
   }
 
   #hasBusySibling(resource: CopyResource): boolean {
@@ -322,22 +284,15 @@ export class ClusterService implements CopyRequests {
       resource.noteOwner(peeked.document, nowMs);
       resource.tellCopies(peeked.document);
       if (!this.#session.isJoined) continue;
-      this.#noteClosed(resource, peeked.document);
+      const closing = reportClosedFiles(resource, peeked.document, this.#session);
+      if (closing !== undefined) inBackground(this.#logger, resource, closing);
       const reporting = { session: this.#session, wallMs: this.#clock.wallMs() };
-      this.#inBackground(resource, reportFindings(resource, peeked.document, reporting));
+      inBackground(this.#logger, resource, reportFindings(resource, peeked.document, reporting));
       const cared = this.#care.look(resource, peeked.document, nowMs);
-      if (cared !== undefined) this.#inBackground(resource, cared);
-      this.#consider(resource, peeked.document, nowMs);
+      if (cared !== undefined) inBackground(this.#logger, resource, cared);
+      this.#activator.consider(resource, peeked.document, nowMs);
     }
-    if (this.#session.isJoined) this.#addresses?.look(peeked.document, nowMs, this.#isTakingOver(nowMs));
-  }
-
-  /** Something is about to be served here. */
-  #isTakingOver(nowMs: number): boolean {
-    const isCalled = [...this.#resources.values()].some(
-      ({ ownedIdleSinceMs: sinceMs = Number.NEGATIVE_INFINITY }) => nowMs - sinceMs < CALLED_MS,
-    );
-    return isCalled || this.#driver.isTaking;
+    if (this.#session.isJoined) this.#addresses?.look(peeked.document, nowMs, this.#activator.isActivating(nowMs));
   }
 
   /**
@@ -353,129 +308,22 @@ export class ClusterService implements CopyRequests {
     return isNow;
   }
 
-  #consider(resource: CopyResource, document: RegisterDocument, nowMs: number): void {
-    if (resource.isBusy || resource.active !== undefined) return;
-    resource.notePromise(document);
-    const decision = decideTakeOver(resource.facts(document, nowMs), this.#timing);
-    resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
-    const group = member(document.storageGroups, resource.storageGroup);
-    const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
-    const mayTake = !isGivenUp && !this.#hasBusySibling(resource);
-    if (decision.kind === 'take' && mayTake && !this.#overload.delays(resource, document, nowMs))
-      this.#inBackground(resource, this.#take(resource, document, decideTakeOver));
-    else if (decision.kind === 'fence' && group !== undefined)
-      this.#inBackground(resource, this.#fencing.cutOff(resource, group, decision.copy));
-    else if (decision.kind === 'give-up' && group !== undefined && !isGivenUp) {
-      this.#inBackground(resource, this.#steppingDown.giveUpFailed(resource, group.epoch, decision.reason));
-    } else if (resource.unsettledEpoch !== undefined)
-      this.#inBackground(resource, this.#settle(resource, resource.unsettledEpoch));
-  }
-
-  /** Of shared storage: the process that had the files open has ended, also that of an earlier run. */
-  #noteClosed(resource: CopyResource, document: RegisterDocument): void {
-    const { storageGroup, copy } = resource;
-    const group = member(document.storageGroups, storageGroup);
-    const isStill = resource.active === undefined && !resource.isBusy && resource.control.view().isClosed === true;
-    if (!isStill || group?.openedBy?.includes(copy) !== true || group.active === copy) return;
-    const claim = { storageGroup, copy, epoch: group.epoch };
-    const closing = resource.whileBusy(() => this.#session.change((current) => closeFiles(current, claim)));
-    this.#inBackground(resource, closing);
-  }
-
-  #inBackground(resource: CopyResource, work: Promise<unknown>): void {
-    work.catch((error: unknown) => {
-      this.#logger.error(
-        { storageGroup: resource.storageGroup, error: messageOf(error) },
-        'change of ownership failed',
-      );
-    });
-  }
-
-  // ---- leading ----
-
-  #take(resource: CopyResource, document: RegisterDocument, decide: typeof decideTakeOver): Promise<void> {
-    return resource.whileBusy(async () => {
-      const taken = await this.#driver.take(resource, document, decide);
-      if (taken !== undefined) await this.#activate(resource, taken);
-    });
-  }
-
-  #settle(resource: CopyResource, epoch: number): Promise<void> {
-    return resource.whileBusy(() => this.#driver.settle(resource, epoch));
-  }
-
-  /**
-   * The lease is told first, so that a copy that is quick may serve at once. Recovery may take long; renewals go on.
-   */
-  async #activate(
-    resource: CopyResource,
-    { group, formatLevel, sent, previousActive, calledMs }: Taken,
-  ): Promise<void> {
-    const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group.epoch);
-    if (resource.isDetached || isGivenUp || this.#isStopped || this.#session.isSuperseded) return;
-    const { epoch, inSync, mode, unverified, lossy = null } = group;
-    const needsFirstHint = inSync.length === 1 && !group.sharedStorage;
-    const history = { lossy, previousActive, needsFirstHint, ...(unverified && { unverified }) };
-    resource.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, ...history };
-    resource.waitReason = undefined;
-    this.#renewal.extend(resource, epoch, sent);
-    try {
-      await resource.control.activate(resource.active);
-      const sinceMs = this.#clock.monotonicMs() - calledMs;
-      resource.served = { storageGroup: resource.storageGroup, copy: resource.copy, epoch, sinceMs };
-    } catch (error) {
-      this.#logger.error({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not activated');
-      if (resource.active?.epoch === epoch) await this.#steppingDown.stepDownAndGiveUp(resource, messageOf(error));
-    }
-    resource.tellCopiesAgain();
-  }
-
   /** What the register certainly holds, held against what runs here. */
   #reconcile(document: RegisterDocument): void {
     this.#obeyed.chosen(document);
     this.#steppingDown.noteChosen(document);
     this.#addresses?.chosen(document);
-    for (const resource of this.#resources.values()) this.#reconcileResource(resource, document);
-  }
-
-  #reconcileResource(resource: CopyResource, document: RegisterDocument): void {
-    const active = resource.active;
-    const group = member(document.storageGroups, resource.storageGroup);
-    if (active === undefined) return;
-    if (group === undefined || group.active !== resource.copy || group.epoch !== active.epoch) {
-      const owner = `epoch ${group?.epoch ?? 0} belongs to ${group?.active ?? 'nobody'}`;
-      this.#inBackground(resource, this.#steppingDown.stepDown(resource, owner));
-      return;
+    for (const resource of this.#resources.values()) {
+      const reason = reconcile(resource, document);
+      if (reason !== undefined) inBackground(this.#logger, resource, this.#steppingDown.stepDown(resource, reason));
     }
-    if (!isSameSet(group.inSync, active.inSync)) {
-      resource.active = { ...active, inSync: group.inSync };
-      resource.control.inSyncChanged(active.epoch, group.inSync);
-    }
-    const ending = this.#reasonToEnd(resource, document, group, active);
-    if (ending !== undefined && !resource.isBusy)
-      this.#inBackground(resource, this.#steppingDown.stepDown(resource, ending));
-  }
-
-  /** Mode and format level belong to an epoch: with another one the copy begins a new epoch, at the next look. */
-  #reasonToEnd(
-    resource: CopyResource,
-    document: RegisterDocument,
-    group: StorageGroupRecord,
-    active: ActivationGrant,
-  ): string | undefined {
-    const stopped = serverOf(document, resource.storageGroup)?.record.stopped;
-    if (stopped !== undefined) return `the server was stopped: ${stopped.reason}`;
-    if (!group.mounted) return 'an administrator dismounted it';
-    if (group.mode !== active.mode) return `the mode is ${group.mode} from now on`;
-    const formatLevel = formatLevelOf(document);
-    return formatLevel === active.formatLevel ? undefined : `the format level is ${formatLevel} from now on`;
   }
 
   #end(reason: string): void {
     for (const loop of this.#loops) loop.stop();
     this.#addresses?.end();
     for (const resource of this.#resources.values())
-      this.#inBackground(resource, this.#steppingDown.stepDown(resource, reason));
+      inBackground(this.#logger, resource, this.#steppingDown.stepDown(resource, reason));
   }
 }
 
@@ -483,6 +331,14 @@ function keyOf(storageGroup: string, copy: string): string {
   return `${copy}\n${storageGroup}`;
 }
 
-function isSameSet(left: readonly string[], right: readonly string[]): boolean {
-  return left.length === right.length && left.every((entry) => right.includes(entry));
+/** The result for a copy that requested a change of its in-sync set. */
+function answerOf(
+  outcome: ChangeOutcome,
+  claim: OwnerClaim,
+  isFulfilled: (group: StorageGroupRecord) => boolean,
+): RequestResult {
+  if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') return 'unknown';
+  const group = outcome.document && member(outcome.document.storageGroups, claim.storageGroup);
+  const isOwned = isOn(group?.active, claim.host) && group?.epoch === claim.epoch;
+  return group !== undefined && isOwned && isFulfilled(group) ? 'changed' : 'refused';
 }

@@ -1,5 +1,5 @@
 /** Every bound of the cluster's part, in one place. */
-import { KIB, MIB } from '../base/units.ts';
+import { KIB, MIB, MINUTE_MS } from '../base/units.ts';
 
 /** Hosts that one register may name. */
 export const MAX_NODES = 64;
@@ -46,7 +46,7 @@ export const MAX_LIMITED_DOMAINS = 500;
 /** The list of accepted domains as JSON: 500 names of 60 letters. It is written again with every renewal. */
 export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * KIB;
 /** A session token of 8,192 characters, encrypted and in Base64. */
-export const MAX_SEALED_TOKEN_LENGTH = 11 * 1024;
+export const MAX_SEALED_TOKEN_LENGTH = 11 * KIB;
 /** The register's value as text. Checked before it is parsed and before it is written. */
 export const MAX_REGISTER_VALUE_BYTES = MIB;
 /** What an acceptor stores: the value, escaped as JSON, and a little around it. */
@@ -89,4 +89,4 @@ export const DETACH_PATIENCE_MS = 10_000;
 /**
  * A node in maintenance hands on what it still serves after this time. Until then Start-NodeMaintenance chooses where.
  */
-export const LEAVE_MAINTENANCE_AFTER_MS = 60_000;
+export const LEAVE_MAINTENANCE_AFTER_MS = MINUTE_MS;

@@ -2,7 +2,9 @@
  * What the register knows of tokens for new machines, and how that changes. A token is of one use: the first machine
  * that shows it claims it with its key, and may repeat each step until it is a node. Nobody else can.
  */
+
 import { Problem } from '../../base/problem.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { next } from '../register/changes.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 
@@ -32,7 +34,7 @@ export interface Claim {
 /** At once; more are a script that runs wild. */
 export const MAX_JOIN_RECORDS = 16;
 /** By which the clocks of two hosts may differ. */
-const CLOCK_TOLERANCE_MS = 5 * 60_000;
+const CLOCK_TOLERANCE_MS = 5 * MINUTE_MS;
 
 type Changed = RegisterDocument | undefined;
 

@@ -1,4 +1,6 @@
 /** What a host's cluster service knows about one of its copies. */
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
 import type { ActivationGrant, CopyControl } from '../copy-control.ts';
 import type { TakeOverFacts } from '../decisions/take-over.ts';
 import { LeaseWatcher } from '../lease.ts';
@@ -98,4 +100,9 @@ export class CopyResource {
       lack: this.lack !== undefined && nowMs < this.lack.untilMs ? this.lack.reason : undefined,
     };
   }
+}
+
+/** Lets a change of ownership run without waiting for it, and logs its failure. */
+export function inBackground(logger: Logger, { storageGroup }: CopyResource, work: Promise<unknown>): void {
+  work.catch((error: unknown) => logger.error({ storageGroup, error: messageOf(error) }, 'change of ownership failed'));
 }

@@ -7,16 +7,18 @@
  * from an owner that is only silent. A dead process closes its replication connection, so a failover after a kill is
  * not delayed. Waiting longer is always safe (C7), and needs no agreement between hosts.
  */
+
 import type { Logger } from '../../base/logger.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 
 export const overloadLimits = {
   /** How long a failover counts. */
-  failoverWindowMs: 10 * 60_000,
+  failoverWindowMs: 10 * MINUTE_MS,
   /** How long a stall counts. */
-  stallWindowMs: 2 * 60_000,
+  stallWindowMs: 2 * MINUTE_MS,
   /** With the default grace period, a machine that has lost power is replaced within 7 s. */
   maxGraceFactor: 3,
   /** A host that resumes after a stall closes its timed-out connections, and has this long to renew or reconnect. */

@@ -1,8 +1,8 @@
 /** Records in the register what a copy has learned by comparing logs, so that it outlives the copy's process. */
 import { neededLevel } from '../../base/format-levels.ts';
-import { compose } from '../register/changes.ts';
+import { closeFiles, compose } from '../register/changes.ts';
 import { formatLevelOf } from '../register/format-level.ts';
-import type { RegisterDocument } from '../register/register-document.ts';
+import { member, type RegisterDocument } from '../register/register-document.ts';
 import { noteCompared, recordFork } from '../register/rollback-findings.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
@@ -28,4 +28,21 @@ export async function reportFindings(
   } finally {
     resource.isReporting = false;
   }
+}
+
+/**
+ * On shared storage, records that the process which had the files open has ended, even if it belonged to an earlier
+ * run. Returns undefined if there is nothing to record.
+ */
+export function reportClosedFiles(
+  resource: CopyResource,
+  seen: RegisterDocument,
+  session: NodeSession,
+): Promise<unknown> | undefined {
+  const { storageGroup, copy } = resource;
+  const group = member(seen.storageGroups, storageGroup);
+  const isStill = resource.active === undefined && !resource.isBusy && resource.control.view().isClosed === true;
+  if (!isStill || group?.openedBy?.includes(copy) !== true || group.active === copy) return undefined;
+  const claim = { storageGroup, copy, epoch: group.epoch };
+  return resource.whileBusy(() => session.change((current) => closeFiles(current, claim)));
 }

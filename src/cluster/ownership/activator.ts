@@ -1,0 +1,136 @@
+import { messageOf } from '../../base/problem.ts';
+import { isOn } from '../copy-name.ts';
+import { decideForced, decideTakeOver } from '../decisions/take-over.ts';
+import { knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
+import { type CopyResource, inBackground } from './copy-resource.ts';
+import { Fencing, type FencingOptions } from './fencing.ts';
+import type { LeaseRenewal } from './lease-renewal.ts';
+import type { OverloadWatch } from './overload-watch.ts';
+import type { MoveResponse } from './planned-move.ts';
+import type { SteppingDown } from './stepping-down.ts';
+import { type Taken, TakeOverDriver, type TakeOverDriverOptions } from './take-over-driver.ts';
+
+/** A copy that is called to lead begins within this time, unless something is wrong with it. */
+const CALLED_MS = 1_000;
+
+export interface ActivatorOptions extends TakeOverDriverOptions, FencingOptions {
+  readonly host: string;
+  readonly steppingDown: SteppingDown;
+  readonly renewal: LeaseRenewal;
+  readonly overload: OverloadWatch;
+  readonly resources: ReadonlyMap<string, CopyResource>;
+  /** Whether another copy of the same storage group on this host is active, or about to be. */
+  readonly hasBusySibling: (resource: CopyResource) => boolean;
+  readonly isStopped: () => boolean;
+}
+
+export class Activator {
+  readonly #options: ActivatorOptions;
+  readonly #driver: TakeOverDriver;
+  readonly #fencing: Fencing;
+
+  constructor(options: ActivatorOptions) {
+    this.#options = options;
+    this.#driver = new TakeOverDriver(options);
+    this.#fencing = new Fencing(options);
+  }
+
+  consider(resource: CopyResource, document: RegisterDocument, nowMs: number): void {
+    const { logger, timing, steppingDown, overload, hasBusySibling } = this.#options;
+    if (resource.isBusy || resource.active !== undefined) return;
+    resource.notePromise(document);
+    const decision = decideTakeOver(resource.facts(document, nowMs), timing);
+    resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
+    const group = member(document.storageGroups, resource.storageGroup);
+    const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
+    const mayTake = !isGivenUp && !hasBusySibling(resource);
+    if (decision.kind === 'take' && mayTake && !overload.delays(resource, document, nowMs))
+      inBackground(logger, resource, this.#take(resource, document, decideTakeOver));
+    else if (decision.kind === 'fence' && group !== undefined)
+      inBackground(logger, resource, this.#fencing.cutOff(resource, group, decision.copy));
+    else if (decision.kind === 'give-up' && group !== undefined && !isGivenUp) {
+      inBackground(logger, resource, steppingDown.giveUpFailed(resource, group.epoch, decision.reason));
+    } else if (resource.unsettledEpoch !== undefined)
+      inBackground(logger, resource, this.#settle(resource, resource.unsettledEpoch));
+  }
+
+  /** Something is about to be served here. */
+  isActivating(nowMs: number): boolean {
+    const isCalled = [...this.#options.resources.values()].some(
+      ({ ownedIdleSinceMs: sinceMs = Number.NEGATIVE_INFINITY }) => nowMs - sinceMs < CALLED_MS,
+    );
+    return isCalled || this.#driver.isTaking;
+  }
+
+  /**
+   * An administrator's force: leads with what is here, and records the loss. Not while another may be active.
+   * `isSetBack`: the copy's log was cut before, on purpose.
+   */
+  async force(
+    resource: CopyResource | undefined,
+    document: RegisterDocument | undefined,
+    isSetBack: boolean,
+  ): Promise<MoveResponse> {
+    const { clock, timing } = this.#options;
+    if (resource === undefined || document === undefined)
+      return { kind: 'not-moved', reason: 'its state is not known yet' };
+    if (resource.isBusy || resource.active !== undefined)
+      return { kind: 'not-moved', reason: 'it is active, or about to be' };
+    const isOwnerIdle = this.#isOwnerIdle(resource, document);
+    const decide: typeof decideForced = (facts, timing) => decideForced({ ...facts, isOwnerIdle, isSetBack }, timing);
+    const decision = decide(resource.facts(document, clock.monotonicMs()), timing);
+    if (decision.kind !== 'take') {
+      return { kind: 'not-moved', reason: 'reason' in decision ? decision.reason : 'nothing is to be done' };
+    }
+    await this.#take(resource, document, decide);
+    if (resource.unsettledEpoch !== undefined)
+      return { kind: 'unknown', reason: 'the register did not answer in time' };
+    return resource.active === undefined
+      ? { kind: 'not-moved', reason: resource.waitReason ?? 'somebody else was faster' }
+      : { kind: 'moved' };
+  }
+
+  /** The register names another copy of this host, and that one neither leads nor is about to. */
+  #isOwnerIdle(resource: CopyResource, document: RegisterDocument): boolean {
+    const owner = member(document.storageGroups, resource.storageGroup)?.active;
+    return isOn(owner, this.#options.host) && !this.#options.hasBusySibling(resource);
+  }
+
+  #take(resource: CopyResource, document: RegisterDocument, decide: typeof decideTakeOver): Promise<void> {
+    return resource.whileBusy(async () => {
+      const taken = await this.#driver.take(resource, document, decide);
+      if (taken !== undefined) await this.#activate(resource, taken);
+    });
+  }
+
+  #settle(resource: CopyResource, epoch: number): Promise<void> {
+    return resource.whileBusy(() => this.#driver.settle(resource, epoch));
+  }
+
+  /**
+   * The lease is told first, so that a copy that is quick may serve at once. Recovery may take long; renewals go on.
+   */
+  async #activate(
+    resource: CopyResource,
+    { group, formatLevel, sent, previousActive, calledMs }: Taken,
+  ): Promise<void> {
+    const { clock, logger, session, steppingDown, renewal, isStopped } = this.#options;
+    const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group.epoch);
+    if (resource.isDetached || isGivenUp || isStopped() || session.isSuperseded) return;
+    const { epoch, inSync, mode, unverified, lossy = null } = group;
+    const needsFirstHint = inSync.length === 1 && !group.sharedStorage;
+    const history = { lossy, previousActive, needsFirstHint, ...(unverified && { unverified }) };
+    resource.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, ...history };
+    resource.waitReason = undefined;
+    renewal.extend(resource, epoch, sent);
+    try {
+      await resource.control.activate(resource.active);
+      const sinceMs = clock.monotonicMs() - calledMs;
+      resource.served = { storageGroup: resource.storageGroup, copy: resource.copy, epoch, sinceMs };
+    } catch (error) {
+      logger.error({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not activated');
+      if (resource.active?.epoch === epoch) await steppingDown.stepDownAndGiveUp(resource, messageOf(error));
+    }
+    resource.tellCopiesAgain();
+  }
+}

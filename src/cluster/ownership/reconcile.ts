@@ -1,0 +1,28 @@
+import { formatLevelOf } from '../register/format-level.ts';
+import { member, type RegisterDocument, serverOf } from '../register/register-document.ts';
+import type { CopyResource } from './copy-resource.ts';
+
+/** Passes a changed in-sync set on to the copy. Returns the reason if the copy must step down. */
+export function reconcile(resource: CopyResource, document: RegisterDocument): string | undefined {
+  const active = resource.active;
+  const group = member(document.storageGroups, resource.storageGroup);
+  if (active === undefined) return undefined;
+  if (group === undefined || group.active !== resource.copy || group.epoch !== active.epoch)
+    return `epoch ${group?.epoch ?? 0} belongs to ${group?.active ?? 'nobody'}`;
+  if (!isSameSet(group.inSync, active.inSync)) {
+    resource.active = { ...active, inSync: group.inSync };
+    resource.control.inSyncChanged(active.epoch, group.inSync);
+  }
+  if (resource.isBusy) return undefined;
+  const stopped = serverOf(document, resource.storageGroup)?.record.stopped;
+  if (stopped !== undefined) return `the server was stopped: ${stopped.reason}`;
+  if (!group.mounted) return 'an administrator dismounted it';
+  // Mode and format level are fixed for an epoch. After a change, the next poll activates the copy under a new epoch.
+  if (group.mode !== active.mode) return `the mode is ${group.mode} from now on`;
+  const formatLevel = formatLevelOf(document);
+  return formatLevel === active.formatLevel ? undefined : `the format level is ${formatLevel} from now on`;
+}
+
+function isSameSet(left: readonly string[], right: readonly string[]): boolean {
+  return left.length === right.length && left.every((entry) => right.includes(entry));
+}
