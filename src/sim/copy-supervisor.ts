@@ -4,7 +4,7 @@ import type { Clock } from '../base/clock.ts';
 import { messageOf } from '../base/problem.ts';
 import type { SeededRandom } from '../base/random.ts';
 import type { ClusterService } from '../cluster/cluster-service.ts';
-import type { CopyControl } from '../cluster/copy-control.ts';
+import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
 import { RestartPause } from '../cluster/decisions/restart-pause.ts';
 import { type OpenFiles, SharedCopy } from '../cluster/ownership/shared-copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
@@ -14,7 +14,7 @@ import type { MachineClock } from './machine/simulated-clock.ts';
 import type { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedProcess } from './machine/simulated-process.ts';
 import type { SimulatedStorage } from './machine/simulated-storage.ts';
-import type { OpenShrinks } from './open-shrinks.ts';
+import { altered } from './planted-bugs/planted-bug.ts';
 import { portedCopy } from './ported-copy.ts';
 import type { SimulatedCopy } from './simulated-copy.ts';
 import type { SimulatedSoftware } from './software.ts';
@@ -196,5 +196,32 @@ export class CopySupervisor {
     // A log that is closed, to be cut, says nothing.
     if (view !== undefined && view.state !== 'starting' && view.durableLsn > 0)
       this.#machine.home.noteDurable(this.process, view.durableLsn);
+  }
+}
+
+/**
+ * The requests to shrink the in-sync set that a host's service works on. The register may take one after the host has
+ * died, so until it is answered, the copy there may be the last one that is in sync.
+ */
+export class OpenShrinks {
+  #open = new Set<object>();
+
+  get isAnyOpen(): boolean {
+    return this.#open.size > 0;
+  }
+
+  /** For a new process of the copy. A service that has died answers none of the earlier ones. */
+  watching(service: CopyRequests): CopyRequests {
+    const open = new Set<object>();
+    this.#open = open;
+    return altered(service, {
+      requestShrink: (...asked) => {
+        const response = service.requestShrink(...asked);
+        const close = (): boolean => open.delete(response);
+        open.add(response);
+        response.then(close, close);
+        return response;
+      },
+    });
   }
 }

@@ -17,11 +17,9 @@ import { DOMAIN, SimulatedClient } from './client.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { CopyHome } from './copy-home.ts';
 import type { SimulatedEtcd } from './etcd/simulated-etcd.ts';
-import { writeFirstRegister } from './first-register.ts';
 import { FrontEnds } from './front-ends/front-ends.ts';
 import { History } from './history.ts';
 import { SimulatedArchive } from './machine/simulated-archive.ts';
-import { MachineClock } from './machine/simulated-clock.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedNetwork } from './machine/simulated-network.ts';
 import { SimulatedProcess } from './machine/simulated-process.ts';
@@ -31,7 +29,7 @@ import type { BugPorts } from './planted-bugs/planted-bug.ts';
 import { PowerSwitch } from './power-switch.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { type HubOptions, receptionEndpoint, SimulatedHub } from './simulated-hub.ts';
-import { IDENTITY, SHARE, SimulatedQuorum, SPARE_SHARE } from './simulated-quorum.ts';
+import { IDENTITY, SHARE, SimulatedQuorum, SPARE_SHARE, trueClock, writeFirstRegister } from './simulated-quorum.ts';
 import { presentSoftware } from './software.ts';
 import type { TrueRegister } from './true-register.ts';
 
@@ -177,7 +175,7 @@ export class SimulatedCluster {
     const process = new SimulatedProcess('people');
     const people = {
       network: this.network.of(CLIENTS, process),
-      clock: new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process),
+      clock: trueClock(this.time, process),
       mailboxId: () => this.client.mailboxId,
       trueNowMs: () => this.time.nowMs,
     };
@@ -190,7 +188,7 @@ export class SimulatedCluster {
     return new SimulatedClient({
       host: CLIENTS,
       network: this.network.of(CLIENTS, process),
-      clock: new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process),
+      clock: trueClock(this.time, process),
       random: this.#chance(),
       process,
       history: this.history,
@@ -207,7 +205,7 @@ export class SimulatedCluster {
 
   #administrator(): Administrator {
     const process = new SimulatedProcess('administrator');
-    const clock = new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process);
+    const clock = trueClock(this.time, process);
     // A random generator of its own, so that administering the cluster does not change the other events of a seed.
     const random = new SeededRandom(this.seed ^ 0xad);
     const register = this.#quorum.open('settings', process, clock, random);

@@ -1,7 +1,12 @@
+/** The votes of a simulated cluster: its witnesses and etcd, its first register, and the administrator's access. */
+import { assert } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import type { SeededRandom } from '../base/random.ts';
+import { setAddresses } from '../cluster/addresses/address-changes.ts';
 import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
-import type { Register } from '../cluster/register/register.ts';
+import { formCluster } from '../cluster/register/changes.ts';
+import { addServer, addStorageGroup, setFenceCommand, setTraits } from '../cluster/register/configuration-changes.ts';
+import type { Decide, Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
@@ -10,6 +15,7 @@ import type { Checker } from './checkers/checker.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { keptByAdministrator } from './etcd/kept-on-disk.ts';
 import { etcdPlace, SimulatedEtcd } from './etcd/simulated-etcd.ts';
+import { SERVER_ADDRESS } from './front-ends/front-ends.ts';
 import { PortDisk } from './machine/disk-ports.ts';
 import { MachineClock } from './machine/simulated-clock.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
@@ -87,7 +93,7 @@ export class SimulatedQuorum {
   #share(name: string): { disk: SimulatedDisk } {
     const process = new SimulatedProcess(name);
     const disk = new SimulatedDisk(this.#world.time, this.#world.chance());
-    const clock = new MachineClock(this.#world.time, { drift: 0, startMs: 0 }).of(process);
+    const clock = trueClock(this.#world.time, process);
     const vote = new SimulatedVote(new PortDisk({ disk, process, root: 'cluster' }), {
       onStored: this.onVoteStored(name),
       isOnShare: true,
@@ -108,7 +114,7 @@ export class SimulatedQuorum {
   }
 
   async admitFirstVotes(process: SimulatedProcess): Promise<Register> {
-    const clock = new MachineClock(this.#world.time, { drift: 0, startMs: 0 }).of(process);
+    const clock = trueClock(this.#world.time, process);
     const set = this.beginsInEtcd ? this.#openSet('administrator', process, clock, this.#world.chance()) : undefined;
     const acceptors = this.#world.register().disks.map((disk, index) => {
       const name = this.votes[index] ?? '';
@@ -136,4 +142,51 @@ export class SimulatedQuorum {
       if (before !== undefined) this.#world.check((checker) => checker.voted?.(before, after));
     };
   }
+}
+
+interface FirstRegister {
+  readonly clusterId: string;
+  readonly formatLevel: number;
+  readonly server: string;
+  readonly storageGroup: string;
+  readonly copies: readonly string[];
+}
+
+type Step = (document: RegisterDocument) => RegisterDocument | undefined;
+
+export async function writeFirstRegister(
+  register: Register,
+  first: FirstRegister,
+  options: ClusterOptions,
+): Promise<void> {
+  const later = stepsOf(first, options).map(
+    (step): Decide =>
+      (document) =>
+        document && step(document),
+  );
+  for (const step of [formCluster(first.clusterId, first.formatLevel), ...later]) {
+    const outcome = await register.change(step, { timeoutMs: 1_000 });
+    assert(outcome.kind === 'changed', 'A cluster is formed while nothing is broken');
+  }
+}
+
+function stepsOf({ server, storageGroup, copies }: FirstRegister, options: ClusterOptions): readonly Step[] {
+  const { mode = 'sync', circularLogging = false, sharedStorage: shared, traits = {} } = options;
+  const group = { name: storageGroup, copies, mode, sharedStorage: shared !== undefined, circularLogging };
+  const steps: Step[] = [(document) => addStorageGroup(document, group)];
+  if (shared !== undefined && shared.fence !== 'none')
+    steps.push((document) => setFenceCommand(document, storageGroup, 'off'));
+  for (const [copy, own] of Object.entries(traits))
+    steps.push((document) => setTraits(document, storageGroup, copy, own));
+  steps.push((document) =>
+    addServer(document, { name: server, storageGroups: [storageGroup], redundantMachines: copies }),
+  );
+  if (options.frontEnds === true)
+    steps.push((document) => setAddresses(document, server, { addresses: [SERVER_ADDRESS], command: undefined }));
+  return steps;
+}
+
+/** A clock without drift. */
+export function trueClock(time: SimulatedTime, process: SimulatedProcess): Clock {
+  return new MachineClock(time, { drift: 0, startMs: 0 }).of(process);
 }

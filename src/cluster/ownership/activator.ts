@@ -1,3 +1,10 @@
+/**
+ * Makes the copies of this host active. After each poll of the register it asks the pure decision what an idle copy
+ * should do, and starts that: a failover, the fencing of another host, or giving the storage group up.
+ *
+ * The order must not be broken: fence the copy, change the register, grant the lease, activate (C4). If the outcome of
+ * the change is unknown, the copy stays fenced until a later change ends as 'changed' or 'unchanged'.
+ */
 import { messageOf } from '../../base/problem.ts';
 import { isOn } from '../copy-name.ts';
 import { decideForced, decideTakeOver } from '../decisions/take-over.ts';

@@ -1,3 +1,4 @@
+/** Compares an active copy with a document that the register has chosen. */
 import { formatLevelOf } from '../register/format-level.ts';
 import { member, type RegisterDocument, serverOf } from '../register/register-document.ts';
 import type { CopyResource } from './copy-resource.ts';
