@@ -59,7 +59,7 @@ function readNote(path: string): JoinKeys {
 
 function refuseUsed(dataFolder: string): void {
   const found = existsSync(dataFolder) ? readdirSync(dataFolder) : [];
-  const others = found.filter((name) => !name.startsWith(FOLDER_LOCK_NAME));
+  const others = found.filter((name) => name !== 'lost+found' && !name.startsWith(FOLDER_LOCK_NAME));
   if (others.length === 0) return;
   const host = hostIn(dataFolder);
   if (host !== undefined) refuseEvicted(dataFolder, host.host);
