@@ -29,10 +29,8 @@ mount -t proc proc proc
 mount -t sysfs -o ro sysfs sys
 mount -t cgroup2 cgroup2 sys/fs/cgroup
 for folder in run tmp dev; do mount -t tmpfs -o mode=1777 tmpfs "$folder"; done
-for device in null zero full random urandom tty; do
-  touch "dev/$device"
-  mount --bind "/dev/$device" "dev/$device"
-done
+# Copies, not bind mounts: a container runtime changes the owner of /dev/null, which must not affect this machine's.
+for device in null zero full random urandom tty; do cp --archive "/dev/$device" dev; done
 mkdir dev/pts dev/shm
 mount -t devpts -o newinstance,ptmxmode=0666 devpts dev/pts
 ln -s pts/ptmx dev/ptmx
