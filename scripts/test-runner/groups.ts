@@ -46,6 +46,7 @@ export const testGroups: readonly TestGroup[] = [
   { ...inFolder('long'), ...cluster },
   // One process, so that the packages are built once.
   { ...inFolder('packages'), ...cluster, batchSeconds: Number.POSITIVE_INFINITY },
+  { ...inFolder('container'), ...cluster, needsPeers: false, testTimeoutMinutes: 30 },
   { ...inFolder('large'), ...cluster, isExclusive: true },
   { ...inFolder('topologies'), ...cluster, needsPeers: false, isExclusive: true },
   { ...inFolder('machines'), ...cluster, testTimeoutMinutes: 30, isExclusive: true },

@@ -48,6 +48,12 @@ export function isSystemService(dataFolder: string): boolean {
  */
 export async function startService(dataFolder: string, movesAddress: boolean): Promise<StartedService> {
   if (isRunning(dataFolder)) return keptBySomebody(dataFolder, async () => undefined);
+  // The entry point of the container image waits for this file, then starts the service (packaging/holdfast.sh).
+  const startFile = process.env['HOLDFAST_START_FILE'];
+  if (startFile && dataFolder === SERVICE_DATA_FOLDER) {
+    replaceFile(startFile, '');
+    return keptBySomebody(dataFolder, async () => undefined);
+  }
   if (!isSystemService(dataFolder)) return below(dataFolder);
   giveToOwner(dataFolder);
   if (movesAddress) await allowAddresses();
