@@ -129,7 +129,7 @@ function openLink(
     clock: machineClock,
     onClose: (reason) => stop(`the cluster service is gone: ${reason}`),
     onInternalError: (method, error) =>
-      logger.error({ method, reason: messageOf(error) }, 'a step asked by the cluster service failed'),
+      logger.error({ method, reason: messageOf(error) }, 'a request of the cluster service failed'),
     rereadSettings,
     onHostsChanged: (latest) => adoptHosts(config, latest, network()),
     onNetworkLost: (peer, name) => network().closeOver(peer, name, silenceReasons.networkLost(name)),

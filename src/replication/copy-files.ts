@@ -299,7 +299,7 @@ export class CopyFiles {
     // The database of a seed stays open: it says from where the records are wanted.
     await (this.appliedLsn > 0 ? this.#log.close() : this.#close());
     await this.#log.whileClosed(() => removeEmptyLog(storage.disk, LOG_FOLDER));
-    logger.warn({}, 'a log without any record was removed: it begins with that of the active copy');
+    logger.warn({}, 'an empty log was removed: the log of the active copy replaces it');
   }
 
   #cutLog(lsn: number, place: TailPlace): Promise<void> {

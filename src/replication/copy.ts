@@ -94,7 +94,8 @@ export class Copy implements CopyControl {
       files: this.#files,
       heldFork: () => this.history.heldFork,
       holdLog: (host, lsn) => {
-        if (this.#active === undefined) throw new Problem('NotActive', 'Cannot give a seed: this copy is not active');
+        if (this.#active === undefined)
+          throw new Problem('NotActive', 'Cannot provide a seed: this copy is not active');
         return this.#active.holdLog(host, lsn);
       },
     });
@@ -360,7 +361,7 @@ export class Copy implements CopyControl {
     if (grant.epoch < this.#files.epochSeen || this.#state === 'failed' || this.#state === 'stopped') {
       throw new Problem(
         'CannotActivate',
-        `Cannot activate this copy under epoch ${grant.epoch}: ${this.#failure ?? 'it knows a higher one'}.`,
+        `Cannot activate this copy under epoch ${grant.epoch}: ${this.#failure ?? 'it has seen a higher epoch'}.`,
       );
     }
     checkReads(this.#options.formats, grant.formatLevel);

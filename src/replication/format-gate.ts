@@ -40,6 +40,6 @@ export function checkIsKnown(kind: number, formats: RecordFormats): void {
   if (formats.levelOf(kind) !== undefined) return;
   throw new Problem(
     'UnknownRecordKind',
-    `Cannot take a record of kind ${kind} from the active copy: this version does not know it. Update this host.`,
+    `Cannot accept a record of kind ${kind} from the active copy: this version does not know it. Update this host.`,
   );
 }

@@ -27,7 +27,7 @@ export function introductionOf(copy: string): Introduction {
 export function speakerOf(remoteHost: string, hello: object): string {
   const copy: unknown = 'copy' in hello ? hello.copy : remoteHost;
   if (typeof copy === 'string' && isOn(copy, remoteHost)) return copy;
-  throw new Problem('Malformed', `Cannot accept a channel of ${remoteHost}: it speaks for a copy on another host`);
+  throw new Problem('Malformed', `Cannot accept a channel of ${remoteHost}: it claims to be a copy on another host`);
 }
 
 const helloSchema = v.object({

@@ -136,7 +136,7 @@ class MortalCluster extends FakeCluster {
     const isTaken =
       this.#files.has(folder) || Object.values(this.group.traits ?? {}).some((at) => at.folder === folder);
     if (isTaken && sharedToken === undefined)
-      throw new Problem('FolderUnfit', `Cannot have a copy of ${storageGroup} in ${folder}: it is not empty`);
+      throw new Problem('FolderUnfit', `Cannot create a copy of ${storageGroup} in ${folder}: it is not empty`);
     return { folder, port: 3345, isSameDisk: false, isShared: true };
   }
 

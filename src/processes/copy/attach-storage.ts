@@ -30,7 +30,7 @@ export interface StorageStep {
 const UNDER_LOCK = `
 fail() { echo "$1" >&2; exit 1; }
 exec 9>>"$HOLDFAST_STEP_FILE.lock"
-flock -n 9 || fail "$HOLDFAST_STEP_FILE.lock is not to be had: an earlier command may still run"
+flock -n 9 || fail "$HOLDFAST_STEP_FILE.lock cannot be locked: an earlier command may still run"
 (exec /bin/sh -c "$HOLDFAST_STEP_COMMAND" 2>"$HOLDFAST_STEP_FILE.err")
 code=$?
 [ $code -gt 128 ] || flock -u 9

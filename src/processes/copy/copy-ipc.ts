@@ -234,7 +234,7 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
   /** An order must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
   const open = () => {
     if (end.open !== undefined) return end.open;
-    const message = 'Cannot do that to this copy: it is still being opened. Try again in a moment.';
+    const message = 'Cannot run the command on this copy: it is still being opened. Try again in a moment.';
     throw temporaryProblem('CopyStarting', message);
   };
   return {

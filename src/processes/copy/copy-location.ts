@@ -79,7 +79,7 @@ async function prepareAttached(
   const { storageGroup, others = [] } = order;
   const command = order.attached?.detach;
   const unfit = (state: string): Problem =>
-    new Problem('FolderUnfit', `Cannot have ${storageGroup} in ${folder}: ${state}.`);
+    new Problem('FolderUnfit', `Cannot store ${storageGroup} in ${folder}: ${state}.`);
   if (!isAbsolute(folder)) throw unfit('it is relative. Give an absolute path');
   if (command === undefined) {
     if (!existsSync(folder)) return;
@@ -118,7 +118,7 @@ interface Use {
 
 function emptyFolder(folder: string, { storageGroup, isForAll }: Use, taken: readonly string[]): string {
   const unfit = (state: string): Problem =>
-    new Problem('FolderUnfit', `Cannot have a copy of ${storageGroup} in ${folder}: ${state}.`);
+    new Problem('FolderUnfit', `Cannot create a copy of ${storageGroup} in ${folder}: ${state}.`);
   if (!isAbsolute(folder)) throw unfit('it is relative. Give an absolute path on that host');
   const path = realPath(resolve(folder));
   const near = taken

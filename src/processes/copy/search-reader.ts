@@ -93,7 +93,7 @@ export class ThreadSearchReader {
       if (open !== this.#open) return;
       open.answer.reject(error);
       this.#open = undefined;
-      this.#end('it waits for what cannot be read');
+      this.#end('part of it cannot be read');
     }
   }
 
@@ -109,7 +109,7 @@ export class ThreadSearchReader {
     this.#worker = undefined;
     if (this.#open === undefined) return;
     this.#logger.warn({ reason }, 'imap: a message could not be searched');
-    this.#open.answer.reject(new Problem('SearchFailed', `Cannot search a message: ${reason}. Search for less.`));
+    this.#open.answer.reject(new Problem('SearchFailed', `Cannot search a message: ${reason}. Narrow the search.`));
     this.#open = undefined;
   }
 }

@@ -297,21 +297,21 @@ export class ActiveCopy implements Journal {
   subscribe(channel: Channel, hello: ReplicationHello): void {
     const copy = speakerOf(channel.remoteHost, hello);
     if (this.#ended !== undefined || !this.#options.copies.all.includes(copy)) {
-      return channel.close('this copy is not active, or yours is not one of its copies');
+      return channel.close('this copy is not active, or the caller is an unknown copy');
     }
     const { formatLevel, logger } = this.#options;
     if (!readsLevel(hello, formatLevel)) {
       if (!this.#membership.hasSeen(copy))
-        logger.error({ peer: copy, formatLevel }, 'a copy does not read the level: update its host');
+        logger.error({ peer: copy, formatLevel }, 'a copy does not support the format level: update its host');
       this.#membership.noteSeen(copy);
       return channel.close(`your software does not read format level ${formatLevel}`);
     }
     if (hello.epoch > this.epoch) {
-      channel.close('you have seen a higher epoch');
+      channel.close('caller has seen a higher epoch');
       return this.lose(`${copy} has seen epoch ${hello.epoch}`);
     }
     if (hello.ends.some(({ epoch, lastLsn }) => epoch === this.epoch && lastLsn > this.#log.endLsn)) {
-      channel.close('you have records of this epoch that I lack');
+      channel.close('this copy lacks records of its own epoch');
       return this.lose(`it was rolled back: ${copy} has records of its epoch that it lacks`);
     }
     this.#subscriptions.get(copy)?.close('the copy connected again');

@@ -27,6 +27,6 @@ export async function publishFirstHint(publisher: Publisher, epoch: number, hint
   if ((await response) === 'changed') return;
   throw new Problem(
     'CannotActivate',
-    `Cannot activate this copy under epoch ${epoch}: the register has not heard of its log. It is tried again.`,
+    `Cannot activate this copy under epoch ${epoch}: the register has not recorded the end of its log. Activation is retried.`,
   );
 }

@@ -285,7 +285,7 @@ export class Subscription {
 
   #acknowledge(durableLsn: number, appliedLsn: number, generation: number): void {
     if (durableLsn > this.#sentLsn || appliedLsn > this.#sentLsn) {
-      throw new Problem('Malformed', 'Cannot accept an acknowledgement: nothing so new was sent');
+      throw new Problem('Malformed', 'Cannot accept an acknowledgement: it is for records that were not sent');
     }
     this.durableLsn = Math.max(this.durableLsn, durableLsn);
     this.appliedLsn = Math.max(this.appliedLsn, appliedLsn);

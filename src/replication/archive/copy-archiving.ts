@@ -151,7 +151,7 @@ export class CopyArchiving {
   async drill(onProgress: (line: string) => void): Promise<DrillResult> {
     const keeper = this.#run?.active?.keeper;
     if (keeper !== undefined) return await keeper.drillNow(onProgress);
-    const state = 'this copy is not active, or has not heard of the archive yet';
+    const state = 'this copy is not active, or has not received the archive settings yet';
     throw temporaryProblem('NotActive', `Cannot test the archive of ${this.#copy.storageGroup}: ${state}. Try again.`);
   }
 

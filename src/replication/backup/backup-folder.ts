@@ -55,7 +55,10 @@ export class BackupFolder implements BackupPlace {
       const id = `${time}-${type.toLowerCase()}${namesake === 1 ? '' : `-${namesake}`}`;
       if (await this.#disk.makeNewFolder(this.#path(id))) return id;
     }
-    throw new Problem('BackupNotPossible', 'Cannot begin a backup: too many carry the same time. Try again.');
+    throw new Problem(
+      'BackupNotPossible',
+      'Cannot begin a backup: too many backups have the same timestamp. Try again.',
+    );
   }
 
   async write(id: string, name: string, chunks: AsyncIterable<Buffer>): Promise<BackupFile> {
@@ -96,7 +99,10 @@ export class BackupFolder implements BackupPlace {
       hash.update(await this.#disk.read(path, position, replicationLimits.seedChunkBytes));
     }
     if (sizeBytes === expected.sizeBytes && hash.digest('hex') === expected.sha256) return;
-    throw new Problem('BackupDamaged', `Cannot use the backup: ${path} is not as it was written. Use another backup.`);
+    throw new Problem(
+      'BackupDamaged',
+      `Cannot use the backup: ${path} differs from what was written. Use another backup.`,
+    );
   }
 
   #path(name: string): string {

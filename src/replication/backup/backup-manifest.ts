@@ -65,7 +65,7 @@ export function decodeManifest(bytes: Buffer, place: string): BackupManifest {
   if (sha256(Buffer.from(text)).toString('hex') !== checksum) throw damaged('is damaged');
   const value = JSON.parse(text) as Partial<BackupManifest>;
   if (value.format !== BACKUP_FORMAT) throw damaged(`has format ${String(value.format)}, this version reads 1`);
-  if (!v.is(manifestSchema, value) || (value.baseId === null) !== (value.type === 'Full')) throw damaged('is not one');
+  if (!v.is(manifestSchema, value) || (value.baseId === null) !== (value.type === 'Full')) throw damaged('is invalid');
   return value;
 }
 
@@ -116,6 +116,6 @@ export function planRestore(all: readonly BackupManifest[], untilLsn?: number): 
   const wanted = untilLsn === undefined ? '' : ` that holds ${formatLsn(untilLsn)}`;
   throw new Problem(
     'BackupMissing',
-    `Cannot restore: there is no complete backup${wanted}, with everything that it continues. Look for the folder of the full backup.`,
+    `Cannot restore: there is no complete backup${wanted}, together with the backups that it is based on. Check the folder of the full backup.`,
   );
 }

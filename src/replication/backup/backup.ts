@@ -87,10 +87,10 @@ async function findBase(source: BackupSource, place: BackupPlace): Promise<Backu
   const base = baseFor(source.signature, await place.manifests());
   if (base === undefined) throw noIncremental(source, 'there is no full backup of this log in that folder');
   if (base.endLsn > source.committedLsn()) {
-    throw noIncremental(source, `the last backup ends at ${formatLsn(base.endLsn)}, behind the end of this copy`);
+    throw noIncremental(source, `the last backup ends at ${formatLsn(base.endLsn)}, after the end of this copy`);
   }
   if (base.endLsn < source.firstReadableLsn) {
-    throw noIncremental(source, `the log behind ${formatLsn(base.endLsn)} is not here any more`);
+    throw noIncremental(source, `the log behind ${formatLsn(base.endLsn)} is no longer on this copy`);
   }
   const chain = base.endLsn === source.firstReadableLsn ? base.endChain : await source.reader.chainAt(base.endLsn);
   if (chain !== base.endChain) throw noIncremental(source, 'this log has another history than the last backup');
@@ -203,7 +203,7 @@ async function generationOf(source: BackupSource, lsn: number): Promise<number> 
   if (place !== undefined) return place.generation;
   throw temporaryProblem(
     'LogTruncated',
-    `Cannot back up the log from ${formatLsn(lsn)}: it is not here any more. Try again.`,
+    `Cannot back up the log from ${formatLsn(lsn)}: it is no longer on this copy. Try again.`,
   );
 }
 

@@ -69,7 +69,7 @@ export class PackCheck {
   }
 
   #endBody(): void {
-    if (this.#crc !== this.#expected) throw this.#damaged('a message has another checksum');
+    if (this.#crc !== this.#expected) throw this.#damaged('a message has a wrong checksum');
   }
 
   #damaged(why: string): Problem {

@@ -83,7 +83,7 @@ async function catchUpWith(peer: PeerHistory, request: ComparisonRequest, option
   await files.continueFrom({ commonLsn, chain: place.chain, isSetBack: false }, epoch);
   while (files.endLsn < peer.endLsn) await fetchBatch(peer, files);
   const range = { from: formatLsn(commonLsn), to: formatLsn(files.endLsn) };
-  logger.warn({ peer: peer.copy, ...range }, 'records that this copy lacked were fetched before it leads');
+  logger.warn({ peer: peer.copy, ...range }, 'records that this copy lacked were fetched before its activation');
 }
 
 async function fetchBatch(peer: PeerHistory, files: CopyFiles): Promise<void> {

@@ -39,7 +39,7 @@ export class DeletedItemPurge {
       this.#servedMs = deletedItems.servedMs();
       const purged = await deletedItems.purgeExpired();
       if (purged === 0) this.#dueMs = nowMs + replicationLimits.purgeIntervalMs;
-      else this.#logger.info({ purged }, 'deleted items were kept long enough and are gone');
+      else this.#logger.info({ purged }, 'deleted items have expired and were purged');
     } catch (error) {
       if (!isProblem(error) || !error.temporary || error.code === 'NotActive') throw error;
       if (error.code === 'FormatLevelTooLow') this.#holdUp(nowMs);

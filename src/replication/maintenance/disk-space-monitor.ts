@@ -78,7 +78,7 @@ export class DiskSpaceMonitor {
     const told = { freeBytes: this.#freeBytes };
     if (this.#shortage === 'new')
       this.#logger.warn(told, 'the disk is nearly full: this copy takes no more of what is new');
-    else if (this.#shortage === 'none' && before !== 'none') this.#logger.info(told, 'the disk has room again');
+    else if (this.#shortage === 'none' && before !== 'none') this.#logger.info(told, 'the disk has free space again');
   }
 
   async #ask(): Promise<number | null> {

@@ -36,7 +36,10 @@ export async function repairMoves(files: CopyFiles, parts: RepairParts): Promise
   if (size === undefined) return;
   const repairs = decodeCheckedJson(await disk.read(MOVES_FILE, 0, size))?.['repairs'] as MoveRepair[] | undefined;
   if (repairs === undefined)
-    parts.logger.error({ file: MOVES_FILE }, "a note is damaged: check the moved mailboxes of the restore's report");
+    parts.logger.error(
+      { file: MOVES_FILE },
+      "a state file is damaged: check the moved mailboxes of the restore's report",
+    );
   for (const repair of repairs ?? []) await carryOut(files, repair, parts);
   await disk.remove(MOVES_FILE);
   await disk.syncFolder('');

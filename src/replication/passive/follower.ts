@@ -245,7 +245,7 @@ export class Follower {
         return;
       }
       if (frame.type !== 'seed-needed' && isFirst !== (frame.type === 'start')) {
-        throw new Problem('Malformed', `Cannot follow ${host}: its log begins elsewhere than at its beginning`);
+        throw new Problem('Malformed', `Cannot follow ${host}: it sent the start frame out of order`);
       }
       isFirst = false;
       await this.#onFrame(channel, host, frame, bytes);

@@ -42,8 +42,8 @@ async function lastLsnAt({ log, committedLsn }: CopyFiles, timeMs: number): Prom
 function passed(databaseLsn: number): Problem {
   const why =
     databaseLsn === 0
-      ? 'it lies before everything that this copy has'
-      : `the database of this copy stands at ${formatLsn(databaseLsn)} already, which is later`;
+      ? 'it is before the oldest record of this copy'
+      : `the database of this copy is at ${formatLsn(databaseLsn)} already, which is later`;
   return new Problem(
     'RestorePointPassed',
     `Cannot go back to that point: ${why}. Choose a later point, or restore a backup.`,

@@ -60,7 +60,7 @@ test('own seed: it fails: the copy says why, and that it is tried again', async 
   const full = new Problem('DiskFull', 'Cannot seed this copy: the disk is full.');
   const { own, state } = world(() => Promise.reject(full));
   await own.step();
-  assert.match(own.failure ?? '', /^Cannot seed this copy: the disk is full\. .*its log is gone; that is tried again/);
+  assert.match(own.failure ?? '', /^Cannot seed this copy: the disk is full\. .*its log is gone; it will be retried/);
   state.isFollowing = true;
   await own.step();
   assert.equal(own.failure, null);

@@ -71,7 +71,7 @@ export class AutoReseed {
       logger.warn({ source }, 'this copy was reseeded');
     } catch (error) {
       if (!isProblem(error)) throw error;
-      this.#failure = `${error.message} It was to be reseeded by itself, because ${reason}; that is tried again.`;
+      this.#failure = `${error.message} An automatic reseed was started because ${reason}; it will be retried.`;
       logger.error({ source, code: error.code, reason: error.message }, 'this copy could not be reseeded');
     } finally {
       this.#isRunning = false;

@@ -236,7 +236,7 @@ export class SeedFetch {
     if (this.#isStopped) {
       throw new Problem(
         'SeedStopped',
-        'Cannot seed this copy: it is being stopped. Run the command again; it goes on from there.',
+        'Cannot seed this copy: it is being stopped. Run the command again; it resumes where it stopped.',
       );
     }
   }

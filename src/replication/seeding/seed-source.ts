@@ -59,12 +59,12 @@ export class SeedSource {
   /** Problem('ChannelClosed') when whoever waits has gone. */
   async #inTurn(rpc: Rpc, host: string, isClosed: () => boolean): Promise<OfferedSeed> {
     while (this.#given >= replicationLimits.seedsAtOnce && !isClosed()) {
-      rpc.notify(WAITING, Buffer.from(`${this.#given} other seeds are being given`));
+      rpc.notify(WAITING, Buffer.from(`${this.#given} other seeds are in progress`));
       await new Promise<void>((resolve) => {
         this.#waiting.push(resolve);
       });
     }
-    if (isClosed()) throw new Problem('ChannelClosed', 'Cannot give a seed: nobody waits for it any more');
+    if (isClosed()) throw new Problem('ChannelClosed', 'Cannot provide a seed: the target has disconnected');
     this.#given += 1;
     try {
       return await this.#takeSnapshot(host);

@@ -260,7 +260,7 @@ function parseExchange(bytes: Buffer): Exchange {
   if (Array.isArray(moves) && Array.isArray(removes)) return { keeps, moves, removes };
   throw new Problem(
     'SeedDamaged',
-    `Cannot open this copy: ${COMPLETE}, the note of a seed to be finished, is damaged. Seed this copy again with Update-StorageGroupCopy.`,
+    `Cannot open this copy: ${COMPLETE}, the state file of an unfinished seed, is damaged. Seed this copy again with Update-StorageGroupCopy.`,
   );
 }
 
@@ -293,6 +293,6 @@ export async function freshQuarantine(disk: Disk, wanted: string): Promise<strin
 function damagedAt(name: string, position: number): Problem {
   return temporaryProblem(
     'SeedDamaged',
-    `Cannot seed this copy: ${name} reads back damaged from byte ${position}. Look at the disk, then run the command again.`,
+    `Cannot seed this copy: ${name} reads back damaged from byte ${position}. Check the disk, then run the command again.`,
   );
 }

@@ -129,7 +129,7 @@ test('archive: the newest base has a damaged chunk: the one before it serves, an
   copy.bucket.damage(damaged);
   assert.match((await assertRestores(copy, copy.files.endLsn)).damage.join(), new RegExp(`${damaged} is damaged`));
   for (const name of first) copy.bucket.lose(name);
-  await assert.rejects(copy.fromArchive(), { code: 'ArchiveDamaged', message: /no whole base.* is missing/ });
+  await assert.rejects(copy.fromArchive(), { code: 'ArchiveDamaged', message: /no complete base.* is missing/ });
 });
 
 test('archive: one mailbox beside a large one: its mail is whole, and little else is fetched', async (t) => {

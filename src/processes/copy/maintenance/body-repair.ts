@@ -109,7 +109,10 @@ export function serveRepair(channel: Channel, clock: Clock, root: string, digest
         const place = bodyPlace(root, bodyId);
         const bytes = place === undefined ? undefined : await readBody(root, place);
         if (bytes !== undefined) return bytes;
-        throw new Problem('BodyDamaged', `Cannot provide message body ${bodyId}: this copy has no intact one either`);
+        throw new Problem(
+          'BodyDamaged',
+          `Cannot provide message body ${bodyId}: it is damaged or missing in this copy too`,
+        );
       },
       [LOG_FILE]: async (body) => {
         const generation = new ByteReader(body).u32();
@@ -117,7 +120,7 @@ export function serveRepair(channel: Channel, clock: Clock, root: string, digest
         if (bytes !== undefined && inspect(bytes, closedName(generation)).healthy) return bytes;
         throw new Problem(
           'LogFileMissing',
-          `Cannot provide ${closedName(generation)}: this copy has no intact one either`,
+          `Cannot provide ${closedName(generation)}: it is damaged or missing in this copy too`,
         );
       },
       [DIGEST]: async () => Buffer.from(JSON.stringify(await digest())),

@@ -52,7 +52,7 @@ export class CopyDefragmentation {
     if (this.#progress !== null) {
       throw temporaryProblem(
         'AlreadyRunning',
-        `Cannot defragment ${storageGroup}: that is being done, ${this.#progress}.`,
+        `Cannot defragment ${storageGroup}: it is already running, ${this.#progress}.`,
       );
     }
     const tell = (line: string): void => {

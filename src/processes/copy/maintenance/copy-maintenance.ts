@@ -217,7 +217,7 @@ export class CopyMaintenance {
     try {
       await step();
     } catch (error) {
-      if (!this.#isStopped) this.#options.logger.warn({ reason: messageOf(error) }, `the ${name} did not end well`);
+      if (!this.#isStopped) this.#options.logger.warn({ reason: messageOf(error) }, `the ${name} failed`);
     }
   }
 }

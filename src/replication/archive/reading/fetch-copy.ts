@@ -121,7 +121,7 @@ async function fetchFromBranch(
     } catch (error) {
       // Each time there is one object less, so this ends.
       if (!isProblem(error, 'ArchiveDamaged')) throw error;
-      order.onProgress(`${error.message} Looking for another way.`);
+      order.onProgress(`${error.message} Trying other objects in the archive.`);
     }
   }
 }
@@ -191,7 +191,7 @@ function shortfallOf({ lsn, steps }: RestorePlan, wantedLsn: number, damage: rea
 }
 
 function noWay({ storageGroup }: CopyFetch, wantedLsn: number, damage: readonly string[]): Problem {
-  const state = `no whole base with its log lies before ${formatLsn(wantedLsn)}`;
+  const state = `there is no complete base with its log before ${formatLsn(wantedLsn)}`;
   const code = damage.length > 0 ? 'ArchiveDamaged' : 'ArchiveIncomplete';
   return new Problem(code, `Cannot restore ${storageGroup}: ${state}. ${causeOf(damage)}`);
 }

@@ -47,7 +47,8 @@ async function* filesOf(reader: StreamReader, { steps, generation, onStep }: Log
   });
   let open: WholeFile | undefined;
   for await (const { step, items } of overlapped(steps, archiveLimits.objectsAtOnce, fetch)) {
-    const broken = () => reader.damaged(step.batch.name, `does not go on from ${formatLsn(open?.file.lastLsn ?? 0)}`);
+    const broken = () =>
+      reader.damaged(step.batch.name, `does not continue from ${formatLsn(open?.file.lastLsn ?? 0)}`);
     for (const item of items) {
       if (item.type === 'record' && open !== undefined && !addRecord(open, item.frame)) throw broken();
       if (item.type !== 'file') continue;
