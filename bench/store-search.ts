@@ -5,10 +5,10 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { KnownStructures } from '../src/access/imap/fetch/known-structures.ts';
+import { StructureCache } from '../src/access/imap/fetch/known-structures.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
-import { UploadRoom } from '../src/access/imap/upload-room.ts';
+import { UploadSpace } from '../src/access/imap/upload-room.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { openMemoryFile } from '../src/base/testing/memory-file.ts';
@@ -42,9 +42,9 @@ export class BenchClient {
     const turns = new SessionScheduler({ clock: machineClock, sliceMs: accountLimits.sliceMs, yieldTurn });
     this.#session = new ImapSession({
       account: new Account({ store, mailboxId, clock: machineClock, turns, searchReader }),
-      uploads: new UploadRoom(machineClock, openMemoryFile),
+      uploads: new UploadSpace(machineClock, openMemoryFile),
       recent: new RecentRegistry({ store, clock: machineClock, logger: silentLogger }),
-      structures: new KnownStructures(),
+      structures: new StructureCache(),
       clock: machineClock,
       logger: silentLogger,
       send: (parts) => {

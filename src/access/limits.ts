@@ -190,7 +190,7 @@ export const relayLimits = {
 };
 
 /** Of what people teach the spam filter, for each copy's process. */
-export const teachingLimits = {
+export const trainingLimits = {
   /** Messages. */
   waiting: 2_000,
   /** Whoever moves a whole archive leaves room for others. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
 import type { PostResponse } from '../base/wire/http-post.ts';
 import { Client, literal, makeWorld } from './imap/testing/imap-world.ts';
-import { teachingLimits } from './limits.ts';
+import { trainingLimits } from './limits.ts';
 import { type SpamController, SpamTrainer } from './spam-trainer.ts';
 
 const LEARNED = { status: 200, text: '{"success":true}' };
@@ -43,10 +43,10 @@ test('teaching: into Junk is spam, out of it is ham; throwing away and sorting t
 test('teaching: the controller is silent: the command is answered, and what has no room is counted', async () => {
   const { promise, resolve } = Promise.withResolvers<PostResponse>();
   const { teacher, file } = await begin(() => promise);
-  assert.equal((await file('MOVE', 'INBOX', 'Junk', teachingLimits.waitingOfMailbox + 3)).length, 1);
+  assert.equal((await file('MOVE', 'INBOX', 'Junk', trainingLimits.waitingOfMailbox + 3)).length, 1);
   resolve(LEARNED);
   await file('MOVE', 'INBOX', 'Trash');
-  assert.deepEqual(teacher.counts(), { taught: teachingLimits.waitingOfMailbox, declined: 0, failed: 0, dropped: 3 });
+  assert.deepEqual(teacher.counts(), { taught: trainingLimits.waitingOfMailbox, declined: 0, failed: 0, dropped: 3 });
 });
 
 test('teaching: no controller: nothing; one whose password cannot be read fails the lesson alone', async () => {

@@ -7,7 +7,7 @@ import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import type { HttpPost, PostResponse } from '../base/wire/http-post.ts';
 import type { CopyResult, Folder, MailStore } from '../store/mail-store.ts';
-import { teachingLimits } from './limits.ts';
+import { trainingLimits } from './limits.ts';
 
 /** By what became of them. `declined`: it knew the message, or found too few words. `dropped`: too many waited. */
 export type TrainingCounts = Readonly<Record<'taught' | 'declined' | 'failed' | 'dropped', number>>;
@@ -42,7 +42,7 @@ export class SpamTrainer {
   readonly #options: SpamTeacherOptions;
   readonly #counts = { taught: 0, declined: 0, failed: 0, dropped: 0 };
   /** The first one is under way. */
-  readonly #lessons: TrainingSample[] = [];
+  readonly #samples: TrainingSample[] = [];
 
   constructor(options: SpamTeacherOptions) {
     this.#options = options;
@@ -56,40 +56,41 @@ export class SpamTrainer {
   onFiled(store: MailStore, sourceId: number, target: Folder, { targetUids }: CopyResult): void {
     try {
       const source = store.folderById(sourceId);
-      const kind = source && lessonOf(placeOf(store, source), placeOf(store, target));
-      if (kind !== undefined && this.#options.controller() !== undefined) this.#note(store, kind, target, targetUids);
+      const kind = source && sampleKindOf(folderKindOf(store, source), folderKindOf(store, target));
+      if (kind !== undefined && this.#options.controller() !== undefined)
+        this.#enqueue(store, kind, target, targetUids);
     } catch (error) {
       this.#miss('failed', targetUids.length, { reason: messageOf(error) });
     }
   }
 
-  #note(store: MailStore, kind: TrainingSample['kind'], { id, mailboxId }: Folder, uids: readonly number[]): void {
+  #enqueue(store: MailStore, kind: TrainingSample['kind'], { id, mailboxId }: Folder, uids: readonly number[]): void {
     const address = store.mailboxById(mailboxId)?.address ?? '';
-    const own = this.#lessons.filter((lesson) => lesson.mailboxId === mailboxId).length;
-    const room = Math.min(teachingLimits.waiting - this.#lessons.length, teachingLimits.waitingOfMailbox - own);
-    const wasIdle = this.#lessons.length === 0;
+    const own = this.#samples.filter((sample) => sample.mailboxId === mailboxId).length;
+    const room = Math.min(trainingLimits.waiting - this.#samples.length, trainingLimits.waitingOfMailbox - own);
+    const wasIdle = this.#samples.length === 0;
     const rows = uids.slice(0, room).flatMap((uid) => store.message(id, uid) ?? []);
-    this.#lessons.push(...rows.map(({ bodyId }) => ({ kind, store, mailboxId, address, bodyId })));
+    this.#samples.push(...rows.map(({ bodyId }) => ({ kind, store, mailboxId, address, bodyId })));
     if (rows.length < uids.length)
       this.#miss('dropped', uids.length - rows.length, { mailbox: address, kind, reason: 'too many wait' });
     if (wasIdle) void this.#work();
   }
 
   async #work(): Promise<void> {
-    for (let lesson = this.#lessons[0]; lesson !== undefined; lesson = this.#lessons[0]) {
+    for (let sample = this.#samples[0]; sample !== undefined; sample = this.#samples[0]) {
       try {
-        const outcome = outcomeOf(await this.#teach(lesson));
+        const outcome = outcomeOf(await this.#train(sample));
         this.#counts[outcome] += 1;
         if (outcome === 'declined')
-          this.#options.logger.info({ mailbox: lesson.address, kind: lesson.kind }, 'spam filter: nothing to learn');
+          this.#options.logger.info({ mailbox: sample.address, kind: sample.kind }, 'spam filter: nothing to learn');
       } catch (error) {
-        this.#miss('failed', 1, { mailbox: lesson.address, kind: lesson.kind, reason: messageOf(error) });
+        this.#miss('failed', 1, { mailbox: sample.address, kind: sample.kind, reason: messageOf(error) });
       }
-      this.#lessons.shift();
+      this.#samples.shift();
     }
   }
 
-  async #teach({ kind, store, mailboxId, address, bodyId }: TrainingSample): Promise<PostResponse> {
+  async #train({ kind, store, mailboxId, address, bodyId }: TrainingSample): Promise<PostResponse> {
     await store.settled(mailboxId);
     const controller = this.#options.controller();
     if (controller === undefined) throw new Error('no controller is set any more');
@@ -103,8 +104,8 @@ export class SpamTrainer {
       // Where it keeps statistics for each person, these are meant.
       headers: { 'Deliver-To': address, ...(password !== undefined && { Password: password }) },
       body: { sizeBytes, read: readServed },
-      timeoutMs: teachingLimits.timeoutMs,
-      maxAnswerBytes: teachingLimits.maxAnswerBytes,
+      timeoutMs: trainingLimits.timeoutMs,
+      maxAnswerBytes: trainingLimits.maxAnswerBytes,
     });
   }
 
@@ -117,7 +118,7 @@ export class SpamTrainer {
 type FolderKind = 'junk' | 'trash' | 'other';
 
 /** A folder is what the topmost one above it is. */
-function placeOf(store: MailStore, folder: Folder): FolderKind {
+function folderKindOf(store: MailStore, folder: Folder): FolderKind {
   const [name = ''] = folder.name.split('/');
   const use = folder.specialUse ?? store.folderByName(folder.mailboxId, name)?.specialUse;
   if (use === '\\Junk' || JUNK_NAME.test(name)) return 'junk';
@@ -125,7 +126,7 @@ function placeOf(store: MailStore, folder: Folder): FolderKind {
 }
 
 /** Whoever throws spam away has not changed his mind. */
-function lessonOf(from: FolderKind, to: FolderKind): TrainingSample['kind'] | undefined {
+function sampleKindOf(from: FolderKind, to: FolderKind): TrainingSample['kind'] | undefined {
   if (from === 'junk') return to === 'other' ? 'ham' : undefined;
   return to === 'junk' ? 'spam' : undefined;
 }
@@ -135,5 +136,5 @@ function outcomeOf({ status, text }: PostResponse): 'taught' | 'declined' {
   if (status === 204 || status === 208 || DECLINED.test(text)) return 'declined';
   if (status === 200 && /"success":\s*true/.test(text)) return 'taught';
   if (status === 401 || status === 403) throw new Error('its controller does not take the password');
-  throw new Error(`its controller answers ${status} ${text.slice(0, teachingLimits.reasonCharacters)}`);
+  throw new Error(`its controller answers ${status} ${text.slice(0, trainingLimits.reasonCharacters)}`);
 }

@@ -9,16 +9,16 @@ import { MIB } from './units.ts';
 export class ByteProgress {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #totalBytes: number;
-  readonly #tell: (line: string) => void;
+  readonly #report: (line: string) => void;
   readonly #startedMs: number;
   #doneBytes = 0;
-  #toldTenths = 0;
+  #reportedTenths = 0;
 
   /** `totalBytes` may be about right: nothing is told beyond the whole. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, totalBytes: number, tell: (line: string) => void) {
     this.#clock = clock;
     this.#totalBytes = totalBytes;
-    this.#tell = tell;
+    this.#report = tell;
     this.#startedMs = clock.monotonicMs();
     tell(`0 % of ${mebibytes(totalBytes)} MiB`);
   }
@@ -40,10 +40,10 @@ export class ByteProgress {
   add(bytes: number): void {
     this.#doneBytes += bytes;
     const tenths = Math.min(10, Math.floor((this.#doneBytes * 10) / Math.max(1, this.#totalBytes)));
-    if (tenths === this.#toldTenths) return;
-    this.#toldTenths = tenths;
+    if (tenths === this.#reportedTenths) return;
+    this.#reportedTenths = tenths;
     const pace = `${mebibytes(this.bytesPerSecond)} MiB/s, ${this.secondsLeft ?? 0} s left`;
-    this.#tell(`${tenths * 10} % of ${mebibytes(this.#totalBytes)} MiB, ${pace}`);
+    this.#report(`${tenths * 10} % of ${mebibytes(this.#totalBytes)} MiB, ${pace}`);
   }
 }
 

@@ -8,14 +8,14 @@
  */
 
 /** Less is a part of Node's shared pool, or not worth the call. */
-const LEAST_BYTES = 16 * 1024;
+const MIN_BYTES = 16 * 1024;
 
 /** By their memory. */
 const holds = new WeakMap<ArrayBufferLike, number>();
 
 /** Of bytes that are all of their memory, and that nobody holds. Any others are left to the garbage collector. */
 export function discard(bytes: Uint8Array): void {
-  if (bytes.length < LEAST_BYTES) return;
+  if (bytes.length < MIN_BYTES) return;
   const { buffer } = bytes;
   if (bytes.length === buffer.byteLength && buffer instanceof ArrayBuffer && !holds.get(buffer)) buffer.transfer(0);
 }

@@ -45,22 +45,22 @@ export interface WatchdogOptions {
 }
 
 /** Whoever is watched gives a sign of life more often than this within the limit. */
-export const LOOKS_IN_LIMIT = 10;
-const LOOKS_PER_PROBE = 2;
+export const CHECKS_PER_LIMIT = 10;
+const CHECKS_PER_PROBE = 2;
 /** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
 export const PROBE_TIMEOUT_MS = DAY_MS;
 /** Less than so many looks without an answer are no stall: a slow disk takes as long. */
-const LOOKS_TO_STALL = 3;
+const CHECKS_TO_STALL = 3;
 /** One turn may read and write for so many limits. One that waits for a disk is left alone for as long. */
 const LIMITS_OF_A_TURN = 12;
 /** Less between two looks is no work: a thread also writes to wake another one. */
-const LEAST_PROGRESS_BYTES = 4_096;
+const MIN_PROGRESS_BYTES = 4_096;
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
   #cancel: Cancel;
-  #lookedMs: number;
-  #looks = 0;
+  #checkedMs: number;
+  #checks = 0;
   #isHeard = false;
   /** Since its last sign of life: all of the time, and what of it counts. */
   #turnMs = 0;
@@ -76,8 +76,8 @@ export class Watchdog {
   /** Watches from now on. */
   constructor(options: WatchdogOptions) {
     this.#options = options;
-    this.#lookedMs = options.clock.monotonicMs();
-    this.#cancel = this.#lookLater();
+    this.#checkedMs = options.clock.monotonicMs();
+    this.#cancel = this.#scheduleCheck();
   }
 
   /** A sign of life. */
@@ -110,7 +110,7 @@ export class Watchdog {
     if (this.#isDead) return { of: this.#effort?.state === 'disk' ? 'disk' : 'process', isHung: true };
     if (this.#failure !== undefined) return { of: 'disk', failure: this.#failure, isHung: true };
     const waitedMs = Math.max(this.#silentMs, this.#probingMs);
-    if (waitedMs < LOOKS_TO_STALL * this.#intervalMs) return undefined;
+    if (waitedMs < CHECKS_TO_STALL * this.#intervalMs) return undefined;
     const isOwnFault = this.#turnMs > 0 && this.#effort?.state !== 'disk';
     return { of: isOwnFault ? 'process' : 'disk', isHung: waitedMs >= this.#options.limitMs() };
   }
@@ -120,24 +120,24 @@ export class Watchdog {
   }
 
   get #intervalMs(): number {
-    return this.#options.limitMs() / LOOKS_IN_LIMIT;
+    return this.#options.limitMs() / CHECKS_PER_LIMIT;
   }
 
-  #lookLater(): Cancel {
+  #scheduleCheck(): Cancel {
     return this.#options.clock.after(this.#intervalMs, () => {
-      this.#cancel = this.#lookLater();
-      this.#look();
+      this.#cancel = this.#scheduleCheck();
+      this.#check();
     });
   }
 
-  #look(): void {
+  #check(): void {
     const nowMs = this.#options.clock.monotonicMs();
     // What stood still with this one, such as a whole machine, has had no time to answer.
-    const elapsedMs = Math.min(nowMs - this.#lookedMs, 2 * this.#intervalMs);
-    this.#lookedMs = nowMs;
+    const elapsedMs = Math.min(nowMs - this.#checkedMs, 2 * this.#intervalMs);
+    this.#checkedMs = nowMs;
     const countedMs = this.#isHeard ? this.#endSilence(elapsedMs) : this.#countSilence(elapsedMs);
     if (this.#probing !== undefined) this.#probingMs += countedMs;
-    if (this.#looks++ % LOOKS_PER_PROBE === 0) void this.probe();
+    if (this.#checks++ % CHECKS_PER_PROBE === 0) void this.probe();
   }
 
   #endSilence(elapsedMs: number): number {
@@ -155,7 +155,7 @@ export class Watchdog {
     this.#effort = now;
     this.#turnMs += elapsedMs;
     const mayWork = hasLongTurns || this.#turnMs < LIMITS_OF_A_TURN * limitMs();
-    const isWorking = mayWork && before && now && now.ioBytes - before.ioBytes >= LEAST_PROGRESS_BYTES;
+    const isWorking = mayWork && before && now && now.ioBytes - before.ioBytes >= MIN_PROGRESS_BYTES;
     const countedMs = isWorking ? 0 : Math.max(0, elapsedMs - waitedForProcessorMs(before, now));
     this.#silentMs = isWorking ? 0 : this.#silentMs + countedMs;
     // To end one that waits for a disk takes effect when the disk answers, and then it would have gone on.

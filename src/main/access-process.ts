@@ -43,9 +43,9 @@ export async function runAccess(dataFolder: string): Promise<void> {
   const fronts = [imap, ...switched];
   parts.traffic.sessions = () => fronts.reduce((sum, front) => sum + front.connectionCount(), 0);
   const links = new HostLinks({ network: parts.network, clock: machineClock });
-  const service = askService(parts, links);
+  const service = serviceClient(parts, links);
   const alerts = startAlerts({ ...parts, dataFolder, picture: service.picture, clock: machineClock });
-  const pictures = openPictures(parts, hostFiles.history(dataFolder), service.picture);
+  const pictures = openOverviews(parts, hostFiles.history(dataFolder), service.picture);
   const { history, live } = pictures;
   const api = await startHttp(parts, dataFolder, { ...service, openPorts, onChange, links }, pictures);
   const watch = parts.watchCertificate((renewed) => {
@@ -115,7 +115,7 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
   return { imap, switched, openPorts };
 }
 
-interface HttpParts extends ReturnType<typeof askService> {
+interface HttpParts extends ReturnType<typeof serviceClient> {
   readonly openPorts: () => PublicSite['ports'];
   readonly onChange: () => void;
   readonly links: HostLinks;
@@ -125,7 +125,7 @@ function startHttp(
   parts: RoleParts,
   dataFolder: string,
   { keepKey, execute, isServing, openPorts, onChange, links }: HttpParts,
-  { history, picture, live }: ReturnType<typeof openPictures>,
+  { history, picture, live }: ReturnType<typeof openOverviews>,
 ): Promise<AdminApi> {
   const { config, clients, certificate, internet, proxied, logger } = parts;
   const site = {
@@ -168,7 +168,7 @@ function startHttp(
 }
 
 /** What the console shows: the cluster now, as it goes on, and as it was. */
-function openPictures({ groups, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
+function openOverviews({ groups, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
   const sharedLook = async (): Promise<ClusterOverview> => {
     const seen = await look();
     live.saw(seen);
@@ -183,7 +183,7 @@ function openPictures({ groups, logger }: RoleParts, path: string, look: AdminAp
 }
 
 /** Commands are carried out by this host's service, and it looks at the cluster: it knows the register. */
-function askService(
+function serviceClient(
   { config }: RoleParts,
   links: HostLinks,
 ): Pick<AdminApiOptions, 'execute' | 'picture'> &

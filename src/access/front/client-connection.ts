@@ -94,14 +94,14 @@ export class ClientConnection {
 
   #greet(): void {
     this.#socket.on('data', this.#onGreetingData);
-    this.#carryOut(this.#greeting.greet());
+    this.#apply(this.#greeting.greet());
   }
 
   readonly #onGreetingData = (bytes: Buffer): void => {
-    this.#carryOut(this.#greeting.feed(bytes));
+    this.#apply(this.#greeting.feed(bytes));
   };
 
-  #carryOut(effects: readonly GreetingEffect[]): void {
+  #apply(effects: readonly GreetingEffect[]): void {
     for (const effect of effects) {
       if (this.#closed) return;
       if (effect.type === 'send') this.#write(effect.bytes);
@@ -131,7 +131,7 @@ export class ClientConnection {
     socket.removeAllListeners('drain');
     if (socket.readableLength > 0) return this.close('plaintext behind STARTTLS');
     this.#beginTls(() => {
-      this.#carryOut(this.#greeting.tlsStarted());
+      this.#apply(this.#greeting.tlsStarted());
       this.#socket.on('data', this.#onGreetingData);
     });
   }
@@ -151,7 +151,7 @@ export class ClientConnection {
   #login(effect: Extract<GreetingEffect, { type: 'authenticate' | 'exchange' }>): void {
     this.#socket.pause();
     new Promise<void>((go) => this.#options.reading.spend(connectionLimits.loginBytes, go))
-      .then(() => (effect.type === 'authenticate' ? this.#tryLogin(effect) : this.#goOnTalking(effect)))
+      .then(() => (effect.type === 'authenticate' ? this.#tryLogin(effect) : this.#continueExchange(effect)))
       .catch((error: unknown) => {
         this.#options.logger.error({ error: messageOf(error) }, `${this.#options.protocol.name}: internal error`);
         this.close('internal error');
@@ -166,17 +166,17 @@ export class ClientConnection {
     await this.#enter(await this.#options.verify(request));
   }
 
-  async #goOnTalking({ message, isFirst }: Extract<GreetingEffect, { type: 'exchange' }>): Promise<void> {
+  async #continueExchange({ message, isFirst }: Extract<GreetingEffect, { type: 'exchange' }>): Promise<void> {
     if (isFirst) this.#exchange = this.#options.verify.scram?.begin(this.#remoteAddress);
     const step = (await this.#exchange?.next(message)) ?? { outcome: 'unavailable' };
     if (step.outcome !== 'challenge') return this.#enter(step);
-    if (!this.#closed) this.#carryOut(this.#greeting.challenge(step.message));
+    if (!this.#closed) this.#apply(this.#greeting.challenge(step.message));
   }
 
   async #enter(result: LoginResult): Promise<void> {
     if (this.#closed) return;
     if (result.outcome !== 'ok') {
-      return this.#carryOut(this.#greeting.refused(result.outcome === 'wrong' ? 'wrong' : 'temporary'));
+      return this.#apply(this.#greeting.refused(result.outcome === 'wrong' ? 'wrong' : 'temporary'));
     }
     const finder = this.#options.finders.find((candidate) => candidate.storageGroup === result.storageGroup);
     const restMark = crypto.randomUUID().replaceAll('-', '');
@@ -185,7 +185,7 @@ export class ClientConnection {
       finder && new SessionRelay({ ...this.#options, client: this.#asRelayed(), finder, ...opened, restMark });
     const relay = this.#relay;
     const isJoined = await relay?.begin(() => this.#handOver(relay, result));
-    if (isJoined !== true && !this.#closed) this.#carryOut(this.#greeting.refused('temporary'));
+    if (isJoined !== true && !this.#closed) this.#apply(this.#greeting.refused('temporary'));
   }
 
   #handOver(relay: SessionRelay, login: Extract<LoginResult, { outcome: 'ok' }>): LoginHandover {
@@ -215,7 +215,7 @@ export class ClientConnection {
     this.#onDrain();
   }
 
-  #accountChanged({ isAtRest }: SessionRelay): void {
+  #accountChanged({ isResumable: isAtRest }: SessionRelay): void {
     // In the middle of an answer it would be read as part of a message.
     if (isAtRest) this.#stream.write(this.#options.protocol.farewell('The account has changed, log in again'));
     this.close('the account has changed');
@@ -223,7 +223,7 @@ export class ClientConnection {
 
   #asRelayed(): RelayedClient {
     return {
-      tell: (bytes, taken) => {
+      send: (bytes, taken) => {
         this.#gather();
         this.#stream.write(bytes, taken);
         if (this.#stream.writableLength <= connectionLimits.highWaterBytes) return true;

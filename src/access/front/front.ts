@@ -15,14 +15,14 @@ import { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
 import { ClientConnection } from './client-connection.ts';
 import type { FrontProtocol } from './protocol.ts';
-import { UnansweredRoom } from './unanswered-bytes.ts';
+import { ReplayBudget } from './unanswered-bytes.ts';
 
 /** Of those who come when there is no room: so many are told so at once. The others cost too much. */
 const MAX_REFUSALS = 50;
 const REFUSAL_MS = 5_000;
-const NO_ROOM = 'Too many connections, try again later';
+const TOO_MANY_CONNECTIONS = 'Too many connections, try again later';
 /** One line for all of them. */
-const TELL_EVERY_MS = 60_000;
+const LOG_EVERY_MS = 60_000;
 
 export interface FrontOptions {
   readonly protocol: FrontProtocol;
@@ -63,7 +63,7 @@ export async function startFront(options: FrontOptions): Promise<Front> {
   const shared = {
     ...options,
     lanes: new CopyLanes(options.network, options.clock),
-    unanswered: new UnansweredRoom(),
+    unanswered: new ReplayBudget(),
     reading: new ReadScheduler(options.clock),
   };
   let secureContext = contextOf(options.certificate);
@@ -122,14 +122,14 @@ class ClientSet {
   readonly #options: FrontOptions;
   readonly #clients = new Map<net.Socket, ClientConnection>();
   readonly #countByAddress = new Map<string, number>();
-  readonly #room: ConnectionLimiter;
+  readonly #limiter: ConnectionLimiter;
   #refusals = 0;
-  #refusedSinceTold = 0;
-  #tellAgainMs = 0;
+  #refusedSinceLogged = 0;
+  #nextLogMs = 0;
 
   constructor(options: FrontOptions) {
     this.#options = options;
-    this.#room = new ConnectionLimiter(options.limits);
+    this.#limiter = new ConnectionLimiter(options.limits);
   }
 
   get size(): number {
@@ -138,7 +138,7 @@ class ClientSet {
 
   hasRoomFor({ remoteAddress = '' }: net.Socket): boolean {
     const ofAddress = this.#countByAddress.get(remoteAddress) ?? 0;
-    return this.#clients.size < this.#room.maxConnections && this.#room.hasRoomFrom(remoteAddress, ofAddress);
+    return this.#clients.size < this.#limiter.maxConnections && this.#limiter.hasRoomFrom(remoteAddress, ofAddress);
   }
 
   add(socket: net.Socket, connection: ClientConnection): void {
@@ -151,7 +151,7 @@ class ClientSet {
   /** `secureContext`: of a client that speaks TLS from the first byte. */
   refuse(socket: net.Socket, secureContext: tls.SecureContext | undefined): void {
     socket.on('error', () => socket.destroy());
-    this.#tell(socket.remoteAddress);
+    this.#logRefusal(socket.remoteAddress);
     if (this.#refusals >= MAX_REFUSALS) return void socket.destroy();
     this.#refusals += 1;
     const cancel = this.#options.clock.after(REFUSAL_MS, () => socket.destroy());
@@ -159,24 +159,24 @@ class ClientSet {
       this.#refusals -= 1;
       cancel();
     });
-    const line = this.#options.protocol.farewell(NO_ROOM);
+    const line = this.#options.protocol.farewell(TOO_MANY_CONNECTIONS);
     if (secureContext === undefined) return void socket.end(line);
     const secured = new tls.TLSSocket(socket, { isServer: true, secureContext });
     secured.on('error', () => socket.destroy());
     secured.once('secure', () => secured.end(line));
   }
 
-  #tell(remoteAddress: string | undefined): void {
+  #logRefusal(remoteAddress: string | undefined): void {
     const { clock, logger, protocol } = this.#options;
-    this.#refusedSinceTold += 1;
-    if (clock.monotonicMs() < this.#tellAgainMs) return;
-    const facts = { refused: this.#refusedSinceTold, lastFrom: remoteAddress, connections: this.#clients.size };
+    this.#refusedSinceLogged += 1;
+    if (clock.monotonicMs() < this.#nextLogMs) return;
+    const facts = { refused: this.#refusedSinceLogged, lastFrom: remoteAddress, connections: this.#clients.size };
     logger.warn(
       facts,
       `${protocol.name}: connections were refused. ${protocol.settingsCommand} sets how many there may be`,
     );
-    this.#refusedSinceTold = 0;
-    this.#tellAgainMs = clock.monotonicMs() + TELL_EVERY_MS;
+    this.#refusedSinceLogged = 0;
+    this.#nextLogMs = clock.monotonicMs() + LOG_EVERY_MS;
   }
 
   closeAll(): void {

@@ -46,7 +46,7 @@ export abstract class LoginGreeting implements Greeting {
   protected readonly limits: GreetingLimits;
   protected abstract readonly input: GreetingInput;
   readonly #options: GreetingOptions;
-  readonly #words: LoginResponses;
+  readonly #responses: LoginResponses;
   #secure: boolean;
   #state: State = 'command';
   /** Of the login under way. */
@@ -60,7 +60,7 @@ export abstract class LoginGreeting implements Greeting {
   constructor(options: GreetingOptions & { readonly limits?: GreetingLimits }, words: LoginResponses) {
     this.limits = options.limits ?? greetingLimits;
     this.#options = options;
-    this.#words = words;
+    this.#responses = words;
     this.#secure = options.secure;
   }
 
@@ -107,7 +107,7 @@ export abstract class LoginGreeting implements Greeting {
   challenge(message: string): readonly GreetingEffect[] {
     assert(this.#state === 'authenticating', 'No login is under way');
     this.#method = 'SCRAM goes on';
-    this.#ask(message);
+    this.#sendChallenge(message);
     return this.#pump();
   }
 
@@ -139,7 +139,7 @@ export abstract class LoginGreeting implements Greeting {
       this.#refuse(tag, 'bad', 'Commands behind STARTTLS');
       return this.bye('Nothing may follow STARTTLS');
     }
-    this.send(this.#words.ok(tag, 'Begin TLS now'));
+    this.send(this.#responses.ok(tag, 'Begin TLS now'));
     this.#effects.push({ type: 'startTls' });
     this.#state = 'startTls';
   }
@@ -163,7 +163,7 @@ export abstract class LoginGreeting implements Greeting {
     this.#method = isScram ? 'SCRAM' : 'PLAIN';
     if (mechanism !== 'PLAIN' && !isScram) this.#refuse(tag, 'mechanism', 'Unknown mechanism');
     else if (!this.mayLogin(tag)) return;
-    else if (initial === undefined) this.#ask('');
+    else if (initial === undefined) this.#sendChallenge('');
     else this.#respond(initial === '=' ? '' : initial);
   }
 
@@ -177,7 +177,7 @@ export abstract class LoginGreeting implements Greeting {
   }
 
   protected bye(text: string): void {
-    this.send(this.#words.farewell(text));
+    this.send(this.#responses.farewell(text));
     this.close();
   }
 
@@ -198,9 +198,9 @@ export abstract class LoginGreeting implements Greeting {
     return this.#takeEffects();
   }
 
-  #ask(message: string): void {
+  #sendChallenge(message: string): void {
     this.#state = 'sasl';
-    this.send(this.#words.challenge(Buffer.from(message).toString('base64')));
+    this.send(this.#responses.challenge(Buffer.from(message).toString('base64')));
   }
 
   #onResponse(): boolean {
@@ -230,7 +230,7 @@ export abstract class LoginGreeting implements Greeting {
   }
 
   #refuse(tag: string, why: Refusal, text: string): void {
-    this.send(this.#words.refusal(tag, why, text));
+    this.send(this.#responses.refusal(tag, why, text));
   }
 
   #takeEffects(): readonly GreetingEffect[] {

@@ -18,11 +18,11 @@ import type { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import { copyEndpoint, encodeHello } from '../../copy-api/copy-protocol.ts';
 import { relayLimits } from '../limits.ts';
 import type { FrontProtocol, LoginHandover } from './protocol.ts';
-import { UnansweredBytes, type UnansweredRoom } from './unanswered-bytes.ts';
+import { type ReplayBudget, ReplayBuffer } from './unanswered-bytes.ts';
 
 export interface RelayedClient {
   /** `taken`: the bytes may change again. False: the client has too much to read; `onDrained` tells when it has not. */
-  tell(bytes: Buffer, taken: () => void): boolean;
+  send(bytes: Buffer, taken: () => void): boolean;
   /** Nothing is forwarded until `resume`. */
   pause(): void;
   resume(): void;
@@ -35,7 +35,7 @@ export interface RelayedClient {
 export interface RelayParts {
   readonly protocol: Pick<FrontProtocol, 'name' | 'service'>;
   readonly lanes: CopyLanes;
-  readonly unanswered: UnansweredRoom;
+  readonly unanswered: ReplayBudget;
   readonly reading: ReadScheduler;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,9 +58,9 @@ export class SessionRelay {
   #channel: Channel | undefined;
   #stopWatching: (() => void) | undefined;
   /** The session's state, as it wrote it. Since it was told nothing was answered. */
-  #atRest: { readonly compressed?: boolean } | undefined;
+  #resumeState: { readonly compressed?: boolean } | undefined;
   /** To the present session. */
-  #unanswered: UnansweredBytes;
+  #replay: ReplayBuffer;
   /** Since the session was at rest, the client was told so often to go on with a literal. */
   #invited = 0;
   /** Until the next session has said something. */
@@ -70,12 +70,12 @@ export class SessionRelay {
 
   constructor(options: RelayOptions) {
     this.#options = options;
-    this.#unanswered = new UnansweredBytes(options.unanswered);
+    this.#replay = new ReplayBuffer(options.unanswered);
   }
 
   /** The client is between two answers. */
-  get isAtRest(): boolean {
-    return this.#atRest !== undefined;
+  get isResumable(): boolean {
+    return this.#resumeState !== undefined;
   }
 
   /** False: no copy can be reached now. `handOver` is called once one is; from then on the client is forwarded. */
@@ -85,7 +85,7 @@ export class SessionRelay {
     if (copy === undefined || channel === undefined) return false;
     const { tag, rest } = handOver();
     this.#join(channel, copy.epoch, { tag });
-    if (rest.length > 0) this.#say(channel, rest);
+    if (rest.length > 0) this.#sendToSession(channel, rest);
     this.#options.client.resume();
     return true;
   }
@@ -93,7 +93,7 @@ export class SessionRelay {
   forward(bytes: Buffer): void {
     const channel = this.#channel;
     if (channel === undefined || this.#isClosed) return;
-    this.#say(channel, bytes);
+    this.#sendToSession(channel, bytes);
     const { unsentBytes, shortChunkBytes } = relayLimits;
     if (bytes.length <= shortChunkBytes && channel.unsentBytes <= unsentBytes) return;
     const { client, reading } = this.#options;
@@ -115,7 +115,7 @@ export class SessionRelay {
     this.#isClosed = true;
     this.#stopWatching?.();
     this.#channel?.close(reason);
-    this.#unanswered.forget();
+    this.#replay.clear();
     this.#options.client.close(reason);
   }
 
@@ -131,24 +131,24 @@ export class SessionRelay {
     return undefined;
   }
 
-  /** `said`: the copy before may have carried it out. */
-  #join(channel: Channel, epoch: number, how: { tag: string; resume?: object }, said: readonly Buffer[] = []): void {
+  /** `input`: the copy before may have carried it out. */
+  #join(channel: Channel, epoch: number, how: { tag: string; resume?: object }, input: readonly Buffer[] = []): void {
     const { finder, mailboxId, guid, isDelegate, restMark, protocol, unanswered, client } = this.#options;
     this.#channel = channel;
-    this.#atRest = how.resume;
+    this.#resumeState = how.resume;
     channel.onClose((reason) => this.#leave(channel, epoch, reason));
     channel.onFrame((bytes) => this.#onFrame(channel, bytes));
     this.#stopWatching = finder.onChange((active) => {
       if (active !== undefined && active.epoch > epoch) this.#leave(channel, epoch, 'another copy became active');
     });
-    const repeatedBytes = frameLength(said);
+    const repeatedBytes = frameLength(input);
     const again = { ...(repeatedBytes > 0 && { repeatedBytes }), invited: this.#invited };
     const opened = { mailboxId, guid, ...(isDelegate === true && { isDelegate }) };
     const abilities = client.compress && { compresses: true };
     channel.send(encodeHello({ service: protocol.service, ...opened, restMark, ...abilities, ...how, ...again }));
-    this.#unanswered.forget();
-    this.#unanswered = new UnansweredBytes(unanswered);
-    for (const bytes of said) this.#say(channel, bytes);
+    this.#replay.clear();
+    this.#replay = new ReplayBuffer(unanswered);
+    for (const bytes of input) this.#sendToSession(channel, bytes);
   }
 
   #leave(channel: Channel, epoch: number, reason: string): void {
@@ -156,13 +156,13 @@ export class SessionRelay {
     this.#channel = undefined;
     this.#stopWatching?.();
     channel.close(reason);
-    const said = this.#unanswered.pieces;
-    if (this.#atRest === undefined || said === undefined || this.#isClosed) return this.close(reason);
-    this.#goOn(epoch, this.#atRest, said).catch((error: unknown) => this.close(messageOf(error)));
+    const input = this.#replay.pieces;
+    if (this.#resumeState === undefined || input === undefined || this.#isClosed) return this.close(reason);
+    this.#resume(epoch, this.#resumeState, input).catch((error: unknown) => this.close(messageOf(error)));
   }
 
   /** With the copy that serves next. One that lost something may lack what the client was told. */
-  async #goOn(epoch: number, atRest: object, said: readonly Buffer[]): Promise<void> {
+  async #resume(epoch: number, atRest: object, input: readonly Buffer[]): Promise<void> {
     const { clock, finder, client } = this.#options;
     // Until the next session is heard: a copy that ends just now would take what the client says along.
     client.pause();
@@ -174,7 +174,7 @@ export class SessionRelay {
       // It may be the one that has just ended, and nobody has heard of it yet.
       if (copy.epoch <= epoch) await sleep(clock, relayLimits.resumePauseMs);
       const channel = this.#isClosed ? undefined : await this.#open(copy);
-      if (channel !== undefined) return this.#join(channel, copy.epoch, { tag: '*', resume: atRest }, said);
+      if (channel !== undefined) return this.#join(channel, copy.epoch, { tag: '*', resume: atRest }, input);
       await sleep(clock, relayLimits.resumePauseMs);
     }
     this.close('no copy could go on with the session');
@@ -184,16 +184,16 @@ export class SessionRelay {
     const { client, restMark } = this.#options;
     if (this.#resumeUntilMs !== undefined) client.resume();
     this.#resumeUntilMs = undefined;
-    this.#atRest = undefined;
-    const said = frame.toString('latin1', 0, restMark.length) === restMark ? this.#rest(frame) : frame;
-    if (said.length === 0) channel.giveBack?.(frame);
-    else if (!client.tell(said, () => channel.giveBack?.(frame))) channel.pause?.();
+    this.#resumeState = undefined;
+    const input = frame.toString('latin1', 0, restMark.length) === restMark ? this.#takeState(frame) : frame;
+    if (input.length === 0) channel.giveBack?.(frame);
+    else if (!client.send(input, () => channel.giveBack?.(frame))) channel.pause?.();
     this.#compressIfAgreed();
   }
 
   /** The first frame whose state says so ends with the last byte that is not compressed. */
   #compressIfAgreed(): void {
-    if (this.#isCompressed || this.#atRest?.compressed !== true) return;
+    if (this.#isCompressed || this.#resumeState?.compressed !== true) return;
     this.#isCompressed = true;
     this.#options.client.compress?.();
   }
@@ -202,19 +202,19 @@ export class SessionRelay {
    * By the first line another copy can go on as soon as the client has the rest, which comes back. Both come in one
    * frame: a copy may die between any two.
    */
-  #rest(frame: Buffer): Buffer {
+  #takeState(frame: Buffer): Buffer {
     const end = frame.indexOf('\n');
     const line = frame.toString('utf8', this.#options.restMark.length, end === -1 ? frame.length : end);
     // It comes from this cluster's own copy, as the session wrote it.
     const { heardBytes, invited = 0, ...atRest } = JSON.parse(line) as { heardBytes: number; invited?: number };
-    this.#atRest = atRest;
+    this.#resumeState = atRest;
     this.#invited = invited;
-    this.#unanswered.restedAt(heardBytes);
+    this.#replay.acknowledge(heardBytes);
     return frame.subarray(end === -1 ? frame.length : end + 1);
   }
 
-  #say(channel: Channel, bytes: Buffer): void {
-    this.#unanswered.say(bytes);
+  #sendToSession(channel: Channel, bytes: Buffer): void {
+    this.#replay.add(bytes);
     channel.send(bytes);
   }
 }

@@ -11,7 +11,7 @@ import { errorCode, messageOf } from '../../base/problem.ts';
 import { type Front, type FrontOptions, startFront } from './front.ts';
 
 /** A host that missed the command follows within this time. */
-const LOOK_AGAIN_MS = 1_000;
+const POLL_MS = 1_000;
 
 export interface SwitchedFrontOptions extends FrontOptions {
   /** As people call the protocol. */
@@ -66,7 +66,7 @@ export class SwitchedFront {
         logger.error({ error: messageOf(error) }, `${protocol.name}: cannot follow settings`);
       }
       this.#cancelLook();
-      if (!this.#isClosed) this.#cancelLook = clock.after(LOOK_AGAIN_MS, () => void this.follow());
+      if (!this.#isClosed) this.#cancelLook = clock.after(POLL_MS, () => void this.follow());
     });
   }
 

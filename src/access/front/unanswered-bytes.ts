@@ -5,7 +5,7 @@
  */
 import { KIB, MIB } from '../../base/units.ts';
 
-export const unansweredLimits = {
+export const replayLimits = {
   /** For each client. */
   ownBytes: 64 * KIB,
   /** For all of them, beyond that: the largest message has room. */
@@ -15,7 +15,7 @@ export const unansweredLimits = {
 };
 
 /** One for all connections of a front end. */
-export class UnansweredRoom {
+export class ReplayBudget {
   #bytes = 0;
 
   get bytes(): number {
@@ -24,68 +24,68 @@ export class UnansweredRoom {
 
   /** `change`: less than 0 gives back. False: there is no room, and nothing was taken. */
   take(change: number): boolean {
-    if (change > 0 && this.#bytes + change > unansweredLimits.sharedBytes) return false;
+    if (change > 0 && this.#bytes + change > replayLimits.sharedBytes) return false;
     this.#bytes += change;
     return true;
   }
 }
 
-export class UnansweredBytes {
-  readonly #room: UnansweredRoom;
+export class ReplayBuffer {
+  readonly #budget: ReplayBudget;
   #pieces: Buffer[] = [];
   #keptBytes = 0;
   /** Of the shared room. */
   #takenBytes = 0;
-  #said = 0;
-  #heardAtRest = 0;
+  #sentBytes = 0;
+  #acknowledgedBytes = 0;
 
-  constructor(room: UnansweredRoom) {
-    this.#room = room;
+  constructor(room: ReplayBudget) {
+    this.#budget = room;
   }
 
-  say(bytes: Buffer): void {
-    this.#said += bytes.length;
+  add(bytes: Buffer): void {
+    this.#sentBytes += bytes.length;
     const last = this.#pieces.at(-1);
-    const isShort = last !== undefined && last.length + bytes.length <= unansweredLimits.pieceBytes;
+    const isShort = last !== undefined && last.length + bytes.length <= replayLimits.pieceBytes;
     if (isShort) this.#pieces[this.#pieces.length - 1] = Buffer.concat([last, bytes]);
     else this.#pieces.push(bytes);
     this.#keptBytes += bytes.length;
-    if (!this.#takeRoom()) this.forget();
+    if (!this.#updateBudget()) this.clear();
   }
 
   /** The session was at rest when it had heard so much. What the client said since may be on its way. */
-  restedAt(heardBytes: number): void {
-    this.#heardAtRest = heardBytes;
-    while (this.#keptBytes > this.#unheard) {
+  acknowledge(heardBytes: number): void {
+    this.#acknowledgedBytes = heardBytes;
+    while (this.#keptBytes > this.#unacknowledgedBytes) {
       const first = this.#pieces[0] as Buffer;
-      const heard = Math.min(first.length, this.#keptBytes - this.#unheard);
+      const heard = Math.min(first.length, this.#keptBytes - this.#unacknowledgedBytes);
       if (heard === first.length) this.#pieces.shift();
       else this.#pieces[0] = first.subarray(heard);
       this.#keptBytes -= heard;
     }
-    this.#takeRoom();
+    this.#updateBudget();
   }
 
   /** Undefined: it was too much. */
   get pieces(): readonly Buffer[] | undefined {
-    return this.#unheard > this.#keptBytes ? undefined : this.#pieces;
+    return this.#unacknowledgedBytes > this.#keptBytes ? undefined : this.#pieces;
   }
 
   /** Gives the room back. */
-  forget(): void {
+  clear(): void {
     this.#pieces = [];
     this.#keptBytes = 0;
-    this.#takeRoom();
+    this.#updateBudget();
   }
 
-  #takeRoom(): boolean {
-    const needed = Math.max(0, this.#keptBytes - unansweredLimits.ownBytes);
-    if (!this.#room.take(needed - this.#takenBytes)) return false;
+  #updateBudget(): boolean {
+    const needed = Math.max(0, this.#keptBytes - replayLimits.ownBytes);
+    if (!this.#budget.take(needed - this.#takenBytes)) return false;
     this.#takenBytes = needed;
     return true;
   }
 
-  get #unheard(): number {
-    return this.#said - this.#heardAtRest;
+  get #unacknowledgedBytes(): number {
+    return this.#sentBytes - this.#acknowledgedBytes;
   }
 }

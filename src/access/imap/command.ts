@@ -25,7 +25,7 @@ export interface CommandDefinition {
   /** Needs a folder selected. */
   readonly needsSelected: boolean;
   readonly announcement: Announcement;
-  /** Reads all arguments; SyntaxFault when they are wrong. What comes back carries the command out. */
+  /** Reads all arguments; ImapSyntaxError when they are wrong. What comes back carries the command out. */
   readonly prepare: (
     args: ArgumentReader,
     limits: SessionLimits,

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { COMMAND_HALF_MS } from '../../store/limits.ts';
-import type { ToldAtRest } from './session-at-rest.ts';
+import type { ReportedResumeState } from './session-at-rest.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 
 test('continuity: a command was done and is forgotten, and the next copy dies too: the third does not do it again', async () => {
   const world = await makeWorld({ formatLevel: 5 });
-  const told: ToldAtRest[] = [];
-  const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ToldAtRest) => told.push(state) };
+  const told: ReportedResumeState[] = [];
+  const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ReportedResumeState) => told.push(state) };
   const first = new Client(world, options);
   await first.say(`a APPEND INBOX ${literal('x')}`, 'b SELECT INBOX');
-  const known = told.at(-1) as ToldAtRest;
+  const known = told.at(-1) as ReportedResumeState;
   const line = 'c COPY 1 Trash';
   await first.say(line);
   first.session.disconnected();
@@ -23,19 +23,19 @@ test('continuity: a command was done and is forgotten, and the next copy dies to
   await second.session.resume(known, said);
   second.session.disconnected();
   const third = new Client(world, options);
-  await third.session.resume(told.at(-1) as ToldAtRest, said);
+  await third.session.resume(told.at(-1) as ReportedResumeState, said);
   assert.match(await third.say(line), /^\* BYE Nobody knows /);
 });
 
 test('continuity: the next copy takes no change when it hears an APPEND again: the client hears BYE, and not NO', async () => {
   const world = await makeWorld({ formatLevel: 5 });
-  const told: ToldAtRest[] = [];
-  const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ToldAtRest) => told.push(state) };
+  const told: ReportedResumeState[] = [];
+  const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ReportedResumeState) => told.push(state) };
   await new Client(world, options).say('a NOOP');
   world.journal.isBusy = true;
   const line = `b APPEND INBOX ${literal('x')}`;
   const next = new Client(world, options);
-  await next.session.resume(told.at(-1) as ToldAtRest, { repeatedBytes: line.length + 2, invited: 0 });
+  await next.session.resume(told.at(-1) as ReportedResumeState, { repeatedBytes: line.length + 2, invited: 0 });
   assert.match(await next.say(line), /^\* BYE Nobody knows /);
   assert.match(await new Client(world, options).say(line), /^b NO \[UNAVAILABLE\]/, 'said for the first time');
 });

@@ -4,7 +4,7 @@
  */
 import type { MailQueries } from '../../mailbox/account/account.ts';
 import { commandId, type IdempotencyKey } from '../../store/messages/command-memory.ts';
-import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import type { ImapResumeState, ReplayedInput, ReportedResumeState } from './session-at-rest.ts';
 import type { SessionContext } from './session-context.ts';
 
 /** The session's state between two commands, or when a whole command has been read. */
@@ -18,12 +18,12 @@ export class Continuity {
   readonly #input: { readonly pendingBytes: number };
   #receivedBytes = 0;
   /** Of the client, when this session began. */
-  #before: SessionAtRest['commands'];
+  #before: ImapResumeState['commands'];
   #repeatedBytes = 0;
   /** By the copy before: so many literals come without being asked for. */
   #invited = 0;
   /** What the front end goes by, as long as the client hears nothing more. */
-  #told: ToldAtRest | undefined;
+  #reportedState: ReportedResumeState | undefined;
 
   constructor(store: MailQueries, connectionId: Buffer | undefined, input: { readonly pendingBytes: number }) {
     this.#store = store;
@@ -35,19 +35,19 @@ export class Continuity {
     this.#receivedBytes += bytes;
   }
 
-  goOn({ commands }: SessionAtRest, said: SaidBefore | undefined): void {
+  resume({ commands }: ImapResumeState, said: ReplayedInput | undefined): void {
     this.#before = commands;
     this.#repeatedBytes = said?.repeatedBytes ?? 0;
     this.#invited = said?.invited ?? 0;
   }
 
   /** All of the command that ends there, to another copy. Only what came whole can have been carried out. */
-  get wasSaidBefore(): boolean {
+  get isReplayed(): boolean {
     return this.#consumedBytes <= this.#repeatedBytes;
   }
 
   /** Behind that place, to another copy. */
-  get wasMoreSaid(): boolean {
+  get hasMoreToReplay(): boolean {
     return this.#consumedBytes < this.#repeatedBytes;
   }
 
@@ -55,18 +55,18 @@ export class Continuity {
   get once(): IdempotencyKey | undefined {
     if (this.#connectionId === undefined || this.#store.commandsNotedAt === undefined) return undefined;
     const id = commandId(this.#connectionId, this.#position);
-    if (!this.wasSaidBefore) return { id };
+    if (!this.isReplayed) return { id };
     return this.#before && { id, saidSinceLsn: this.#before.lsn };
   }
 
   /** Undefined: nobody can go on in the selected folder. */
-  stateOf({ enabled, idleTag, selected, notifier }: Snapshot): ToldAtRest | undefined {
-    const notify = notifier.atRest();
-    const folder = selected?.atRest();
+  stateOf({ enabled, idleTag, selected, notifier }: Snapshot): ReportedResumeState | undefined {
+    const notify = notifier.resumeState();
+    const folder = selected?.resumeState();
     if (selected !== undefined && folder === undefined) return undefined;
     const notedAt = this.#connectionId && this.#store.commandsNotedAt;
     // What is still to be heard again may have been done since the rest before.
-    const lsn = notedAt !== undefined && this.wasMoreSaid ? this.#before?.lsn : notedAt;
+    const lsn = notedAt !== undefined && this.hasMoreToReplay ? this.#before?.lsn : notedAt;
     return {
       ...enabled,
       idleTag: idleTag ?? null,
@@ -79,24 +79,24 @@ export class Continuity {
   }
 
   /** The client hears something. `state`: by it somebody can go on behind that; absent: nobody can. */
-  heard(state: ToldAtRest | undefined): void {
-    this.#told = state;
+  onSent(state: ReportedResumeState | undefined): void {
+    this.#reportedState = state;
   }
 
-  get isTold(): boolean {
-    return this.#told !== undefined;
+  get isStateReported(): boolean {
+    return this.#reportedState !== undefined;
   }
 
   /** False: the copy before has asked the client to go on with this literal. */
-  mustInvite(): boolean {
+  needsContinuation(): boolean {
     if (this.#invited === 0) return true;
     this.#invited -= 1;
     return false;
   }
 
   /** The state as it was, for a client that is asked to go on with a literal. */
-  invited(): ToldAtRest | undefined {
-    return this.#told && { ...this.#told, invited: (this.#told.invited ?? 0) + 1 };
+  stateAfterContinuation(): ReportedResumeState | undefined {
+    return this.#reportedState && { ...this.#reportedState, invited: (this.#reportedState.invited ?? 0) + 1 };
   }
 
   get #position(): number {

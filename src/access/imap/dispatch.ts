@@ -41,7 +41,7 @@ import { unsubscribe } from './commands/unsubscribe.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 
 /** A flag \Seen that FETCH sets twice is set once. */
-const asking: readonly CommandDefinition[] = [
+const queries: readonly CommandDefinition[] = [
   capability,
   noop,
   id,
@@ -75,7 +75,7 @@ const asking: readonly CommandDefinition[] = [
 ];
 
 /** What they say is how it is to be, whatever there was before. */
-const stating: readonly CommandDefinition[] = [
+const idempotentChanges: readonly CommandDefinition[] = [
   subscribe,
   unsubscribe,
   setAcl,
@@ -87,7 +87,7 @@ const stating: readonly CommandDefinition[] = [
 ];
 
 /** They do something else when they are done a second time. Of STORE it is so with UNCHANGEDSINCE. */
-const changing: readonly CommandDefinition[] = [
+const nonIdempotentChanges: readonly CommandDefinition[] = [
   create,
   deleteFolder,
   rename,
@@ -102,7 +102,9 @@ const changing: readonly CommandDefinition[] = [
   uidMove,
 ];
 
-const byName = new Map([...asking, ...stating, ...changing].map((definition) => [definition.name, definition]));
+const byName = new Map(
+  [...queries, ...idempotentChanges, ...nonIdempotentChanges].map((definition) => [definition.name, definition]),
+);
 
 /** `UID` is the first half of a name, whose second half is the first argument. */
 export function findCommand(name: string, args: ArgumentReader): CommandDefinition | undefined {
@@ -111,5 +113,5 @@ export function findCommand(name: string, args: ArgumentReader): CommandDefiniti
 
 /** Done twice it leaves what it leaves when it is done late. */
 export function isRepeatable(definition: CommandDefinition): boolean {
-  return !changing.includes(definition);
+  return !nonIdempotentChanges.includes(definition);
 }

@@ -11,7 +11,7 @@ import { MIB } from '../../base/units.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
-import { UploadRoom } from './upload-room.ts';
+import { UploadSpace } from './upload-room.ts';
 
 /** Two slices, and the step that ends each. */
 const MAX_TURN_MS = 2 * accountLimits.sliceMs + 5;
@@ -75,7 +75,7 @@ async function countingWorld() {
   const [read, record] = [packs.read.bind(packs), journal.append.bind(journal)];
   packs.read = (pack, position, length) => counted(length, read(pack, position, length));
   journal.append = (kind, payload) => counted(2 * payload.length, record(kind, payload));
-  const uploads = new UploadRoom(clock, async () => {
+  const uploads = new UploadSpace(clock, async () => {
     const file = await openMemoryFile();
     return { ...file, read: (offset, length, memory) => counted(length, file.read(offset, length, memory)) };
   });

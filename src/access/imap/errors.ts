@@ -4,7 +4,7 @@
  */
 import { isProblem } from '../../base/problem.ts';
 import { SessionEnded } from './output.ts';
-import { SyntaxFault } from './wire/token.ts';
+import { ImapSyntaxError } from './wire/token.ts';
 
 export interface Reply {
   readonly status: 'NO' | 'BAD';
@@ -51,7 +51,7 @@ const replyByProblem: Readonly<Record<string, readonly [code: string | undefined
 /** 'close' when nothing may be said any more; 'internal' when it is our own mistake, to be logged. */
 export function replyFor(error: unknown): Reply | 'close' | 'internal' {
   if (error instanceof SessionEnded || isProblem(error, 'NotActive')) return 'close';
-  if (error instanceof SyntaxFault) return { status: 'BAD', code: undefined, text: error.message };
+  if (error instanceof ImapSyntaxError) return { status: 'BAD', code: undefined, text: error.message };
   if (error instanceof CommandRefused) return { status: 'NO', code: error.code, text: error.message };
   if (!isProblem(error)) return 'internal';
   const known = Object.hasOwn(replyByProblem, error.code) ? replyByProblem[error.code] : undefined;

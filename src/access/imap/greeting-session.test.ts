@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { GreetingEffect, GreetingOptions } from '../front/protocol.ts';
-import { GreetingSession } from './greeting-session.ts';
+import { ImapGreeting } from './greeting-session.ts';
 
 const tls: GreetingOptions = { secure: true, startTls: false, allowPlaintext: false };
 const plain: GreetingOptions = { secure: false, startTls: true, allowPlaintext: false };
@@ -19,11 +19,11 @@ function told(effects: readonly GreetingEffect[]): string {
 }
 
 function say(options: GreetingOptions, text: string): string {
-  return told(new GreetingSession(options).feed(Buffer.from(text)));
+  return told(new ImapGreeting(options).feed(Buffer.from(text)));
 }
 
 test('greeting: without TLS: no login is announced and none is taken', () => {
-  const greeting = told(new GreetingSession(plain).greet());
+  const greeting = told(new ImapGreeting(plain).greet());
   assert.equal(greeting, '* OK [CAPABILITY IMAP4rev1 LITERAL+ ID STARTTLS LOGINDISABLED] Holdfast ready\r\n');
   for (const login of ['a LOGIN u p', 'a AUTHENTICATE PLAIN', 'a AUTHENTICATE PLAIN AHUAcA==']) {
     assert.equal(say(plain, `${login}\r\n`), 'a NO [PRIVACYREQUIRED] Passwords need TLS\r\n');
@@ -64,14 +64,14 @@ test('greeting: literals in a login: continued, or refused before the plus', () 
 test('greeting: bytes behind STARTTLS: refused, in the same segment and in the next', () => {
   assert.match(say(plain, 'a STARTTLS\r\nb NOOP\r\n'), /^a BAD [^\r]*\r\n\* BYE [^\r]*\r\n<close>$/);
   assert.doesNotMatch(say(plain, 'a STARTTLS\r\nb'), /startTls/);
-  const session = new GreetingSession(plain);
+  const session = new ImapGreeting(plain);
   assert.equal(told(session.feed(Buffer.from('a STARTTLS\r\n'))), 'a OK Begin TLS now\r\n<startTls>');
   assert.equal(told(session.feed(Buffer.from('b LOGIN u p\r\n'))), '<close>');
   assert.equal(told(session.feed(Buffer.from('b LOGIN u p\r\n'))), '');
 });
 
 test('greeting: after STARTTLS: logins are taken, a second STARTTLS is not', () => {
-  const session = new GreetingSession(plain);
+  const session = new ImapGreeting(plain);
   session.feed(Buffer.from('a STARTTLS\r\n'));
   session.tlsStarted();
   assert.match(told(session.feed(Buffer.from('b CAPABILITY\r\n'))), /SASL-IR AUTH=PLAIN\r\n/);
@@ -80,7 +80,7 @@ test('greeting: after STARTTLS: logins are taken, a second STARTTLS is not', () 
 });
 
 test('greeting: a login under way: later commands wait, and go along or are answered afterwards', () => {
-  const session = new GreetingSession(tls);
+  const session = new ImapGreeting(tls);
   assert.equal(told(session.feed(Buffer.from('a LOGIN u p\r\nb NOOP\r\n'))), '<authenticate a u p>');
   assert.equal(told(session.feed(Buffer.from('c NOOP\r\n'))), '');
   assert.equal(
@@ -92,13 +92,13 @@ test('greeting: a login under way: later commands wait, and go along or are answ
 });
 
 test('greeting: a flood behind a login under way: closes', () => {
-  const session = new GreetingSession(tls);
+  const session = new ImapGreeting(tls);
   session.feed(Buffer.from('a LOGIN u p\r\n'));
   assert.equal(told(session.feed(Buffer.alloc(70_000, 'x'))), '<close>');
 });
 
 test('greeting: wrong passwords and bad commands: end the connection', () => {
-  const session = new GreetingSession(tls);
+  const session = new ImapGreeting(tls);
   for (const last of [false, false, true]) {
     session.feed(Buffer.from('a LOGIN u p\r\n'));
     const response = told(session.refused('wrong'));
@@ -132,7 +132,7 @@ test('greeting: hostile bytes cut anywhere: no exception, the same words', () =>
   fc.assert(
     fc.property(fc.array(word, { maxLength: 30 }), fc.nat(50), (words, place) => {
       const bytes = Buffer.from(words.join(''));
-      const session = new GreetingSession(tls);
+      const session = new ImapGreeting(tls);
       const cut = told(session.feed(bytes.subarray(0, place))) + told(session.feed(bytes.subarray(place)));
       assert.equal(cut, say(tls, words.join('')));
     }),

@@ -9,7 +9,7 @@ import { idResponse, parseId } from './syntax/id.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
-import { type Command, SyntaxFault } from './wire/token.ts';
+import { type Command, ImapSyntaxError } from './wire/token.ts';
 
 /** RFC 5530. */
 const codes: Readonly<Record<Exclude<Refusal, 'bad'>, string>> = {
@@ -19,19 +19,19 @@ const codes: Readonly<Record<Exclude<Refusal, 'bad'>, string>> = {
   needsTls: 'PRIVACYREQUIRED',
 };
 
-export const imapWords: LoginResponses = {
+export const imapResponses: LoginResponses = {
   ok: (tag, text) => tagged(tag, 'OK', text),
   refusal: (tag, why, text) => (why === 'bad' ? tagged(tag, 'BAD', text) : tagged(tag, 'NO', text, codes[why])),
   challenge: (base64) => `+ ${base64}\r\n`,
   farewell: (reason) => untagged('BYE', reason),
 };
 
-export class GreetingSession extends LoginGreeting {
+export class ImapGreeting extends LoginGreeting {
   protected readonly input: CommandReader;
   readonly #formatLevel: number;
 
   constructor(options: GreetingOptions & { readonly limits?: GreetingLimits }) {
-    super(options, imapWords);
+    super(options, imapResponses);
     this.#formatLevel = options.formatLevel ?? FIRST_LEVEL;
     this.input = new CommandReader(this.limits.command);
   }
@@ -74,7 +74,7 @@ export class GreetingSession extends LoginGreeting {
     try {
       this.#dispatch(command, new ArgumentReader(command.arguments));
     } catch (error) {
-      if (!(error instanceof SyntaxFault)) throw error;
+      if (!(error instanceof ImapSyntaxError)) throw error;
       this.bad(command.tag, error.message);
     }
   }

@@ -12,16 +12,16 @@ import { count, text } from '../../base/wire/schemas.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
-import { KnownStructures } from './fetch/known-structures.ts';
+import { StructureCache } from './fetch/known-structures.ts';
 import { imapProtocol } from './imap-protocol.ts';
 import { DIGEST_CHARACTERS } from './notify/outline.ts';
 import { RecentRegistry } from './recent.ts';
 import { ImapSession, type ImapSessionOptions } from './session.ts';
-import { UploadRoom } from './upload-room.ts';
+import { UploadSpace } from './upload-room.ts';
 
 const tag = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024));
 
-const sessionAtRest = v.strictObject({
+const resumeStateSchema = v.strictObject({
   condstore: v.boolean(),
   qresync: v.boolean(),
   utf8: v.exactOptional(v.literal(true)),
@@ -68,19 +68,19 @@ export interface ImapSessionsOptions {
 export class ImapSessions implements SessionProtocol {
   readonly front = imapProtocol;
   readonly #options: Omit<ImapSessionsOptions, 'openFile'>;
-  readonly #uploads: UploadRoom;
+  readonly #uploads: UploadSpace;
   readonly #answerMemory = new BufferPool(RESPONSE_BLOCK_BYTES, MAX_FREE_RESPONSE_BLOCKS);
   #serving: Pick<ImapSessionOptions, 'recent' | 'structures'> | undefined;
 
   constructor({ openFile, ...options }: ImapSessionsOptions) {
     this.#options = options;
-    this.#uploads = new UploadRoom(options.clock, openFile);
+    this.#uploads = new UploadSpace(options.clock, openFile);
   }
 
   serve(store: MailStore | undefined): void {
     this.#serving = store && {
       recent: new RecentRegistry({ ...this.#options, store }),
-      structures: new KnownStructures(),
+      structures: new StructureCache(),
     };
     store?.toldMessages.begin().catch((error: unknown) => {
       // The copy that leads next begins with it; what comes until then counts as told.
@@ -89,14 +89,14 @@ export class ImapSessions implements SessionProtocol {
   }
 
   open(link: SessionLink): ReturnType<SessionProtocol['open']> {
-    const resume = resumedState(sessionAtRest, link);
+    const resume = resumedState(resumeStateSchema, link);
     const session = new ImapSession({
       ...this.#options,
       ...present(this.#serving, 'Sessions are opened on a store'),
       ...link,
       frontCompresses: link.hello['compresses'] === true,
       uploads: this.#uploads,
-      answerMemory: this.#answerMemory,
+      responseMemory: this.#answerMemory,
     });
     return { session, begun: resume === undefined ? session.start(link.tag) : session.resume(resume, link) };
   }

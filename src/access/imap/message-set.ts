@@ -2,7 +2,7 @@
 import { parseSequenceSet, resolve, type SequenceRange } from '../../mail/uid-set.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
-import { SyntaxFault } from './wire/token.ts';
+import { ImapSyntaxError } from './wire/token.ts';
 
 export type Numbering = 'sequence' | 'uid';
 
@@ -16,7 +16,7 @@ export interface MessageSet {
 export function readMessageSet(args: ArgumentReader, numbering: Numbering): MessageSet {
   if (args.accepts('$')) return { numbering, ranges: [], isSaved: true };
   const ranges = parseSequenceSet(args.word());
-  if (ranges === undefined) throw new SyntaxFault('Not a set of messages');
+  if (ranges === undefined) throw new ImapSyntaxError('Not a set of messages');
   return { numbering, ranges };
 }
 
@@ -29,7 +29,7 @@ export function resolveMessages(folder: SelectedFolder, set: MessageSet): Uint32
   if (set.isSaved) return Uint32Array.from(folder.saved.uids.select(uids));
   if (set.numbering === 'uid') return Uint32Array.from(resolve(set.ranges, uids.at(-1) ?? 0).select(uids));
   const asked = resolve(set.ranges, uids.length).ranges();
-  if (uids.length > 0 && (asked.at(-1)?.last ?? 0) > uids.length) throw new SyntaxFault('No such message');
+  if (uids.length > 0 && (asked.at(-1)?.last ?? 0) > uids.length) throw new ImapSyntaxError('No such message');
   const [only] = asked;
   if (only !== undefined && asked.length === 1) return uids.subarray(only.first - 1, only.last);
   return Uint32Array.from(asked.flatMap(({ first, last }) => Array.from(uids.subarray(first - 1, last))));

@@ -27,7 +27,7 @@ test('output: long answers are taken late, in any order: each is whole until the
     for (let line = 0; !out.isLarge; line++) {
       const body = String(line % 10).repeat(random.below(20_000));
       out.text(`* ${line} {${body.length}}\r\n`);
-      out.answer.bytes(Buffer.from(body));
+      out.buffer.bytes(Buffer.from(body));
       expected += `* ${line} {${body.length}}\r\n${body}`;
     }
     await out.flush();

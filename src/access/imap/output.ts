@@ -4,7 +4,7 @@
  */
 import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Account } from '../../mailbox/account/account.ts';
-import type { ToldAtRest } from './session-at-rest.ts';
+import type { ReportedResumeState } from './session-at-rest.ts';
 import { ResponseBuffer } from './wire/response-buffer.ts';
 
 /** The connection is to be closed without another word: this copy no longer serves, or the client is gone. */
@@ -15,7 +15,7 @@ export class SessionEnded extends Error {
 export interface OutputOptions {
   readonly account: Pick<Account, 'settled'>;
   /** Bytes that stand behind each other. Resolves when the client's side has room again. */
-  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
+  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ReportedResumeState) => Promise<void>;
   /** For long answers; given back when `send` says that they were taken. */
   readonly memory: BufferPool | undefined;
   readonly highWaterBytes: number;
@@ -25,20 +25,20 @@ export interface OutputOptions {
 export class Output {
   readonly #options: OutputOptions;
   /** Behind all that was said. For those who say much; a line or two go by `text`. */
-  readonly answer: ResponseBuffer;
+  readonly buffer: ResponseBuffer;
   #parts: Buffer[] = [];
   #partsBytes = 0;
   #flushes = 0;
   /** Bytes of the answer under way have left: what follows them belongs behind them. */
-  #isMidAnswer = false;
+  #isMidResponse = false;
 
   constructor(options: OutputOptions) {
     this.#options = options;
-    this.answer = new ResponseBuffer(options.memory);
+    this.buffer = new ResponseBuffer(options.memory);
   }
 
   text(text: string): void {
-    this.answer.text(text);
+    this.buffer.text(text);
   }
 
   /** Bytes of data inside a literal that was announced before. The buffer must not change afterwards. */
@@ -48,7 +48,7 @@ export class Output {
   }
 
   get pendingBytes(): number {
-    return this.#partsBytes + this.answer.length;
+    return this.#partsBytes + this.buffer.length;
   }
 
   /** A place to come back to; of use until the next flush only. */
@@ -60,22 +60,22 @@ export class Output {
   /** Unsays what was said since `mark`; false when some of it has left already. */
   rewind(mark: OutputMark): boolean {
     if (mark.flushes !== this.#flushes) return false;
-    this.answer.cut(0);
+    this.buffer.cut(0);
     this.#parts.length = mark.parts;
     this.#partsBytes = mark.partsBytes;
     return true;
   }
 
   /** Everything that was said is complete; a new answer begins. */
-  beginAnswer(): void {
-    this.#isMidAnswer = false;
+  beginResponse(): void {
+    this.#isMidResponse = false;
   }
 
   /** A line of its own while a command works and has said nothing yet; not said once it has. */
   async interject(line: string): Promise<void> {
-    if (this.#isMidAnswer) return;
+    if (this.#isMidResponse) return;
     await this.#settle();
-    if (!this.#isMidAnswer && !this.#options.isClosed()) await this.#send([Buffer.from(line)]);
+    if (!this.#isMidResponse && !this.#options.isClosed()) await this.#send([Buffer.from(line)]);
   }
 
   /** For hot loops, which then call `flush` only when it is worth a promise. */
@@ -88,7 +88,7 @@ export class Output {
   }
 
   /** `rest`: behind this the session is at rest. */
-  async flush(rest?: ToldAtRest): Promise<void> {
+  async flush(rest?: ReportedResumeState): Promise<void> {
     this.#sealText();
     if (this.#partsBytes === 0) return;
     const parts = this.#parts;
@@ -97,12 +97,12 @@ export class Output {
     this.#flushes++;
     await this.#settle();
     if (this.#options.isClosed()) throw new SessionEnded('The client is gone');
-    this.#isMidAnswer = true;
+    this.#isMidResponse = true;
     await this.#send(parts, rest);
     if (this.#options.isClosed()) throw new SessionEnded('The client is gone');
   }
 
-  async #send(parts: readonly Buffer[], rest?: ToldAtRest): Promise<void> {
+  async #send(parts: readonly Buffer[], rest?: ReportedResumeState): Promise<void> {
     try {
       const { send, memory } = this.#options;
       const taken = (): void => {
@@ -123,7 +123,7 @@ export class Output {
   }
 
   #sealText(): void {
-    if (this.answer.length > 0) this.#push(this.answer.take());
+    if (this.buffer.length > 0) this.#push(this.buffer.take());
   }
 
   #push(bytes: Buffer): void {

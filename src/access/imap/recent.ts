@@ -22,7 +22,7 @@ export class RecentRegistry {
   readonly #options: RecentOptions;
   /** By folder: the first UID that nobody has been told of. Bounded by the number of folders. */
   readonly #untold = new Map<number, number>();
-  readonly #toNote = new Set<number>();
+  readonly #toSave = new Set<number>();
 
   constructor(options: RecentOptions) {
     this.#options = options;
@@ -34,7 +34,7 @@ export class RecentRegistry {
     const last = uids[uids.length - 1] ?? 0;
     if (last < untold) return [];
     this.#untold.set(folder.id, last + 1);
-    this.#noteSoon(folder.id);
+    this.#saveSoon(folder.id);
     const claimed: number[] = [];
     for (let index = firstFrom(uids, untold); index < uids.length; index++) claimed.push(uids[index] ?? 0);
     return claimed;
@@ -56,14 +56,14 @@ export class RecentRegistry {
     return known;
   }
 
-  #noteSoon(folderId: number): void {
-    if (this.#toNote.has(folderId)) return;
-    this.#toNote.add(folderId);
-    this.#options.clock.after(NOTE_DELAY_MS, () => void this.#note(folderId));
+  #saveSoon(folderId: number): void {
+    if (this.#toSave.has(folderId)) return;
+    this.#toSave.add(folderId);
+    this.#options.clock.after(NOTE_DELAY_MS, () => void this.#save(folderId));
   }
 
-  async #note(folderId: number): Promise<void> {
-    this.#toNote.delete(folderId);
+  async #save(folderId: number): Promise<void> {
+    this.#toSave.delete(folderId);
     const { store, logger } = this.#options;
     try {
       await store.toldMessages.note(folderId, this.#untold.get(folderId) ?? 1);

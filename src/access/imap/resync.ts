@@ -12,7 +12,7 @@ import { readFolderName } from './syntax/folder-name.ts';
 import { printModseq, readModseq } from './syntax/modseq.ts';
 import { printFlags } from './syntax/print-flags.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
-import { SyntaxFault } from './wire/token.ts';
+import { ImapSyntaxError } from './wire/token.ts';
 
 export interface KnownState {
   readonly uidValidity: number;
@@ -22,13 +22,13 @@ export interface KnownState {
 }
 
 /** Of SELECT and EXAMINE. */
-export interface SelectWish {
+export interface SelectArguments {
   readonly name: string;
   readonly condstore: boolean;
   readonly known: KnownState | undefined;
 }
 
-export function readSelectWish(args: ArgumentReader): SelectWish {
+export function readSelectArguments(args: ArgumentReader): SelectArguments {
   const wish: { condstore: boolean; known: KnownState | undefined } = { condstore: false, known: undefined };
   const name = readFolderName(args);
   if (!args.atEnd) {
@@ -36,7 +36,7 @@ export function readSelectWish(args: ArgumentReader): SelectWish {
       const option = args.keyword();
       if (option === 'CONDSTORE') wish.condstore = true;
       else if (option === 'QRESYNC') wish.known = readKnownState(args);
-      else throw new SyntaxFault('Unknown option of SELECT');
+      else throw new ImapSyntaxError('Unknown option of SELECT');
     });
   }
   return { name, ...wish };
@@ -49,32 +49,32 @@ function readKnownState(args: ArgumentReader): KnownState {
   const uids = args.peekKind() === 'atom' ? readUids(args) : undefined;
   // Pairs of numbers and UIDs help servers that forget soon what was removed.
   if (args.peekKind() === 'open') args.list(() => args.word());
-  if (!args.closes()) throw new SyntaxFault('Wrong arguments of QRESYNC');
+  if (!args.closes()) throw new ImapSyntaxError('Wrong arguments of QRESYNC');
   return { uidValidity, modseq, uids };
 }
 
 function readUids(args: ArgumentReader): UidSet {
   const uids = UidSet.parse(args.word());
-  if (uids === undefined) throw new SyntaxFault('Not a set of UIDs');
+  if (uids === undefined) throw new ImapSyntaxError('Not a set of UIDs');
   return uids;
 }
 
 /** Nothing for a folder that is another one by now. */
-export async function tellChanges(
+export async function sendChanges(
   session: SessionContext,
   { folder, selected }: { readonly folder: Folder; readonly selected: SelectedFolder },
   known: KnownState,
 ): Promise<void> {
   if (known.uidValidity !== folder.uidValidity || known.modseq === folder.highestModseq) return;
   const wanted = known.uids ?? resolve([{ first: 1, last: '*' }], Math.max(1, folder.uidNext - 1));
-  tellVanished(session, selected, { wanted, sinceModseq: known.modseq });
+  sendVanished(session, selected, { wanted, sinceModseq: known.modseq });
   const sinceModseq = known.modseq > folder.highestModseq ? 0 : known.modseq;
   for (const rows of changedPages(session.store, folder.id, sinceModseq)) {
     for (const row of rows) {
       const sequence = selected.sequenceOf(row.uid);
       // What is new is told too: who knows some UIDs wants to hear of all behind them.
       if (sequence === undefined || !(wanted.has(row.uid) || row.uid > lastOf(wanted))) continue;
-      selected.toldFlags.tellNew(row.keywords);
+      selected.announcedFlags.announceNew(row.keywords);
       const flags = printFlags(row, selected.isRecent(row.uid));
       session.out.text(`* ${sequence} FETCH (UID ${row.uid} FLAGS ${flags} ${printModseq(row)})\r\n`);
       await session.out.flushIfLarge();
@@ -84,7 +84,7 @@ export async function tellChanges(
 }
 
 /** Of `wanted`, what was removed; everything that is not there when that is forgotten (RFC 7162 3.2.5.1). */
-export function tellVanished(
+export function sendVanished(
   { store, out }: SessionContext,
   selected: SelectedFolder,
   { wanted, sinceModseq }: { readonly wanted: UidSet; readonly sinceModseq: number },
@@ -117,7 +117,7 @@ export function afterRemoval(
 ): Completion {
   // Another copy may have removed them, before it died.
   if (removed.length === 0 && !selected.hasRemovals) return {};
-  selected.noteOwn(selected.folder);
+  selected.recordOwnChange(selected.folder);
   const folder = session.store.folderById(selected.folder.id);
   return session.enabled.qresync && folder !== undefined ? { code: `HIGHESTMODSEQ ${folder.highestModseq}` } : {};
 }

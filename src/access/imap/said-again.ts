@@ -15,14 +15,18 @@ import type { SessionContext } from './session-context.ts';
 /**
  * `run` answers what was done before, too. `done`: all that is left to say is OK. `unknown`: the client has to look.
  */
-export type SaidAgain = 'run' | 'done' | 'unknown';
+export type ReplayAction = 'run' | 'done' | 'unknown';
 
-export function saidAgain(session: SessionContext, definition: CommandDefinition, isReplayed: boolean): SaidAgain {
+export function replayActionFor(
+  session: SessionContext,
+  definition: CommandDefinition,
+  isReplayed: boolean,
+): ReplayAction {
   const action = isReplayed ? lookUp(session, definition) : 'run';
-  return action === 'run' && session.isLate && mayRemoveMore(session, definition) ? 'unknown' : action;
+  return action === 'run' && session.hasMoreToReplay && mayRemoveMore(session, definition) ? 'unknown' : action;
 }
 
-function lookUp({ store, once }: SessionContext, definition: CommandDefinition): SaidAgain {
+function lookUp({ store, once }: SessionContext, definition: CommandDefinition): ReplayAction {
   if (isRepeatable(definition)) return 'run';
   if (once === undefined) return 'unknown';
   try {
@@ -46,7 +50,7 @@ function mayRemoveMore({ store, selected, once }: SessionContext, definition: Co
 }
 
 /** A command that was done and is refused now, because others have changed something since: NO would be wrong. */
-export function isDone({ store, once }: SessionContext, error: unknown): boolean {
+export function wasAlreadyExecuted({ store, once }: SessionContext, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
   return once?.saidSinceLsn !== undefined && store.answerTo(once) !== undefined;
 }

@@ -4,19 +4,23 @@ import { accountLimits } from '../../mailbox/account/limits.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import { hasAny } from '../../store/sharing/rights.ts';
 import type { Completion } from './command.ts';
-import { type SelectWish, tellChanges } from './resync.ts';
+import { type SelectArguments, sendChanges } from './resync.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import type { SessionContext } from './session-context.ts';
-import { existingFolder, tellListed } from './syntax/folder-name.ts';
+import { existingFolder, sendListed } from './syntax/folder-name.ts';
 import { mailboxIdCode } from './syntax/object-ids.ts';
 import { untagged } from './wire/print.ts';
-import { SyntaxFault } from './wire/token.ts';
+import { ImapSyntaxError } from './wire/token.ts';
 
 /** A refusal leaves no folder selected, as the RFC wants. */
-export async function selectFolder(session: SessionContext, wish: SelectWish, asked: boolean): Promise<Completion> {
-  const { name, condstore, known } = wish;
+export async function selectFolder(
+  session: SessionContext,
+  args: SelectArguments,
+  isExamine: boolean,
+): Promise<Completion> {
+  const { name, condstore, known } = args;
   const { enabled } = session;
-  if (known !== undefined && !enabled.qresync) throw new SyntaxFault('QRESYNC was not enabled');
+  if (known !== undefined && !enabled.qresync) throw new ImapSyntaxError('QRESYNC was not enabled');
   // What follows is about the other folder (RFC 7162 3.2.11).
   if (session.selected !== undefined && (enabled.qresync || enabled.rev2))
     session.out.text(untagged('OK', 'Left the folder', 'CLOSED'));
@@ -24,16 +28,16 @@ export async function selectFolder(session: SessionContext, wish: SelectWish, as
   const folder = existingFolder(session, name, { needs: 'r' });
   const rights = session.account.rightsIn(folder);
   // RFC 4314 5.2: nothing that could be changed is READ-ONLY.
-  const readOnly = asked || !hasAny(rights, 'istwe');
+  const readOnly = isExamine || !hasAny(rights, 'istwe');
   if (condstore) enabled.condstore = true;
   const selected = new SelectedFolder(session, { folder, readOnly });
   session.select(selected);
   const { out } = session;
-  selected.toldFlags.tellFlags();
+  selected.announcedFlags.sendFlags();
   out.text(untagged(String(selected.uids.length), 'EXISTS'));
-  if (enabled.rev2) tellListed(session, folder, name);
+  if (enabled.rev2) sendListed(session, folder, name);
   else out.text(untagged(String(selected.recentCount), 'RECENT'));
-  selected.toldFlags.tellPermanentFlags();
+  selected.announcedFlags.sendPermanentFlags();
   out.text(untagged('OK', 'UIDs are valid', `UIDVALIDITY ${folder.uidValidity}`));
   out.text(untagged('OK', 'Predicted next UID', `UIDNEXT ${folder.uidNext}`));
   out.text(untagged('OK', 'Highest', `HIGHESTMODSEQ ${folder.highestModseq}`));
@@ -42,7 +46,7 @@ export async function selectFolder(session: SessionContext, wish: SelectWish, as
   if (isNearlyFull(session, folder)) out.text(untagged('NO', 'The mailbox is nearly full', 'OVERQUOTA'));
   const unseen = enabled.rev2 ? undefined : await firstUnseen(session, folder, selected);
   if (unseen !== undefined) out.text(untagged('OK', 'First unseen', `UNSEEN ${unseen}`));
-  if (known !== undefined) await tellChanges(session, { folder, selected }, known);
+  if (known !== undefined) await sendChanges(session, { folder, selected }, known);
   return { code: readOnly ? 'READ-ONLY' : 'READ-WRITE' };
 }
 

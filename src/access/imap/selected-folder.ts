@@ -8,11 +8,11 @@ import { accountLimits } from '../../mailbox/account/limits.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
 import { CommandRefused } from './errors.ts';
 import { SavedResult } from './search/saved-result.ts';
-import type { FolderAtRest } from './session-at-rest.ts';
+import type { FolderResumeState } from './session-at-rest.ts';
 import type { SessionContext } from './session-context.ts';
 import { printModseq } from './syntax/modseq.ts';
 import { printFlags } from './syntax/print-flags.ts';
-import { ToldFlags } from './told-flags.ts';
+import { AnnouncedFlags } from './told-flags.ts';
 
 export interface SelectedFolderOptions {
   readonly folder: Folder;
@@ -24,7 +24,7 @@ export interface SelectedFolderOptions {
 
 export class SelectedFolder extends FolderView {
   readonly readOnly: boolean;
-  readonly toldFlags: ToldFlags;
+  readonly announcedFlags: AnnouncedFlags;
   /** `$` */
   saved: SavedResult;
   /** A client that loads an attachment piece by piece would have all of it measured for each. */
@@ -38,12 +38,12 @@ export class SelectedFolder extends FolderView {
     this.#session = session;
     this.readOnly = readOnly;
     this.saved = SavedResult.fromTold(saved);
-    this.toldFlags = new ToldFlags(session, this);
+    this.announcedFlags = new AnnouncedFlags(session, this);
     if (known === undefined) this.#claimRecent(this.uids);
   }
 
   /** Undefined: nobody can go on. */
-  atRest(): FolderAtRest | undefined {
+  resumeState(): FolderResumeState | undefined {
     const mark = this.mark();
     const saved = this.saved.told;
     if (mark === undefined || saved === undefined) return undefined;
@@ -59,7 +59,7 @@ export class SelectedFolder extends FolderView {
   }
 
   /** The command under way has added `uids` to `folder`, or has removed messages from it. */
-  noteOwn(folder: Pick<Folder, 'id'>, uids: readonly number[] = []): void {
+  recordOwnChange(folder: Pick<Folder, 'id'>, uids: readonly number[] = []): void {
     if (folder.id === this.folder.id) this.#own = [...(this.#own ?? []), ...uids];
   }
 
@@ -75,10 +75,10 @@ export class SelectedFolder extends FolderView {
     const own = this.#own && new Set(this.#own);
     this.#own = undefined;
     if (expunges && this.hasRemovals) await this.#announceGone();
-    const added = this.hasNews ? this.#announceAdded() : [];
+    const added = this.hasUpdates ? this.#announceAdded() : [];
     if (!flags) this.takeFlagged();
-    else if (this.hasNews) await this.#announceFlags();
-    this.told();
+    else if (this.hasUpdates) await this.#announceFlags();
+    this.markReported();
     return own === undefined ? added : added.filter((uid) => !own.has(uid));
   }
 
@@ -104,7 +104,7 @@ export class SelectedFolder extends FolderView {
     this.#claimRecent(added);
     // The keywords of further messages are told when those are fetched.
     for (const row of store.messages(this.folder.id, added[0] ?? 0, added.at(-1) ?? 0, accountLimits.pageRows))
-      this.toldFlags.tellNew(row.keywords);
+      this.announcedFlags.announceNew(row.keywords);
     out.text(`* ${this.uids.length} EXISTS\r\n`);
     if (!enabled.rev2) out.text(`* ${this.recentCount} RECENT\r\n`);
     return added;
@@ -116,7 +116,7 @@ export class SelectedFolder extends FolderView {
       const sequence = this.sequenceOf(uid);
       const row = sequence === undefined ? undefined : store.message(this.folder.id, uid);
       if (row === undefined) continue;
-      this.toldFlags.tellNew(row.keywords);
+      this.announcedFlags.announceNew(row.keywords);
       out.text(`* ${sequence} FETCH (UID ${uid} ${this.printChanged(row)})\r\n`);
       await pause(this.#session);
     }

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
 import { sessionLimits } from '../limits.ts';
-import type { SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import type { ImapResumeState, ReportedResumeState } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
 
 /** Counts as a mail program does. */
 class CountingClient {
   readonly #world: ImapWorld;
   #client: Client;
-  #atRest: SessionAtRest | undefined;
+  #atRest: ImapResumeState | undefined;
   count = 0;
 
   constructor(world: ImapWorld) {
@@ -96,7 +96,7 @@ test('session at rest: two takeovers, and nothing is said between them: what cha
   const world = await makeWorld();
   const other = new Client(world);
   await other.say(`a APPEND INBOX ${literal('x')}`, 'b SELECT INBOX');
-  const told: ToldAtRest[] = [];
+  const told: ReportedResumeState[] = [];
   const connect = (): Client => new Client(world, { onRest: (state) => told.push(state) });
   let client = connect();
   await client.say('a SELECT INBOX');
@@ -104,7 +104,7 @@ test('session at rest: two takeovers, and nothing is said between them: what cha
   for (let takeover = 0; takeover < 2; takeover++) {
     client.session.disconnected();
     client = connect();
-    await client.session.resume(told.at(-1) as ToldAtRest);
+    await client.session.resume(told.at(-1) as ReportedResumeState);
   }
   assert.match(await client.say('b NOOP'), /^\* 1 FETCH .*\\Flagged/);
 });
@@ -129,9 +129,9 @@ async function sayAgain(
   { heard = Number.MAX_SAFE_INTEGER, formatLevel = 5, meanwhile = [] as readonly string[] } = {},
 ): Promise<{ answers: readonly [string, string]; world: ImapWorld }> {
   const world = await makeWorld({ formatLevel });
-  let atRest: SessionAtRest | undefined;
+  let atRest: ImapResumeState | undefined;
   const connectionId = Buffer.alloc(16, 3);
-  const onRest = (state: SessionAtRest): void => {
+  const onRest = (state: ImapResumeState): void => {
     atRest = state;
   };
   const first = new Client(world, { connectionId, onRest });
@@ -186,7 +186,7 @@ test('session at rest: a command was done and not answered: the next copy answer
 test('session at rest: many commands at once: the next copy goes on behind each answer that the client has', async () => {
   const world = await makeWorld({ formatLevel: 5 });
   const connectionId = Buffer.alloc(16, 4);
-  const told: { readonly rest: ToldAtRest; readonly answers: string }[] = [];
+  const told: { readonly rest: ReportedResumeState; readonly answers: string }[] = [];
   let answers = '';
   const first = new Client(world, {
     connectionId,
@@ -258,8 +258,8 @@ test('session at rest: a literal was asked for: the next copy does not ask again
   for (const isAsked of [true, false]) {
     const world = await makeWorld({ formatLevel: 5 });
     const connectionId = Buffer.alloc(16, 3);
-    let told: ToldAtRest | undefined;
-    const onRest = (state: ToldAtRest): void => {
+    let told: ReportedResumeState | undefined;
+    const onRest = (state: ReportedResumeState): void => {
       told = state;
     };
     const first = new Client(world, { connectionId, onRest });
@@ -279,7 +279,7 @@ test('session at rest: a literal was asked for: the next copy does not ask again
 
 test('session at rest: with QRESYNC: what another copy has removed is told with a MODSEQ, too', async () => {
   const world = await makeWorld({ formatLevel: 5 });
-  const told: ToldAtRest[] = [];
+  const told: ReportedResumeState[] = [];
   const first = new Client(world, { onRest: (state) => told.push(state) });
   await first.say(`a APPEND INBOX (\\Deleted) ${literal('x')}`, 'b ENABLE QRESYNC', 'c SELECT INBOX');
   const known = told.at(-1);
@@ -294,7 +294,7 @@ test('session at rest: with QRESYNC: what another copy has removed is told with 
 
 test('session at rest: LOGOUT: nobody is told to go on, so the connection ends', async () => {
   const world = await makeWorld({ formatLevel: 5 });
-  const told: ToldAtRest[] = [];
+  const told: ReportedResumeState[] = [];
   const client = new Client(world, { onRest: (state) => told.push(state) });
   await client.say('a NOOP');
   const before = told.length;

@@ -3,9 +3,9 @@
  * takeover ends no connection that was quiet: its front end keeps them, and gives them to the copy that serves next.
  */
 import type { ViewMark } from '../../mailbox/account/folder-changes.ts';
-import type { Spelled } from './wire/arguments.ts';
+import type { ArgumentText } from './wire/arguments.ts';
 
-export interface FolderAtRest extends ViewMark {
+export interface FolderResumeState extends ViewMark {
   readonly readOnly: boolean;
   /** The UIDs of `$` (search/saved-result.ts). Absent: none. */
   readonly saved?: string;
@@ -23,20 +23,20 @@ export interface EnabledExtensions {
 }
 
 /** notify/notifier.ts */
-export interface NotifyAtRest {
+export interface NotifyResumeState {
   /** The arguments of the last NOTIFY. */
-  readonly said: Spelled;
+  readonly said: ArgumentText;
   /** Up to here the client was told of the messages in other folders. */
   readonly lsn: number;
   /** Of what else it knows of them. */
   readonly digest: string;
 }
 
-export interface SessionAtRest extends Readonly<EnabledExtensions> {
+export interface ImapResumeState extends Readonly<EnabledExtensions> {
   /** Of the IDLE under way. */
   readonly idleTag: string | null;
-  readonly folder: FolderAtRest | null;
-  readonly notify?: NotifyAtRest;
+  readonly folder: FolderResumeState | null;
+  readonly notify?: NotifyResumeState;
   /** Absent where commands are not noted (store/messages/command-memory.ts). */
   readonly commands?: {
     /** Bytes that the client has said since its login. */
@@ -47,7 +47,7 @@ export interface SessionAtRest extends Readonly<EnabledExtensions> {
 }
 
 /** To whoever is to go on with it. */
-export interface ToldAtRest extends SessionAtRest {
+export interface ReportedResumeState extends ImapResumeState {
   /** Of what the client said to this session: so much is answered. */
   readonly heardBytes: number;
   /** As of `resume`, when that has not come up yet. */
@@ -55,12 +55,12 @@ export interface ToldAtRest extends SessionAtRest {
 }
 
 /** What the client has said, and heard, since it was at rest with the copy before. */
-export interface SaidBefore {
+export interface ReplayedInput {
   readonly repeatedBytes: number;
   /** So often it was told to go on with a literal. */
   readonly invited: number;
 }
 
-export function enabledIn({ condstore, qresync, utf8, rev2, compressed }: SessionAtRest): EnabledExtensions {
+export function enabledIn({ condstore, qresync, utf8, rev2, compressed }: ImapResumeState): EnabledExtensions {
   return { condstore, qresync, ...(utf8 && { utf8 }), ...(rev2 && { rev2 }), ...(compressed && { compressed }) };
 }

@@ -8,19 +8,19 @@ import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
 import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import type { Continuity } from './continuity.ts';
-import type { KnownStructures } from './fetch/known-structures.ts';
+import type { StructureCache } from './fetch/known-structures.ts';
 import { Notifier } from './notify/notifier.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
 import { SelectedFolder } from './selected-folder.ts';
-import { type EnabledExtensions, enabledIn, type SessionAtRest } from './session-at-rest.ts';
+import { type EnabledExtensions, enabledIn, type ImapResumeState } from './session-at-rest.ts';
 import type { Upload } from './upload.ts';
 
 export interface SessionContextOptions {
   readonly account: Account;
   /** `recent` and `structures` are shared by all sessions on the store. */
   readonly recent: RecentRegistry;
-  readonly structures: KnownStructures;
+  readonly structures: StructureCache;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits?: SessionLimits;
@@ -29,7 +29,7 @@ export interface SessionContextOptions {
 }
 
 interface SessionParts extends Pick<SessionContext, 'out' | 'upload'> {
-  readonly continuity: Pick<Continuity, 'once' | 'wasMoreSaid'>;
+  readonly continuity: Pick<Continuity, 'once' | 'hasMoreToReplay'>;
   /** Called when the selected folder, or one that NOTIFY watches, changes. */
   readonly onChange: () => void;
 }
@@ -39,7 +39,7 @@ export class SessionContext {
   readonly store: MailQueries;
   readonly slice: TimeSlice;
   readonly recent: RecentRegistry;
-  readonly structures: KnownStructures;
+  readonly structures: StructureCache;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: SessionLimits;
@@ -75,8 +75,8 @@ export class SessionContext {
   }
 
   /** Whether commands after the current one were sent to the previous copy too, which may have executed them. */
-  get isLate(): boolean {
-    return this.#parts.continuity.wasMoreSaid;
+  get hasMoreToReplay(): boolean {
+    return this.#parts.continuity.hasMoreToReplay;
   }
 
   get selected(): SelectedFolder | undefined {
@@ -96,9 +96,9 @@ export class SessionContext {
   }
 
   /** Takes over the previous session's state. False if the client's view of its folder cannot be rebuilt. */
-  restore(state: SessionAtRest): boolean {
+  restore(state: ImapResumeState): boolean {
     Object.assign(this.enabled, enabledIn(state));
-    if (state.notify !== undefined) this.notifier.goOn(state.notify);
+    if (state.notify !== undefined) this.notifier.resume(state.notify);
     if (state.folder === null) return true;
     const folder = this.store.folderById(state.folder.id);
     const known = folder && viewAt(this.store, folder, state.folder);

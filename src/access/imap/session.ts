@@ -19,26 +19,26 @@ import type { Completion } from './command.ts';
 import { Continuity } from './continuity.ts';
 import { findCommand } from './dispatch.ts';
 import { internalError, type Reply, replyFor } from './errors.ts';
-import { tellNews } from './news.ts';
+import { sendUpdates } from './news.ts';
 import { Output, SessionEnded } from './output.ts';
-import { isDone, saidAgain } from './said-again.ts';
-import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import { replayActionFor, wasAlreadyExecuted } from './said-again.ts';
+import type { ImapResumeState, ReplayedInput, ReportedResumeState } from './session-at-rest.ts';
 import { SessionContext, type SessionContextOptions } from './session-context.ts';
-import { Silence } from './silence.ts';
+import { InactivityTimer } from './silence.ts';
 import { Upload } from './upload.ts';
-import type { UploadRoom } from './upload-room.ts';
+import type { UploadSpace } from './upload-room.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
-import { type Command, SyntaxFault } from './wire/token.ts';
+import { type Command, ImapSyntaxError } from './wire/token.ts';
 
-type Link = Pick<SessionLink<ToldAtRest>, 'send' | 'close' | 'onRest' | 'connectionId'>;
+type Link = Pick<SessionLink<ReportedResumeState>, 'send' | 'close' | 'onRest' | 'connectionId'>;
 
 export interface ImapSessionOptions extends SessionContextOptions, Link {
   /** Shared by all sessions of the process, as `answerMemory` is. */
-  readonly uploads: UploadRoom;
+  readonly uploads: UploadSpace;
   /** Buffers for long responses. Without it, each response allocates new memory. */
-  readonly answerMemory?: BufferPool;
+  readonly responseMemory?: BufferPool;
 }
 
 export class ImapSession {
@@ -48,8 +48,8 @@ export class ImapSession {
   readonly #out: Output;
   readonly #upload: Upload;
   readonly #continuity: Continuity;
-  readonly #keepAliveTimer: Silence;
-  readonly #logoutTimer: Silence;
+  readonly #keepAliveTimer: InactivityTimer;
+  readonly #logoutTimer: InactivityTimer;
   readonly #mutex = new Mutex();
   #openTurns = 0;
   #isClosed = false;
@@ -57,7 +57,7 @@ export class ImapSession {
   #idleTag: string | undefined;
   #wakeIsDue = false;
   #consecutiveBadCommands = 0;
-  #cancelRest: Cancel = () => undefined;
+  #cancelStateReport: Cancel = () => undefined;
 
   constructor(options: ImapSessionOptions) {
     const { account, clock, limits = sessionLimits } = options;
@@ -68,19 +68,19 @@ export class ImapSession {
     this.#upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
     this.#out = new Output({
       account,
-      send: (parts, taken, rest) => {
-        this.#keepAliveTimer.broken();
-        this.#continuity.heard(rest);
-        return options.send(parts, taken, rest);
+      send: (parts, taken, state) => {
+        this.#keepAliveTimer.reset();
+        this.#continuity.onSent(state);
+        return options.send(parts, taken, state);
       },
-      memory: options.answerMemory,
+      memory: options.responseMemory,
       highWaterBytes: limits.outputBytes,
       isClosed: () => this.#isClosed,
     });
     const parts = { out: this.#out, upload: this.#upload, continuity: this.#continuity };
     this.#context = new SessionContext(options, { ...parts, onChange: () => this.#wake() });
-    this.#keepAliveTimer = new Silence(clock, limits.signOfLifeMs, () => this.#giveSignOfLife());
-    this.#logoutTimer = new Silence(clock, limits.inactivityMs, () => this.#onInactivity());
+    this.#keepAliveTimer = new InactivityTimer(clock, limits.signOfLifeMs, () => this.#sendKeepAlive());
+    this.#logoutTimer = new InactivityTimer(clock, limits.inactivityMs, () => this.#onInactivity());
   }
 
   get isClosed(): boolean {
@@ -91,24 +91,24 @@ export class ImapSession {
   start(tag: string): Promise<void> {
     return this.#turn(async () => {
       this.#out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin(this.#context)}`));
-      await this.#endAnswer();
+      await this.#endResponse();
     });
   }
 
   /**
    * In place of `start`: the client notices nothing. Where that cannot be it hears BYE, and comes again.
-   * `said`: so much of what comes next was said to another copy, which may have carried it out.
+   * `replayed`: so much of what comes next was said to another copy, which may have carried it out.
    */
-  resume(state: SessionAtRest, said?: SaidBefore): Promise<void> {
-    this.#continuity.goOn(state, said);
+  resume(state: ImapResumeState, replayed?: ReplayedInput): Promise<void> {
+    this.#continuity.resume(state, replayed);
     return this.#turn(async () => {
       if (!this.#context.restore(state)) return this.#bye('The folder is another one now');
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
       // The front end waits for a word: half a command that it has said again gets no answer.
       this.#idleTag = state.idleTag ?? undefined;
-      if (this.#isListening) await this.#tellUnasked();
+      if (this.#acceptsUpdates) await this.#sendUnsolicited();
       await this.#out.flush();
-      this.#tellRest();
+      this.#reportState();
     });
   }
 
@@ -118,9 +118,9 @@ export class ImapSession {
    */
   feed(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
-    this.#logoutTimer.broken();
-    this.#keepAliveTimer.broken();
-    this.#upload.heard();
+    this.#logoutTimer.reset();
+    this.#keepAliveTimer.reset();
+    this.#upload.onActivity();
     this.#continuity.onReceived(bytes.length);
     this.#reader.push(bytes);
     if (this.#openTurns > 0 && this.#reader.pendingBytes > this.#context.limits.pendingInputBytes) this.#end();
@@ -150,30 +150,30 @@ export class ImapSession {
         this.#fail(error);
       } finally {
         this.#openTurns--;
-        this.#restSoon();
+        this.#scheduleStateReport();
       }
     });
   }
 
   /** For who has heard something that did not say it. */
-  #restSoon(): void {
+  #scheduleStateReport(): void {
     if (this.#link.onRest === undefined) return;
-    this.#cancelRest();
-    if (this.#isClosed || this.#continuity.isTold) return;
-    this.#cancelRest = this.#context.clock.after(this.#context.limits.restMs, () => {
-      if (this.#openTurns === 0 && this.#reader.isAtRest && !this.#continuity.isTold) this.#tellRest();
+    this.#cancelStateReport();
+    if (this.#isClosed || this.#continuity.isStateReported) return;
+    this.#cancelStateReport = this.#context.clock.after(this.#context.limits.restMs, () => {
+      if (this.#openTurns === 0 && this.#reader.isEmpty && !this.#continuity.isStateReported) this.#reportState();
     });
   }
 
-  #tellRest(): void {
-    const rest = this.#isClosed ? undefined : this.#rest();
-    if (rest === undefined) return;
-    this.#continuity.heard(rest);
-    this.#link.onRest?.(rest);
+  #reportState(): void {
+    const state = this.#isClosed ? undefined : this.#resumeState();
+    if (state === undefined) return;
+    this.#continuity.onSent(state);
+    this.#link.onRest?.(state);
   }
 
   /** Between two commands, when all that was said of the first one has left or leaves now. */
-  #rest(): ToldAtRest | undefined {
+  #resumeState(): ReportedResumeState | undefined {
     if (this.#link.onRest === undefined) return undefined;
     const { enabled, selected, notifier } = this.#context;
     return this.#continuity.stateOf({ enabled, selected, notifier, idleTag: this.#idleTag });
@@ -188,7 +188,7 @@ export class ImapSession {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#logoutTimer.stop();
-    this.#cancelRest();
+    this.#cancelStateReport();
     this.#keepAliveTimer.stop();
     this.#upload.close();
     this.#context.select(undefined);
@@ -210,14 +210,14 @@ export class ImapSession {
   }
 
   async #onEvent(event: ReaderEvent): Promise<void> {
-    this.#out.beginAnswer();
+    this.#out.beginResponse();
     switch (event.type) {
       case 'command':
         await this.#onCommand(event.command);
         return this.#upload.end();
       case 'continuation':
         this.#reader.acceptLiteral(await this.#upload.announce(event.sizeBytes));
-        return this.#invite();
+        return this.#sendContinuation();
       case 'upload':
         return this.#reader.acceptLiteral(await this.#upload.announce(event.sizeBytes));
       case 'piece':
@@ -229,10 +229,10 @@ export class ImapSession {
     }
   }
 
-  async #invite(): Promise<void> {
-    if (!this.#continuity.mustInvite()) return;
+  async #sendContinuation(): Promise<void> {
+    if (!this.#continuity.needsContinuation()) return;
     this.#out.text('+ Go on\r\n');
-    await this.#out.flush(this.#continuity.invited());
+    await this.#out.flush(this.#continuity.stateAfterContinuation());
   }
 
   async #onCommand(command: Command): Promise<void> {
@@ -240,38 +240,38 @@ export class ImapSession {
     const leavesFolder = command.name === 'SELECT' || command.name === 'EXAMINE';
     if (!leavesFolder && this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
     try {
-      const completion = await this.#carryOut(command);
+      const completion = await this.#execute(command);
       this.#consecutiveBadCommands = 0;
       await this.#complete(command, completion);
     } catch (error) {
       const reply = replyFor(error);
       if (reply === 'close') throw error;
-      if (isDone(this.#context, error)) return this.#endUnsure(command.name);
+      if (wasAlreadyExecuted(this.#context, error)) return this.#endWithUnknownOutcome(command.name);
       if (reply === 'internal') this.#logFailure(error, command.name);
       await this.#refuse(command.tag, reply === 'internal' ? internalError : reply);
     }
   }
 
-  async #carryOut(command: Command): Promise<Completion> {
+  async #execute(command: Command): Promise<Completion> {
     const context = this.#context;
     context.tag = command.tag;
     const args = new ArgumentReader(command.arguments, context.enabled.utf8);
     const definition = findCommand(command.name, args);
     if (definition === undefined || definition.level > context.store.formatLevel)
-      throw new SyntaxFault('Unknown command');
-    const how = saidAgain(context, definition, this.#continuity.wasSaidBefore);
-    if (how === 'unknown') {
-      await this.#endUnsure(definition.name);
+      throw new ImapSyntaxError('Unknown command');
+    const action = replayActionFor(context, definition, this.#continuity.isReplayed);
+    if (action === 'unknown') {
+      await this.#endWithUnknownOutcome(definition.name);
       throw new SessionEnded('The client has to look');
     }
     const run = definition.prepare(args, context.limits);
-    if (definition.needsSelected && context.selected === undefined) throw new SyntaxFault('Select a folder first');
-    const completion = await run(context, how === 'done');
-    if (definition.announcement !== 'nothing') await tellNews(context, definition.announcement === 'all');
+    if (definition.needsSelected && context.selected === undefined) throw new ImapSyntaxError('Select a folder first');
+    const completion = await run(context, action === 'done');
+    if (definition.announcement !== 'nothing') await sendUpdates(context, definition.announcement === 'all');
     return { text: `${definition.name} completed`, ...completion };
   }
 
-  #endUnsure(name: string): Promise<void> {
+  #endWithUnknownOutcome(name: string): Promise<void> {
     return this.#bye(`Nobody knows whether this ${name} was done. Look, and do it again if not`);
   }
 
@@ -279,7 +279,7 @@ export class ImapSession {
     if (completion.next === 'idle') return this.#beginIdle(command.tag);
     if (completion.next === 'compress') return this.#beginCompression(command.tag);
     this.#out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
-    if (completion.next !== 'logout') return this.#endAnswer();
+    if (completion.next !== 'logout') return this.#endResponse();
     // The front end would go on with a session that ends at rest.
     await this.#out.flush();
     this.#end();
@@ -290,12 +290,12 @@ export class ImapSession {
     if (reply.status === 'BAD' && ++this.#consecutiveBadCommands >= this.#context.limits.badCommands) {
       return this.#bye('Too many bad commands');
     }
-    await this.#endAnswer();
+    await this.#endResponse();
   }
 
   /** What the client has said already behind the command, it says again to whoever goes on. */
-  #endAnswer(): Promise<void> {
-    return this.#out.flush(this.#reader.isBetweenCommands ? this.#rest() : undefined);
+  #endResponse(): Promise<void> {
+    return this.#out.flush(this.#reader.isBetweenCommands ? this.#resumeState() : undefined);
   }
 
   async #bye(text: string): Promise<void> {
@@ -306,44 +306,44 @@ export class ImapSession {
 
   /** RFC 4978 3: what the client said behind COMPRESS has passed the front end as it was. */
   async #beginCompression(tag: string): Promise<void> {
-    if (!this.#reader.isAtRest || this.#rest() === undefined)
+    if (!this.#reader.isEmpty || this.#resumeState() === undefined)
       return this.#refuse(tag, { status: 'BAD', code: undefined, text: 'Wait for the answer to COMPRESS' });
     this.#context.enabled.compressed = true;
     this.#out.text(tagged(tag, 'OK', 'DEFLATE active'));
-    await this.#endAnswer();
+    await this.#endResponse();
     // So that no further answer gets into the same frame.
-    this.#tellRest();
+    this.#reportState();
   }
 
   /** IDLE (RFC 2177): from here on, changes are told as they come. */
   async #beginIdle(tag: string): Promise<void> {
     this.#idleTag = tag;
     this.#out.text('+ Idling\r\n');
-    await this.#endAnswer();
+    await this.#endResponse();
   }
 
   /** Not within a command, nor before those that were said to another copy, whose numbers an expunge would change. */
-  get #isListening(): boolean {
+  get #acceptsUpdates(): boolean {
     if (this.#idleTag !== undefined) return true;
-    return this.#context.notifier.isOn && this.#reader.isBetweenCommands && !this.#continuity.wasMoreSaid;
+    return this.#context.notifier.isOn && this.#reader.isBetweenCommands && !this.#continuity.hasMoreToReplay;
   }
 
-  #tellUnasked(): Promise<void> {
-    return tellNews(this.#context, this.#idleTag === undefined ? 'unasked' : true);
+  #sendUnsolicited(): Promise<void> {
+    return sendUpdates(this.#context, this.#idleTag === undefined ? 'unasked' : true);
   }
 
   /** Events of one moment are told together: the turn begins when the code that caused them is done. */
   #wake(): void {
-    if (this.#wakeIsDue || !this.#isListening) return;
+    if (this.#wakeIsDue || !this.#acceptsUpdates) return;
     this.#wakeIsDue = true;
     void this.#turn(async () => {
       this.#wakeIsDue = false;
-      if (!this.#isListening) return;
+      if (!this.#acceptsUpdates) return;
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
-      const digest = this.#context.notifier.atRest()?.digest;
-      await this.#tellUnasked();
-      if (this.#out.pendingBytes === 0 && digest !== this.#context.notifier.atRest()?.digest) this.#tellRest();
-      await this.#endAnswer();
+      const digest = this.#context.notifier.resumeState()?.digest;
+      await this.#sendUnsolicited();
+      if (this.#out.pendingBytes === 0 && digest !== this.#context.notifier.resumeState()?.digest) this.#reportState();
+      await this.#endResponse();
     });
   }
 
@@ -357,9 +357,9 @@ export class ImapSession {
     } else if (line.toString('latin1').toUpperCase() !== 'DONE') {
       await this.#refuse(tag, { status: 'BAD', code: undefined, text: 'DONE ends IDLE' });
     } else {
-      await tellNews(this.#context, true);
+      await sendUpdates(this.#context, true);
       this.#out.text(tagged(tag, 'OK', 'IDLE completed'));
-      await this.#endAnswer();
+      await this.#endResponse();
     }
     return true;
   }
@@ -370,10 +370,10 @@ export class ImapSession {
   }
 
   /** An untagged OK may come at any time (RFC 3501 7.1), but between answers and never inside of one. */
-  #giveSignOfLife(): void {
+  #sendKeepAlive(): void {
     const line = untagged('OK', 'Still here');
     if (this.#openTurns > 0) this.#out.interject(line).catch((error: unknown) => this.#fail(error));
-    else if (this.#isListening) {
+    else if (this.#acceptsUpdates) {
       void this.#turn(async () => {
         this.#out.text(line);
         await this.#out.flush();

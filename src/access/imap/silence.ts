@@ -1,24 +1,24 @@
 /** Notices that nothing was said for a while. One timer, however much is said. */
 import type { Cancel, Clock } from '../../base/clock.ts';
 
-export class Silence {
+export class InactivityTimer {
   readonly #clock: Clock;
   readonly #limitMs: number;
-  readonly #onSilence: () => void;
-  #lastWordMs: number;
+  readonly #onTimeout: () => void;
+  #lastActivityMs: number;
   #cancel: Cancel = () => undefined;
 
   /** `onSilence` is called after `limitMs` without a word, and again as long as it lasts. */
   constructor(clock: Clock, limitMs: number, onSilence: () => void) {
     this.#clock = clock;
     this.#limitMs = limitMs;
-    this.#onSilence = onSilence;
-    this.#lastWordMs = clock.monotonicMs();
+    this.#onTimeout = onSilence;
+    this.#lastActivityMs = clock.monotonicMs();
     this.#wait(limitMs);
   }
 
-  broken(): void {
-    this.#lastWordMs = this.#clock.monotonicMs();
+  reset(): void {
+    this.#lastActivityMs = this.#clock.monotonicMs();
   }
 
   stop(): void {
@@ -27,9 +27,9 @@ export class Silence {
 
   #wait(delayMs: number): void {
     this.#cancel = this.#clock.after(delayMs, () => {
-      const leftMs = this.#lastWordMs + this.#limitMs - this.#clock.monotonicMs();
+      const leftMs = this.#lastActivityMs + this.#limitMs - this.#clock.monotonicMs();
       this.#wait(leftMs > 0 ? leftMs : this.#limitMs);
-      if (leftMs <= 0) this.#onSilence();
+      if (leftMs <= 0) this.#onTimeout();
     });
   }
 }

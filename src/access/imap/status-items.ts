@@ -6,7 +6,7 @@ import { printFolderName } from './syntax/folder-name.ts';
 import { enableCondstore } from './syntax/modseq.ts';
 import { printMailboxId } from './syntax/object-ids.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
-import { SyntaxFault } from './wire/token.ts';
+import { ImapSyntaxError } from './wire/token.ts';
 
 type Item = (folder: Folder, session: SessionContext) => number | string;
 
@@ -38,8 +38,8 @@ function highestModseq({ highestModseq: highest }: Folder, session: SessionConte
 /** Names of items, each once. */
 export function readStatusItems(args: ArgumentReader): readonly string[] {
   const names = new Set(args.list(() => args.keyword()));
-  for (const name of names) if (!items.has(name)) throw new SyntaxFault('Unknown status item');
-  if (names.size === 0) throw new SyntaxFault('Status items are missing');
+  for (const name of names) if (!items.has(name)) throw new ImapSyntaxError('Unknown status item');
+  if (names.size === 0) throw new ImapSyntaxError('Status items are missing');
   return [...names];
 }
 

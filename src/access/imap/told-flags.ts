@@ -9,7 +9,7 @@ import type { SelectedFolder } from './selected-folder.ts';
 import type { SessionContext } from './session-context.ts';
 import { list, untagged } from './wire/print.ts';
 
-export class ToldFlags {
+export class AnnouncedFlags {
   readonly #session: SessionContext;
   readonly #selected: SelectedFolder;
   #keywords: readonly string[] = [];
@@ -27,14 +27,14 @@ export class ToldFlags {
   }
 
   /** Between two lines of an answer, before a message with these keywords is shown. */
-  tellNew(keywords: readonly string[]): void {
+  announceNew(keywords: readonly string[]): void {
     if (!this.lacks(keywords)) return;
-    this.tellFlags(keywords);
-    this.tellPermanentFlags();
+    this.sendFlags(keywords);
+    this.sendPermanentFlags();
   }
 
   /** With all keywords of the folder, so that one line is enough for many messages with new ones. */
-  tellFlags(shown: readonly string[] = []): void {
+  sendFlags(shown: readonly string[] = []): void {
     const { store, limits, out } = this.#session;
     const all = addKeywords(this.#keywords, [...shown, ...store.keywords(this.#selected.folder.id)]);
     this.#keywords = all.filter(isKeyword).slice(0, limits.toldKeywords);
@@ -42,7 +42,7 @@ export class ToldFlags {
     out.text(untagged('FLAGS', list([...flagNames(ALL_FLAGS), ...this.#keywords])));
   }
 
-  tellPermanentFlags(): void {
+  sendPermanentFlags(): void {
     const { flags, keywords } = this.#session.account.settableFlags(this.#selected.folder);
     const permanent = this.#selected.readOnly
       ? []

@@ -4,7 +4,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MIB } from '../../base/units.ts';
 import { Client, makeWorld } from './testing/imap-world.ts';
-import { UploadRoom, uploadLimits } from './upload-room.ts';
+import { UploadSpace, uploadLimits } from './upload-room.ts';
 
 const SMALL_ROOM_BYTES = 128 * MIB;
 
@@ -40,7 +40,7 @@ test('upload room: forty sessions stop in the middle of a large message: a bound
 let lastMailboxId = 0;
 
 /** Somebody who uploads, and leaves when he is told to give way. */
-function uploaderIn(uploads: UploadRoom, mailboxId = ++lastMailboxId) {
+function uploaderIn(uploads: UploadSpace, mailboxId = ++lastMailboxId) {
   const uploader = {
     mailboxId,
     isGone: false,
@@ -54,7 +54,7 @@ function uploaderIn(uploads: UploadRoom, mailboxId = ++lastMailboxId) {
 
 test('upload room: when all who hold room wait for more, one gives way and the others go on', async () => {
   const clock = new ManualClock();
-  const uploads = new UploadRoom(clock, openMemoryFile, SMALL_ROOM_BYTES);
+  const uploads = new UploadSpace(clock, openMemoryFile, SMALL_ROOM_BYTES);
   const uploaders = Array.from({ length: 3 }, () => uploaderIn(uploads));
   for (const uploader of uploaders) await uploads.reserve(42 * MIB, uploader);
   const more = uploaders.map((uploader) => uploads.reserve(5 * MIB, uploader));
@@ -69,13 +69,13 @@ test('upload room: when all who hold room wait for more, one gives way and the o
 
 test('upload room: a client whose message is whole is never told that nothing more came of it', async () => {
   const clock = new ManualClock();
-  const uploads = new UploadRoom(clock, openMemoryFile, SMALL_ROOM_BYTES);
+  const uploads = new UploadSpace(clock, openMemoryFile, SMALL_ROOM_BYTES);
   const whole = uploaderIn(uploads);
   const stopped = uploaderIn(uploads);
   for (const uploader of [whole, stopped]) await uploads.reserve(50 * MIB, uploader);
-  uploads.whole(whole);
+  uploads.markComplete(whole);
   // The next command behind it.
-  uploads.heard(whole);
+  uploads.onActivity(whole);
   const taken = uploads.reserve(50 * MIB, uploaderIn(uploads));
   await clock.advance(uploadLimits.silenceMs + uploadLimits.lookMs);
   await taken;
@@ -83,7 +83,7 @@ test('upload room: a client whose message is whole is never told that nothing mo
 });
 
 test('upload room: one person stops in the middle of 34 large messages: another one does not wait for him', async () => {
-  const uploads = new UploadRoom(new ManualClock(), openMemoryFile);
+  const uploads = new UploadSpace(new ManualClock(), openMemoryFile);
   const his = Array.from({ length: 34 }, () => uploaderIn(uploads, 1_000));
   for (const uploader of his) void uploads.reserve(50 * MIB, uploader);
   assert.equal(uploads.bytes, 50 * MIB);

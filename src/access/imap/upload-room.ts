@@ -41,18 +41,18 @@ interface Wait {
   readonly go: () => void;
 }
 
-export class UploadRoom {
+export class UploadSpace {
   readonly openFile: OpenTempFile;
   readonly #clock: Clock;
   readonly #maxBytes: number;
-  readonly #whole = new Semaphore(Number.POSITIVE_INFINITY, uploadLimits.maxWholeBytes);
+  readonly #memory = new Semaphore(Number.POSITIVE_INFINITY, uploadLimits.maxWholeBytes);
   readonly #held = new Map<Uploader, Hold>();
   /** By mailbox; the holders oldest first. */
   readonly #shares = new Map<number, { bytes: number; readonly holders: Set<Uploader> }>();
   /** In the order in which they came. */
   readonly #waiting = new Map<Uploader, Wait>();
   #bytes = 0;
-  #isLooking = false;
+  #isEvictionScheduled = false;
 
   constructor(clock: Clock, openFile: OpenTempFile, maxBytes = uploadLimits.maxBytes) {
     this.openFile = openFile;
@@ -68,26 +68,26 @@ export class UploadRoom {
   reserve(bytes: number, uploader: Uploader): Promise<void> {
     return new Promise((go) => {
       this.#waiting.set(uploader, { bytes, go });
-      this.#letIn();
-      if (this.#waiting.has(uploader)) this.#look();
+      this.#admit();
+      if (this.#waiting.has(uploader)) this.#scheduleEviction();
     });
   }
 
   /** Something of what he uploads has come. */
-  heard(uploader: Uploader): void {
+  onActivity(uploader: Uploader): void {
     const hold = this.#held.get(uploader);
     if (hold !== undefined) hold.heardMs = Math.max(hold.heardMs, this.#clock.monotonicMs());
   }
 
   /** All of it has come, and is on its way to the storage group: that its client says nothing is no silence. */
-  whole(uploader: Uploader): void {
+  markComplete(uploader: Uploader): void {
     const hold = this.#held.get(uploader);
     if (hold !== undefined) hold.heardMs = Number.POSITIVE_INFINITY;
   }
 
   /** For work that has so many bytes of a file in memory. */
-  inTurn<T>(bytes: number, work: () => Promise<T>): Promise<T> {
-    return this.#whole.run(work, bytes);
+  withMemory<T>(bytes: number, work: () => Promise<T>): Promise<T> {
+    return this.#memory.run(work, bytes);
   }
 
   /** The storage group has it, or it will not come any more. */
@@ -100,7 +100,7 @@ export class UploadRoom {
     if (share?.holders.delete(uploader) === true) share.bytes -= bytes;
     if (share?.holders.size === 0) this.#shares.delete(uploader.mailboxId);
     this.#endWait(uploader);
-    this.#letIn();
+    this.#admit();
   }
 
   #fits(bytes: number): boolean {
@@ -130,7 +130,7 @@ export class UploadRoom {
   }
 
   /** One after the other: a large one that others pass by would never find room. */
-  #letIn(): void {
+  #admit(): void {
     for (const [uploader, { bytes }] of this.#waiting) {
       if (!this.#isWithinShare(bytes, uploader)) continue;
       if (!this.#fits(bytes)) return;
@@ -139,21 +139,21 @@ export class UploadRoom {
     }
   }
 
-  #look(): void {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  #scheduleEviction(): void {
+    if (this.#isEvictionScheduled) return;
+    this.#isEvictionScheduled = true;
     this.#clock.after(uploadLimits.lookMs, () => {
-      this.#isLooking = false;
+      this.#isEvictionScheduled = false;
       if (this.#waiting.size === 0) return;
-      for (const uploader of this.#inTheWay()) {
+      for (const uploader of this.#evictionCandidates()) {
         uploader.evict();
         this.#endWait(uploader);
       }
-      this.#look();
+      this.#scheduleEviction();
     });
   }
 
-  #inTheWay(): Uploader[] {
+  #evictionCandidates(): Uploader[] {
     const latestMs = this.#clock.monotonicMs() - uploadLimits.silenceMs;
     const holders = [...this.#held.keys()];
     // Who waits for us is not silent.

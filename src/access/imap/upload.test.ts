@@ -5,9 +5,9 @@ import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import type { ToldAtRest } from './session-at-rest.ts';
+import type { ReportedResumeState } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
-import { UploadRoom, uploadLimits } from './upload-room.ts';
+import { UploadSpace, uploadLimits } from './upload-room.ts';
 
 const LONG = uploadLimits.inMemoryBytes + 1;
 
@@ -42,7 +42,7 @@ function diskOf(world: ImapWorld, roomBytes = Number.POSITIVE_INFINITY) {
       },
     };
   };
-  return { disk, uploads: new UploadRoom(world.clock, openFile) };
+  return { disk, uploads: new UploadSpace(world.clock, openFile) };
 }
 
 test('upload: short and long messages of one command, cut anywhere: each is stored as it came', async () => {
@@ -97,12 +97,12 @@ test('upload: the disk runs full in the middle: NO, none of the rest is taken fo
 
 test('upload: the disk is full for a command that the copy before has heard: BYE, since NO could be wrong', async () => {
   const world = await makeWorld({ formatLevel: 5 });
-  const told: ToldAtRest[] = [];
-  const connection = { connectionId: Buffer.alloc(16, 5), onRest: (state: ToldAtRest) => told.push(state) };
+  const told: ReportedResumeState[] = [];
+  const connection = { connectionId: Buffer.alloc(16, 5), onRest: (state: ReportedResumeState) => told.push(state) };
   await new Client(world, connection).say('a NOOP');
   const append = `b APPEND INBOX ${literal(mailOf(LONG))}`;
   const next = new Client(world, { ...connection, uploads: diskOf(world, 0).uploads });
-  await next.session.resume(told.at(-1) as ToldAtRest, { repeatedBytes: append.length + 2, invited: 0 });
+  await next.session.resume(told.at(-1) as ReportedResumeState, { repeatedBytes: append.length + 2, invited: 0 });
   assert.match(await next.say(append), /^\* BYE Nobody knows/);
 });
 
@@ -123,7 +123,7 @@ test('upload: the client is gone while its file is opened: the file is closed', 
   const world = await makeWorld();
   const { disk, uploads } = diskOf(world);
   const client: Client = new Client(world, {
-    uploads: new UploadRoom(world.clock, () => {
+    uploads: new UploadSpace(world.clock, () => {
       client.session.disconnected();
       return uploads.openFile();
     }),

@@ -6,7 +6,7 @@
 import { isProblem, type Problem } from '../../base/problem.ts';
 import type { TempFile } from '../../base/temp-file.ts';
 import { SessionEnded } from './output.ts';
-import { type Uploader, type UploadRoom, uploadLimits } from './upload-room.ts';
+import { type Uploader, type UploadSpace, uploadLimits } from './upload-room.ts';
 
 /** The pieces that have come, behind each other. More may be appended. */
 export interface UploadFile extends Pick<TempFile, 'read' | 'append'> {
@@ -14,7 +14,7 @@ export interface UploadFile extends Pick<TempFile, 'read' | 'append'> {
 }
 
 export class Upload {
-  readonly #room: UploadRoom;
+  readonly #space: UploadSpace;
   readonly #uploader: Uploader;
   #inMemoryBytes = 0;
   #file: TempFile | undefined;
@@ -23,8 +23,8 @@ export class Upload {
   #problem: Problem | undefined;
   #isClosed = false;
 
-  constructor(room: UploadRoom, uploader: Uploader) {
-    this.#room = room;
+  constructor(room: UploadSpace, uploader: Uploader) {
+    this.#space = room;
     this.#uploader = uploader;
   }
 
@@ -32,20 +32,20 @@ export class Upload {
   async announce(sizeBytes: number): Promise<boolean> {
     const fits = this.#inMemoryBytes + sizeBytes <= uploadLimits.inMemoryBytes;
     if (fits) this.#inMemoryBytes += sizeBytes;
-    else await this.#room.reserve(sizeBytes, this.#uploader);
+    else await this.#space.reserve(sizeBytes, this.#uploader);
     return !fits;
   }
 
   /** Its client is not silent. */
-  heard(): void {
-    this.#room.heard(this.#uploader);
+  onActivity(): void {
+    this.#space.onActivity(this.#uploader);
   }
 
   /** One piece after the other. What goes wrong with the disk is told by `withFile`. */
   async add(piece: Buffer): Promise<void> {
     if (this.#problem !== undefined) return;
     try {
-      this.#file ??= await this.#room.openFile();
+      this.#file ??= await this.#space.openFile();
       this.#inFileBytes += piece.length;
       if (this.#isClosed) this.end();
       else await this.#file.append([piece]);
@@ -60,9 +60,9 @@ export class Upload {
   async withFile<T>(work: (file: UploadFile | undefined) => Promise<T>): Promise<T> {
     if (this.#problem !== undefined) throw this.#problem;
     if (this.#file === undefined && !this.#isClosed) return work(undefined);
-    this.#room.whole(this.#uploader);
+    this.#space.markComplete(this.#uploader);
     try {
-      return await this.#room.inTurn(this.#inFileBytes, async () => {
+      return await this.#space.withMemory(this.#inFileBytes, async () => {
         const file = this.#file;
         if (file === undefined) throw new SessionEnded('The client is gone');
         // What has begun is finished, also when the client leaves.
@@ -84,7 +84,7 @@ export class Upload {
     void this.#file?.close();
     this.#file = this.#problem = undefined;
     this.#inMemoryBytes = this.#inFileBytes = 0;
-    this.#room.release(this.#uploader);
+    this.#space.release(this.#uploader);
   }
 
   /** No further command comes. */

@@ -4,7 +4,7 @@ import { LoginGreeting } from '../front/login-greeting.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { manageSieveLimits } from '../limits.ts';
 import { type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
-import { capabilities, manageSieveWords, noop, response } from './words.ts';
+import { capabilities, manageSieveResponses, noop, response } from './words.ts';
 
 /** The protocol has no tags. */
 const TAG = '*';
@@ -14,7 +14,7 @@ export class ManageSieveGreeting extends LoginGreeting {
   readonly #formatLevel: number;
 
   constructor(options: GreetingOptions) {
-    super(options, manageSieveWords);
+    super(options, manageSieveResponses);
     this.#formatLevel = options.formatLevel ?? FIRST_LEVEL;
   }
 

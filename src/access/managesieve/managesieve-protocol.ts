@@ -2,12 +2,12 @@
 import { MANAGESIEVE_SERVICE } from '../../copy-api/copy-protocol.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
 import { ManageSieveGreeting } from './managesieve-greeting.ts';
-import { manageSieveWords } from './words.ts';
+import { manageSieveResponses } from './words.ts';
 
 export const manageSieveProtocol: FrontProtocol = {
   name: 'managesieve',
   service: MANAGESIEVE_SERVICE,
   settingsCommand: 'Set-ManageSieveSettings',
   greeting: (options) => new ManageSieveGreeting(options),
-  farewell: (reason) => manageSieveWords.farewell(reason),
+  farewell: (reason) => manageSieveResponses.farewell(reason),
 };

@@ -14,7 +14,7 @@ import { ScriptError } from '../../mail/sieve/script-error.ts';
 import { findScript, type NamedScript } from '../../mail/sieve/script-set.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { manageSieveLimits } from '../limits.ts';
-import type { Answer, CommandInterpreter, Outcome } from '../sessions/dialogue.ts';
+import type { CommandInterpreter, Outcome, ResponseWriter } from '../sessions/dialogue.ts';
 import { Dialogue, type DialogueParts } from '../sessions/dialogue.ts';
 import { resumedState, type SessionProtocol } from '../sessions/session-protocol.ts';
 import { type Argument, type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
@@ -39,7 +39,7 @@ const DONE = response('OK', 'Done');
 const NOT_UNDERSTOOD = response('NO', 'Unknown command, or wrong arguments');
 const TOO_LARGE = response('NO', `A script may have ${sieveLimits.scriptBytes / 1024} KiB`, 'QUOTA/MAXSIZE');
 
-class ManageSieveSpeaker implements CommandInterpreter<SieveCommand> {
+class ManageSieveInterpreter implements CommandInterpreter<SieveCommand> {
   readonly input = new SieveCommandReader(manageSieveLimits.afterLogin);
   readonly internalError = response('NO', 'Internal error');
   readonly #account: Account;
@@ -58,19 +58,19 @@ class ManageSieveSpeaker implements CommandInterpreter<SieveCommand> {
     return error.temporary ? response('NO', 'Try again later', 'TRYLATER') : undefined;
   }
 
-  async answer(command: SieveCommand, response: Answer): Promise<Outcome> {
+  async answer(command: SieveCommand, response: ResponseWriter): Promise<Outcome> {
     const last = finalResponse(command, response);
     if (last !== undefined) {
-      response.say(last);
+      response.write(last);
       return 'last';
     }
     const words = command.fault === undefined ? await this.#carryOut(command, response) : undefined;
-    response.say(words ?? (command.fault === 'tooLarge' ? TOO_LARGE : NOT_UNDERSTOOD));
+    response.write(words ?? (command.fault === 'tooLarge' ? TOO_LARGE : NOT_UNDERSTOOD));
     return words === undefined ? 'bad' : 'answered';
   }
 
   /** Undefined: there is no such command. */
-  async #carryOut(command: SieveCommand, response: Answer): Promise<string | undefined> {
+  async #carryOut(command: SieveCommand, response: ResponseWriter): Promise<string | undefined> {
     const { scripts, store, mailboxId } = this.#account;
     const [first, second] = command.arguments;
     switch (shapeOf(command)) {
@@ -96,10 +96,10 @@ class ManageSieveSpeaker implements CommandInterpreter<SieveCommand> {
         await scripts.activate(nameIn(first) || undefined);
         return DONE;
       case 'DELETESCRIPT s':
-        if (!response.wasSaidBefore || this.#has(first)) await scripts.remove(nameIn(first));
+        if (!response.isReplayed || this.#has(first)) await scripts.remove(nameIn(first));
         return DONE;
       case 'RENAMESCRIPT ss':
-        if (!response.wasSaidBefore || this.#has(first) || !this.#has(second))
+        if (!response.isReplayed || this.#has(first) || !this.#has(second))
           await scripts.rename(nameIn(first), nameIn(second));
         return DONE;
       default:
@@ -117,7 +117,7 @@ function listLine({ name, isActive }: NamedScript): string {
 }
 
 /** Of a command that ends the connection. */
-function finalResponse(command: SieveCommand, { wasMoreSaid }: Answer): string | undefined {
+function finalResponse(command: SieveCommand, { hasMoreToReplay: wasMoreSaid }: ResponseWriter): string | undefined {
   if (command.fault === 'outOfStep') return response('BYE', 'The command is too long');
   if (command.fault !== undefined) return undefined;
   if (shapeOf(command) === 'LOGOUT') return response('OK', 'Goodbye');
@@ -143,15 +143,15 @@ function scriptIn(argument: Argument | undefined): string {
   throw new ScriptError('the text is not UTF-8', text.slice(0, text.indexOf('\ufffd')).split('\n').length);
 }
 
-const sessionAtRest = v.strictObject({});
+const resumeStateSchema = v.strictObject({});
 
 export function manageSieveSessions({ clock, logger }: DialogueParts): SessionProtocol {
   const { inactivityMs } = manageSieveLimits;
   return {
     front,
     open: (link) => {
-      const words = resumedState(sessionAtRest, link) === undefined ? response('OK', 'Logged in') : undefined;
-      const speaker = new ManageSieveSpeaker(link.account);
+      const words = resumedState(resumeStateSchema, link) === undefined ? response('OK', 'Logged in') : undefined;
+      const speaker = new ManageSieveInterpreter(link.account);
       const session = new Dialogue({ clock, logger, link, speaker, front, inactivityMs });
       return { session, begun: session.begin(words) };
     },

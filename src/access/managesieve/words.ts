@@ -41,7 +41,7 @@ export function capabilities(state: LoginOffer | { readonly owner: string }, for
 
 const codes: Partial<Record<Refusal, string>> = { needsTls: 'ENCRYPT-NEEDED', temporary: 'TRYLATER' };
 
-export const manageSieveWords: LoginResponses = {
+export const manageSieveResponses: LoginResponses = {
   ok: (_tag, text) => response('OK', text),
   refusal: (_tag, why, text) => response('NO', text, codes[why]),
   challenge: (base64) => `${string(base64)}\r\n`,

@@ -20,12 +20,12 @@ import { pop3Limits } from '../limits.ts';
 /** Two numbers of ten digits, and what stands behind each. */
 const RUN_CHARACTERS = 22;
 
-export const maildropAtRest = v.strictObject({
+export const maildropStateSchema = v.strictObject({
   view: v.strictObject({ id: count, uidValidity: count, modseq: count, lastUid: count, count, uidTotal: count }),
   /** Numbers, as a set of IMAP; '' for none. */
   marked: text(pop3Limits.toldRuns * RUN_CHARACTERS),
 });
-type MaildropAtRest = v.InferOutput<typeof maildropAtRest>;
+type MaildropAtRest = v.InferOutput<typeof maildropStateSchema>;
 
 export interface NumberedMessage {
   readonly number: number;
@@ -84,7 +84,7 @@ export class Maildrop {
 
   async sum(): Promise<{ readonly messageCount: number; readonly sizeBytes: number }> {
     // What a program asks every few minutes costs no look at the messages.
-    if (this.#marked.isEmpty && !this.#view.hasNews) return this.#view.folder;
+    if (this.#marked.isEmpty && !this.#view.hasUpdates) return this.#view.folder;
     const { slice } = this.#account;
     const sum = { messageCount: 0, sizeBytes: 0 };
     for (const { row } of this.messages()) {

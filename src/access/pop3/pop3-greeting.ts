@@ -5,7 +5,7 @@
 import { LoginGreeting } from '../front/login-greeting.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { CommandLines, type Pop3Command } from './command-lines.ts';
-import { capabilities, list, ok, pop3Words } from './words.ts';
+import { capabilities, list, ok, pop3Responses } from './words.ts';
 
 export class Pop3Greeting extends LoginGreeting {
   protected readonly input = new CommandLines();
@@ -13,7 +13,7 @@ export class Pop3Greeting extends LoginGreeting {
   #user: string | undefined;
 
   constructor(options: GreetingOptions) {
-    super(options, pop3Words);
+    super(options, pop3Responses);
   }
 
   protected firstWords(afterTls: boolean): string {

@@ -8,19 +8,19 @@ import { list, text } from '../../base/wire/schemas.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { pop3Limits } from '../limits.ts';
-import type { Answer, CommandInterpreter, Outcome } from '../sessions/dialogue.ts';
+import type { CommandInterpreter, Outcome, ResponseWriter } from '../sessions/dialogue.ts';
 import { Dialogue, type DialogueParts } from '../sessions/dialogue.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
 import { CommandLines, numbersOf, type Pop3Line } from './command-lines.ts';
-import { Maildrop, maildropAtRest, type NumberedMessage } from './maildrop.ts';
+import { Maildrop, maildropStateSchema, type NumberedMessage } from './maildrop.ts';
 import { MessageLines } from './message-lines.ts';
 import { mechanismsIn } from './pop3-greeting.ts';
 import { pop3Protocol as front } from './pop3-protocol.ts';
-import { capabilities, END_OF_LIST, ok, pop3Words, refused } from './words.ts';
+import { capabilities, END_OF_LIST, ok, pop3Responses, refused } from './words.ts';
 
 const NO_SUCH_MESSAGE = refused('No such message');
 
-class Pop3Speaker implements CommandInterpreter<Pop3Line> {
+class Pop3Interpreter implements CommandInterpreter<Pop3Line> {
   readonly input = new CommandLines();
   readonly internalError = refused('Internal error', 'SYS/TEMP');
   readonly #account: Account;
@@ -49,20 +49,22 @@ class Pop3Speaker implements CommandInterpreter<Pop3Line> {
     return isProblem(error) && error.temporary ? refused('Try again later', 'SYS/TEMP') : undefined;
   }
 
-  async answer(line: Pop3Line, response: Answer): Promise<Outcome> {
+  async answer(line: Pop3Line, response: ResponseWriter): Promise<Outcome> {
     if (line === 'tooLong' || this.#maildrop.isLost) {
-      response.say(pop3Words.farewell(line === 'tooLong' ? 'Line is too long' : 'The inbox cannot be read any more'));
+      response.write(
+        pop3Responses.farewell(line === 'tooLong' ? 'Line is too long' : 'The inbox cannot be read any more'),
+      );
       return 'last';
     }
     const numbers = numbersOf(line);
     if (line.name === 'QUIT' && numbers?.length === 0) return await this.#quit(response);
     const words = numbers && (await this.#carryOut(line.name, numbers, response));
-    response.say(words ?? refused('Unknown command, or wrong arguments'));
+    response.write(words ?? refused('Unknown command, or wrong arguments'));
     return words === undefined ? 'bad' : 'answered';
   }
 
   /** Returns the answer, or the end of a long one. Undefined: there is no such command. */
-  async #carryOut(name: string, numbers: readonly number[], response: Answer): Promise<string | undefined> {
+  async #carryOut(name: string, numbers: readonly number[], response: ResponseWriter): Promise<string | undefined> {
     const maildrop = this.#maildrop;
     const [number = 0, bodyLines = Infinity] = numbers;
     const size = ({ number, row }: NumberedMessage) => `${number} ${row.sizeBytes}`;
@@ -102,12 +104,12 @@ class Pop3Speaker implements CommandInterpreter<Pop3Line> {
     return message === undefined ? NO_SUCH_MESSAGE : ok(print(message));
   }
 
-  async #listAll(print: (message: NumberedMessage) => string, response: Answer): Promise<string> {
+  async #listAll(print: (message: NumberedMessage) => string, response: ResponseWriter): Promise<string> {
     let [lines, count] = [ok('The list follows'), 0];
     for (const message of this.#maildrop.messages()) {
       lines += `${print(message)}\r\n`;
       if (++count % accountLimits.pageRows > 0) continue;
-      response.say(lines);
+      response.write(lines);
       lines = '';
       await response.pause();
     }
@@ -115,45 +117,45 @@ class Pop3Speaker implements CommandInterpreter<Pop3Line> {
   }
 
   /** Nothing leaves before the message is checked: a damaged one then costs an error and not the connection. */
-  async #send(number: number, bodyLines: number, response: Answer): Promise<string> {
+  async #send(number: number, bodyLines: number, response: ResponseWriter): Promise<string> {
     const row = this.#maildrop.message(number)?.row;
     if (row === undefined) return NO_SUCH_MESSAGE;
     const { store, slice } = this.#account;
     const { bodyPieceBytes } = pop3Limits;
     if (row.sizeBytes > bodyPieceBytes) await slice.through(store.stored.checkBody(row.bodyId));
     const [pieces, lines] = [store.stored.pieces(row.bodyId), new MessageLines(bodyLines)];
-    response.say(ok(bodyLines === Infinity ? `${row.sizeBytes} octets` : 'The beginning follows'));
+    response.write(ok(bodyLines === Infinity ? `${row.sizeBytes} octets` : 'The beginning follows'));
     for (let at = 0; at < pieces.sizeBytes && !lines.isComplete; at += bodyPieceBytes) {
       if (at > 0) await response.pause();
-      response.say(lines.of(await pieces.read(at, bodyPieceBytes)));
+      response.write(lines.of(await pieces.read(at, bodyPieceBytes)));
     }
     return lines.end();
   }
 
   /** The connection ends whether or not the messages could be removed (RFC 1939 6). */
-  async #quit(response: Answer): Promise<Outcome> {
+  async #quit(response: ResponseWriter): Promise<Outcome> {
     try {
       await this.#maildrop.removeMarked();
-      response.say(ok('Goodbye'));
+      response.write(ok('Goodbye'));
     } catch (error) {
       const refusal = isProblem(error, 'NotActive') ? undefined : this.refusal(error);
       if (refusal === undefined) throw error;
-      response.say(refusal);
+      response.write(refusal);
     }
     return 'last';
   }
 }
 
-const sessionAtRest = v.strictObject({ maildrop: maildropAtRest, mechanisms: list(text(64), 16) });
+const resumeStateSchema = v.strictObject({ maildrop: maildropStateSchema, mechanisms: list(text(64), 16) });
 
 export function pop3Sessions({ clock, logger }: DialogueParts): SessionProtocol {
   return {
     front,
     open: (link) => {
-      const before = resumedState(sessionAtRest, link);
+      const before = resumedState(resumeStateSchema, link);
       const maildrop = Maildrop.open(link.account, before?.maildrop);
       if (maildrop === undefined) return turnedAway(link);
-      const speaker = new Pop3Speaker(link.account, maildrop, before?.mechanisms ?? mechanismsIn(link.tag));
+      const speaker = new Pop3Interpreter(link.account, maildrop, before?.mechanisms ?? mechanismsIn(link.tag));
       const session = new Dialogue({ clock, logger, link, speaker, front, inactivityMs: pop3Limits.inactivityMs });
       return { session, begun: session.begin(before === undefined ? ok('Logged in') : undefined) };
     },

@@ -32,7 +32,7 @@ const codes = {
   temporary: 'SYS/TEMP',
 } as const satisfies Record<Refusal, unknown>;
 
-export const pop3Words: LoginResponses = {
+export const pop3Responses: LoginResponses = {
   ok: (_tag, text) => ok(text),
   refusal: (_tag, why, text) => refused(text, codes[why]),
   challenge: (base64) => `+ ${base64}\r\n`,

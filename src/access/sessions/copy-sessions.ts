@@ -120,15 +120,15 @@ export class CopySessions {
       send: (parts, taken, rest) => {
         const isEarlierFrontEnd = invited === undefined;
         responses.send(parts, taken, isEarlierFrontEnd ? undefined : rest);
-        if (rest !== undefined && isEarlierFrontEnd && rest.invited === undefined) responses.tellRest(rest);
+        if (rest !== undefined && isEarlierFrontEnd && rest.invited === undefined) responses.sendState(rest);
         return channel.drained();
       },
       close: () => {
-        responses.leave();
+        responses.flush();
         channel.close('the session ended');
       },
       ...(restMark !== undefined && {
-        onRest: (rest) => responses.tellRest(rest),
+        onRest: (rest) => responses.sendState(rest),
         connectionId: Buffer.from(restMark, 'hex'),
       }),
     };

@@ -12,13 +12,13 @@ import { dialogueLimits } from '../limits.ts';
 import type { ResumeState, Session, SessionLink } from './session-protocol.ts';
 
 /** The answer to one command. */
-export interface Answer {
+export interface ResponseWriter {
   /** The whole command was said to another copy too, which may have carried it out. */
-  readonly wasSaidBefore: boolean;
+  readonly isReplayed: boolean;
   /** And so was something behind it. */
-  readonly wasMoreSaid: boolean;
+  readonly hasMoreToReplay: boolean;
   /** Bytes must not change afterwards. */
-  say(words: string | Buffer): void;
+  write(words: string | Buffer): void;
   /** Between two parts of a long one: waits for a client that reads slowly, and lets others have their turn. */
   pause(): Promise<void>;
 }
@@ -28,7 +28,7 @@ export type Outcome = 'answered' | 'bad' | 'last';
 
 export interface CommandInterpreter<Command> {
   readonly input: { readonly pendingBytes: number; push(bytes: Buffer): void; next(): Command | undefined };
-  answer(command: Command, response: Answer): Promise<Outcome>;
+  answer(command: Command, response: ResponseWriter): Promise<Outcome>;
   /** The line for a command that has failed so. Undefined: it is our own mistake. */
   refusal(error: unknown): string | undefined;
   /** The line for such a mistake. */
@@ -51,8 +51,8 @@ interface DialogueOptions<Command> extends DialogueParts {
 }
 
 /** The client is gone, or what was to be said is not settled. */
-class CannotAnswer extends Error {
-  override name = 'CannotAnswer';
+class CannotRespond extends Error {
+  override name = 'CannotRespond';
 }
 
 export class Dialogue<Command> implements Session {
@@ -60,10 +60,10 @@ export class Dialogue<Command> implements Session {
   #parts: Buffer[] = [];
   #partsBytes = 0;
   /** Bytes of the answer under way have left. */
-  #isMidAnswer = false;
+  #isMidResponse = false;
   #heardBytes = 0;
   /** In a row. */
-  #badCommands = 0;
+  #consecutiveBadCommands = 0;
   readonly #mutex = new Mutex();
   #cancelInactivity: Cancel = () => undefined;
   #isClientGone = false;
@@ -76,8 +76,8 @@ export class Dialogue<Command> implements Session {
   /** `words` answer the login. Absent: the session goes on, and the client notices nothing. */
   begin(words: string | undefined): Promise<void> {
     return this.#turn(async () => {
-      const rest = this.#rest();
-      if (words !== undefined) this.#say(words);
+      const rest = this.#resumeState();
+      if (words !== undefined) this.#write(words);
       // The front end waits for a word.
       else if (rest !== undefined) this.#options.link.onRest?.(rest);
       await this.#flush(rest);
@@ -133,22 +133,22 @@ export class Dialogue<Command> implements Session {
   }
 
   async #onCommand(command: Command): Promise<void> {
-    const outcome = await this.#carryOut(command);
-    this.#badCommands = outcome === 'bad' ? this.#badCommands + 1 : 0;
+    const outcome = await this.#execute(command);
+    this.#consecutiveBadCommands = outcome === 'bad' ? this.#consecutiveBadCommands + 1 : 0;
     if (outcome === 'last') return this.#endWith('');
-    if (this.#badCommands >= dialogueLimits.badCommands)
+    if (this.#consecutiveBadCommands >= dialogueLimits.badCommands)
       return this.#endWith(this.#options.front.farewell('Too many bad commands'));
-    await this.#flush(this.#rest());
+    await this.#flush(this.#resumeState());
   }
 
-  async #carryOut(command: Command): Promise<Outcome> {
+  async #execute(command: Command): Promise<Outcome> {
     const { speaker, link } = this.#options;
-    this.#isMidAnswer = false;
+    this.#isMidResponse = false;
     try {
       return await speaker.answer(command, {
-        wasSaidBefore: this.#answeredBytes <= link.repeatedBytes,
-        wasMoreSaid: this.#answeredBytes < link.repeatedBytes,
-        say: (words) => this.#say(words),
+        isReplayed: this.#answeredBytes <= link.repeatedBytes,
+        hasMoreToReplay: this.#answeredBytes < link.repeatedBytes,
+        write: (words) => this.#write(words),
         pause: async () => {
           if (this.#partsBytes >= dialogueLimits.outputBytes) await this.#flush();
           await link.account.slice.step();
@@ -156,11 +156,11 @@ export class Dialogue<Command> implements Session {
       });
     } catch (error) {
       // Half an answer cannot be taken back.
-      if (this.#isMidAnswer || isSilentEnd(error)) throw error;
+      if (this.#isMidResponse || isSilentEnd(error)) throw error;
       const refusal = speaker.refusal(error);
       if (refusal === undefined) this.#log(error);
       this.#takeParts();
-      this.#say(refusal ?? speaker.internalError);
+      this.#write(refusal ?? speaker.internalError);
       return 'answered';
     }
   }
@@ -169,13 +169,13 @@ export class Dialogue<Command> implements Session {
     return this.#heardBytes - this.#options.speaker.input.pendingBytes;
   }
 
-  #rest(): ResumeState | undefined {
+  #resumeState(): ResumeState | undefined {
     const { speaker, link } = this.#options;
     const state = link.onRest && speaker.state();
     return state && { ...state, heardBytes: this.#answeredBytes };
   }
 
-  #say(words: string | Buffer): void {
+  #write(words: string | Buffer): void {
     const bytes = typeof words === 'string' ? Buffer.from(words) : words;
     this.#parts.push(bytes);
     this.#partsBytes += bytes.length;
@@ -197,15 +197,15 @@ export class Dialogue<Command> implements Session {
       await link.account.settled();
       if (!this.#isClientGone) await link.send(parts, () => undefined, rest);
     } catch (error) {
-      throw new CannotAnswer('The answer cannot leave', { cause: error });
+      throw new CannotRespond('The answer cannot leave', { cause: error });
     }
-    this.#isMidAnswer = true;
-    if (this.#isClientGone) throw new CannotAnswer('The client is gone');
+    this.#isMidResponse = true;
+    if (this.#isClientGone) throw new CannotRespond('The client is gone');
   }
 
   /** Without a state: the front end would go on with a session that ends at rest. */
   async #endWith(words: string): Promise<void> {
-    this.#say(words);
+    this.#write(words);
     await this.#flush();
     this.#end();
   }
@@ -225,5 +225,5 @@ export class Dialogue<Command> implements Session {
 
 /** Any word would be a guess. */
 function isSilentEnd(error: unknown): boolean {
-  return error instanceof CannotAnswer || isProblem(error, 'NotActive');
+  return error instanceof CannotRespond || isProblem(error, 'NotActive');
 }

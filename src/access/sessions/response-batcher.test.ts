@@ -42,7 +42,7 @@ test('answers of one turn: before the channel is closed they leave; many do not 
     frames.map(({ length }) => length),
     [1, 40_000],
   );
-  answers.leave();
+  answers.flush();
   assert.equal(frames.at(-1), 'bc');
 });
 
@@ -64,7 +64,7 @@ test('answers of one turn: before them stands how to go on behind the last, and 
   answers.send([Buffer.from('d')], undefined, at(4));
   answers.send([Buffer.from('e')], undefined, at(5));
   answers.send([Buffer.from('half of f')]);
-  answers.tellRest(at(6));
+  answers.sendState(at(6));
   assert.deepEqual(told(), [
     ['1', 'a'],
     ['3', 'bc'],

@@ -25,7 +25,7 @@ export class ResponseBatcher {
   /** A copy. Thousands of small buffers that wait for the socket would grow old, and V8 would go through its heap. */
   #gathered: GrowingBytes | undefined;
   /** Behind what is gathered. */
-  #rest: ResumeState | undefined;
+  #state: ResumeState | undefined;
 
   constructor(options: ResponseBatcherOptions) {
     this.#options = options;
@@ -35,27 +35,27 @@ export class ResponseBatcher {
   send(parts: readonly Uint8Array[], taken?: () => void, rest?: ResumeState): void {
     if (this.#isFirst) {
       this.#isFirst = false;
-      this.#leave(parts, taken, rest);
+      this.#sendFrame(parts, taken, rest);
       void this.#options.yieldTurn().then(() => {
-        this.leave();
+        this.flush();
         this.#isFirst = true;
       });
       return;
     }
     if ((this.#gathered?.length ?? 0) + frameLength(parts) >= GATHERED_BYTES) {
-      this.#leave([...this.#take(), ...parts], taken, rest);
+      this.#sendFrame([...this.#take(), ...parts], taken, rest);
       return;
     }
     this.#gathered ??= new GrowingBytes();
     for (const part of parts) this.#gathered.append(part);
-    this.#rest = rest;
+    this.#state = rest;
     taken?.();
   }
 
   /** To be called before anything else is done to the channel. */
-  leave(): void {
+  flush(): void {
     const parts = this.#take();
-    if (parts.length > 0) this.#leave(parts, undefined, this.#rest);
+    if (parts.length > 0) this.#sendFrame(parts, undefined, this.#state);
   }
 
   #take(): Buffer[] {
@@ -65,12 +65,12 @@ export class ResponseBatcher {
   }
 
   /** There is nothing new for the client. */
-  tellRest(rest: ResumeState): void {
-    this.leave();
-    this.#leave([], undefined, rest);
+  sendState(rest: ResumeState): void {
+    this.flush();
+    this.#sendFrame([], undefined, rest);
   }
 
-  #leave(parts: readonly Uint8Array[], taken: (() => void) | undefined, rest: ResumeState | undefined): void {
+  #sendFrame(parts: readonly Uint8Array[], taken: (() => void) | undefined, rest: ResumeState | undefined): void {
     const { channel, restMark } = this.#options;
     const line = rest && Buffer.from(`${restMark}${JSON.stringify(rest)}\n`);
     channel.send(line === undefined ? parts : [line, ...parts], taken);

@@ -123,7 +123,7 @@ export function handler<Q, A, P>(
 
 /** For an Rpc. Each question is answered only to those whose role needs it. */
 export function handlersOf<P>(
-  responses: readonly MethodHandler<P>[],
+  handlers: readonly MethodHandler<P>[],
   gate: Gate,
   partsFor: (caller: string) => P,
 ): Record<string, RpcHandler> {
@@ -135,5 +135,5 @@ export function handlersOf<P>(
       const parts = partsFor(caller);
       return method.answer.encode(await carryOut(method.question.decode(body), parts));
     };
-  return Object.fromEntries(responses.map((each) => [each.method.name, handlerOf(each)]));
+  return Object.fromEntries(handlers.map((each) => [each.method.name, handlerOf(each)]));
 }

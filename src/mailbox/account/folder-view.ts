@@ -21,7 +21,7 @@ export class FolderView {
   readonly #flagged = new Map<number, number>();
   #deleted = false;
   /** The MODSEQ before the first change that is not told completely. */
-  #untoldSince: number | undefined;
+  #unreportedSince: number | undefined;
   /** Of the last change. */
   #modseq: number;
   readonly #unlisten: () => void;
@@ -34,14 +34,14 @@ export class FolderView {
     this.#modseq = folder.highestModseq;
     this.#unlisten = account.store.listen(folder.id, (event) => this.#onEvent(event));
     this.#uids = new UidList(known === undefined ? account.store.uids(folder.id) : Uint32Array.from(known.uids));
-    if (known !== undefined) this.#goOnFrom(known);
+    if (known !== undefined) this.#resumeFrom(known);
   }
 
-  #goOnFrom({ modseq: toldModseq, added, gone, flagged }: KnownView): void {
+  #resumeFrom({ modseq: toldModseq, added, gone, flagged }: KnownView): void {
     this.#added = [...added];
     for (const uid of gone) this.#gone.add(uid);
     for (const [uid, modseq] of flagged) this.#flagged.set(uid, modseq);
-    if (this.hasNews) this.#untoldSince = toldModseq;
+    if (this.hasUpdates) this.#unreportedSince = toldModseq;
   }
 
   /** Undefined once the folder is gone. It is asked behind every answer, so it looks nothing up. */
@@ -49,12 +49,12 @@ export class FolderView {
     if (this.#deleted) return undefined;
     const { all, length: count, total: uidTotal } = this.#uids;
     const { id, uidValidity } = this.folder;
-    return { id, uidValidity, modseq: this.toldModseq, lastUid: all.at(-1) ?? 0, count, uidTotal };
+    return { id, uidValidity, modseq: this.reportedModseq, lastUid: all.at(-1) ?? 0, count, uidTotal };
   }
 
   /** Up to here the client was told of every removal and every change. */
-  get toldModseq(): number {
-    return this.#untoldSince ?? this.#modseq;
+  get reportedModseq(): number {
+    return this.#unreportedSince ?? this.#modseq;
   }
 
   leave(): void {
@@ -92,7 +92,7 @@ export class FolderView {
     return this.#gone.size > 0;
   }
 
-  get hasNews(): boolean {
+  get hasUpdates(): boolean {
     return this.#deleted || this.#added.length > 0 || this.#gone.size > 0 || this.#flagged.size > 0;
   }
 
@@ -102,7 +102,7 @@ export class FolderView {
     if (lsn !== undefined && lsn <= row.modseq) this.#flagged.delete(row.uid);
   }
 
-  hasFlagNews(uid: number): boolean {
+  hasFlagUpdate(uid: number): boolean {
     return this.#flagged.has(uid);
   }
 
@@ -128,12 +128,12 @@ export class FolderView {
   }
 
   /** The client was told all that was taken. */
-  told(): void {
-    if (!this.hasNews) this.#untoldSince = undefined;
+  markReported(): void {
+    if (!this.hasUpdates) this.#unreportedSince = undefined;
   }
 
   #onEvent(event: FolderEvent): void {
-    this.#untoldSince ??= event.lsn - 1;
+    this.#unreportedSince ??= event.lsn - 1;
     this.#modseq = event.lsn;
     switch (event.type) {
       case 'added':
@@ -143,7 +143,7 @@ export class FolderView {
         for (const uid of event.uids) if (this.sequenceOf(uid) !== undefined) this.#flagged.set(uid, event.lsn);
         break;
       case 'expunged':
-        this.#noteGone(event.uids);
+        this.#onExpunged(event.uids);
         break;
       case 'deleted':
       case 'invalidated':
@@ -155,7 +155,7 @@ export class FolderView {
     this.#onChange?.();
   }
 
-  #noteGone(uids: readonly number[]): void {
+  #onExpunged(uids: readonly number[]): void {
     for (const uid of uids) if (this.sequenceOf(uid) !== undefined) this.#gone.add(uid);
     if (this.#added.length === 0) return;
     // Came and went before the client was told of it.

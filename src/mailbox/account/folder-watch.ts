@@ -5,7 +5,7 @@
 import type { Folder, FolderEvent } from '../../store/mail-store.ts';
 import type { Account } from './account.ts';
 
-export interface FolderNews {
+export interface FolderUpdates {
   /** Their messages have changed. */
   readonly folderIds: ReadonlySet<number>;
   /** Names, subscriptions, rights or metadata may have. */
@@ -14,16 +14,16 @@ export interface FolderNews {
 
 export class FolderWatch {
   readonly #account: Account;
-  readonly #onNews: () => void;
+  readonly #onChange: () => void;
   #unlisten: (() => void)[] = [];
   #folderIds = new Set<number>();
   #isOutlineChanged = false;
-  #untoldSinceLsn: number | undefined;
+  #unreportedSinceLsn: number | undefined;
 
   /** `onNews` is called in the middle of a change: it must do no more than plan a look. */
   constructor(account: Account, onNews: () => void) {
     this.#account = account;
-    this.#onNews = onNews;
+    this.#onChange = onNews;
   }
 
   /** In place of those before. */
@@ -42,31 +42,31 @@ export class FolderWatch {
   }
 
   /** The LSN before the first news that were not taken; undefined: there are none. */
-  get untoldSinceLsn(): number | undefined {
-    return this.#untoldSinceLsn;
+  get unreportedSinceLsn(): number | undefined {
+    return this.#unreportedSinceLsn;
   }
 
-  take(): FolderNews {
+  take(): FolderUpdates {
     const news = { folderIds: this.#folderIds, isOutlineChanged: this.#isOutlineChanged };
     this.#folderIds = new Set();
     this.#isOutlineChanged = false;
-    this.#untoldSinceLsn = undefined;
+    this.#unreportedSinceLsn = undefined;
     return news;
   }
 
   readonly #onEvent = ({ type, folderId, lsn }: FolderEvent): void => {
     if (type === 'deleted' || type === 'renamed') return this.#onOutline(lsn);
     this.#folderIds.add(folderId);
-    this.#note(lsn);
+    this.#record(lsn);
   };
 
   readonly #onOutline = (lsn: number): void => {
     this.#isOutlineChanged = true;
-    this.#note(lsn);
+    this.#record(lsn);
   };
 
-  #note(lsn: number): void {
-    this.#untoldSinceLsn ??= lsn - 1;
-    this.#onNews();
+  #record(lsn: number): void {
+    this.#unreportedSinceLsn ??= lsn - 1;
+    this.#onChange();
   }
 }

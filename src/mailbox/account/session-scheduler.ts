@@ -14,7 +14,7 @@ import type { Clock } from '../../base/clock.ts';
 /** Of those who stand in line, so many may go on in one turn if each has little to do. */
 const MAX_LET_IN = 32;
 
-export interface SessionTurnsOptions {
+export interface SessionSchedulerOptions {
   readonly clock: Clock;
   readonly sliceMs: number;
   /** Comes back after input, timers and what others have to do: setImmediate in production. */
@@ -24,14 +24,14 @@ export interface SessionTurnsOptions {
 export class SessionScheduler {
   /** For work that a person's sessions do one after the other. */
   readonly alone = new KeyedSemaphore<string>(Number.POSITIVE_INFINITY);
-  readonly #options: SessionTurnsOptions;
+  readonly #options: SessionSchedulerOptions;
   /** By mailbox, the one that is next first. Each is told when its slice ends. */
-  readonly #line = new Map<number, ((endMs: number) => void)[]>();
+  readonly #queue = new Map<number, ((endMs: number) => void)[]>();
   #waiting = 0;
-  #isLettingIn = false;
+  #isAdmitting = false;
   #newWorkEndMs: number | undefined;
 
-  constructor(options: SessionTurnsOptions) {
+  constructor(options: SessionSchedulerOptions) {
     this.#options = options;
   }
 
@@ -49,18 +49,18 @@ export class SessionScheduler {
   /** Resolves when a session of this mailbox may go on, with the end of its slice. */
   next(mailboxId: number): Promise<number> {
     const { promise, resolve } = Promise.withResolvers<number>();
-    const own = this.#line.get(mailboxId) ?? [];
+    const own = this.#queue.get(mailboxId) ?? [];
     own.push(resolve);
-    this.#line.set(mailboxId, own);
+    this.#queue.set(mailboxId, own);
     this.#waiting += 1;
-    if (!this.#isLettingIn) void this.#letIn();
+    if (!this.#isAdmitting) void this.#admit();
     return promise;
   }
 
   /** Whoever is let in works until he waits for something. Only then comes the next of the same turn's places. */
-  async #letIn(): Promise<void> {
+  async #admit(): Promise<void> {
     const { clock, sliceMs, yieldTurn } = this.#options;
-    this.#isLettingIn = true;
+    this.#isAdmitting = true;
     while (this.#waiting > 0) {
       let endMs: number | undefined;
       for (const place of Array.from({ length: Math.min(this.#waiting, MAX_LET_IN) }, () => yieldTurn())) {
@@ -70,15 +70,15 @@ export class SessionScheduler {
         this.#takeFirst()?.(endMs);
       }
     }
-    this.#isLettingIn = false;
+    this.#isAdmitting = false;
   }
 
   #takeFirst(): ((endMs: number) => void) | undefined {
-    const [first] = this.#line;
+    const [first] = this.#queue;
     if (first === undefined) return undefined;
     const [mailboxId, own] = first;
-    this.#line.delete(mailboxId);
-    if (own.length > 1) this.#line.set(mailboxId, own);
+    this.#queue.delete(mailboxId);
+    if (own.length > 1) this.#queue.set(mailboxId, own);
     this.#waiting -= 1;
     return own.shift();
   }

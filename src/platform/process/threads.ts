@@ -8,7 +8,7 @@
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
-import { LOOKS_IN_LIMIT, Watchdog } from '../../base/watchdog.ts';
+import { CHECKS_PER_LIMIT, Watchdog } from '../../base/watchdog.ts';
 import { machineClock } from './machine.ts';
 import { effortOf, tellsEffort, threadsOf } from './thread-effort.ts';
 
@@ -60,7 +60,7 @@ function watch(worker: Worker, name: string, limitMs: number): void {
       worker.emit('error', new Problem('ThreadHung', `the thread "${name}" has made no progress for ${limitMs} ms`));
     },
   });
-  const stopAsking = askForLife(worker, limitMs / LOOKS_IN_LIMIT / 2, () => watchdog.heard());
+  const stopAsking = askForLife(worker, limitMs / CHECKS_PER_LIMIT / 2, () => watchdog.heard());
   // One that always has work is never idle.
   worker.on('message', () => watchdog.heard());
   worker.once('exit', () => {

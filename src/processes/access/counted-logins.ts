@@ -12,14 +12,14 @@ export interface LoginCounts {
   readonly sessions: OpenSessions;
 }
 
-interface LoginWay {
+interface LoginOrigin {
   readonly from: string;
   readonly protocol: string;
   /** Its name, where it was one. */
   readonly passkey?: string | undefined;
 }
 
-export function countLogin(counts: LoginCounts, result: LoginResult, { from, ...way }: LoginWay): void {
+export function countLogin(counts: LoginCounts, result: LoginResult, { from, ...way }: LoginOrigin): void {
   const { authenticator, traffic, lastLogins } = counts;
   counts.sessions.noteLogin(result, { from, ...way });
   traffic.loggedIn(result.outcome);

@@ -23,12 +23,12 @@ interface LastLoginsOptions {
   readonly logger: Logger;
 }
 
-type NotedLogin = LastLogin & { readonly address: string };
+type RecordedLogin = LastLogin & { readonly address: string };
 
 export class LastLogins {
   readonly #options: LastLoginsOptions;
   /** By GUID, or by address for logins without one. The oldest account is first, and in each list the newest login. */
-  readonly #logins = new BoundedMap<string, readonly NotedLogin[]>(MAX_LOGINS, {
+  readonly #logins = new BoundedMap<string, readonly RecordedLogin[]>(MAX_LOGINS, {
     weightOf: (logins) => logins.length,
     onEvict: (key, logins) => this.#unindex(key, logins),
   });
@@ -57,7 +57,7 @@ export class LastLogins {
     this.#logins.set(key, recentLogins([{ ...login, address }, ...earlier]));
   }
 
-  #unindex(key: string, logins: readonly NotedLogin[]): void {
+  #unindex(key: string, logins: readonly RecordedLogin[]): void {
     for (const { address } of logins) if (this.#keys.get(address) === key) this.#keys.delete(address);
   }
 

@@ -16,11 +16,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
-import { KnownStructures } from '../../access/imap/fetch/known-structures.ts';
+import { StructureCache } from '../../access/imap/fetch/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
 import { Client } from '../../access/imap/testing/imap-world.ts';
 import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
-import { UploadRoom } from '../../access/imap/upload-room.ts';
+import { UploadSpace } from '../../access/imap/upload-room.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock as DrivenClock } from '../../base/testing/manual-clock.ts';
@@ -99,9 +99,9 @@ class World {
       clock,
       mailboxId: 1,
       searchReader: searchHere,
-      uploads: new UploadRoom(clock, openMemoryFile),
+      uploads: new UploadSpace(clock, openMemoryFile),
       recent: new RecentRegistry({ store: this.store, clock, logger: silentLogger }),
-      structures: new KnownStructures(),
+      structures: new StructureCache(),
     });
     await client.session.start('a0');
     return client;

@@ -3,7 +3,7 @@
  * Simulated people have no passwords, so a client's first frame is the id of its mailbox.
  */
 import { type RelayedClient, type RelayParts, SessionRelay } from '../../access/front/session-relay.ts';
-import { UnansweredRoom } from '../../access/front/unanswered-bytes.ts';
+import { ReplayBudget } from '../../access/front/unanswered-bytes.ts';
 import { imapProtocol } from '../../access/imap/imap-protocol.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -29,7 +29,7 @@ export function serveAccess({ host, network, clock, finder, random, logger }: Ac
   const parts: RelayParts = {
     protocol: imapProtocol,
     lanes: new CopyLanes(network, clock),
-    unanswered: new UnansweredRoom(),
+    unanswered: new ReplayBudget(),
     reading: new ReadScheduler(clock),
     clock,
     logger,
@@ -65,7 +65,7 @@ function clientAt(channel: Channel, forward: (bytes: Buffer) => void): RelayedCl
     read();
   });
   return {
-    tell: (bytes, taken) => {
+    send: (bytes, taken) => {
       channel.send(bytes);
       taken();
       return true;

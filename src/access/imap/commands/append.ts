@@ -18,7 +18,7 @@ import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-na
 import { type Flags, readFlagList } from '../syntax/read-flags.ts';
 import { UploadedContents } from '../uploaded-contents.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { type PieceRange, SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError, type PieceRange } from '../wire/token.ts';
 
 interface GivenMessage extends Flags {
   readonly dateMs: number | undefined;
@@ -30,7 +30,7 @@ function parse(args: ArgumentReader, limits: SessionLimits): { name: string; mes
   const name = readFolderName(args);
   const messages: GivenMessage[] = [];
   do {
-    if (messages.length >= limits.appendMessages) throw new SyntaxFault('Too many messages');
+    if (messages.length >= limits.appendMessages) throw new ImapSyntaxError('Too many messages');
     messages.push(readMessage(args));
   } while (!args.atEnd);
   return { name, messages };
@@ -47,7 +47,7 @@ function readContent(args: ArgumentReader): Pick<GivenMessage, 'content' | 'isBi
   if (!args.accepts('UTF8')) return args.literal();
   args.open();
   const content = args.literal();
-  if (!args.closes()) throw new SyntaxFault(') is missing');
+  if (!args.closes()) throw new ImapSyntaxError(') is missing');
   return content;
 }
 
@@ -55,7 +55,7 @@ function readContent(args: ArgumentReader): Pick<GivenMessage, 'content' | 'isBi
 function readDate(args: ArgumentReader): number | undefined {
   const text = args.text().trim();
   const dateMs = parseInternalDate(text) ?? parseMessageDate(text);
-  if (dateMs === undefined && !LIKE_A_DATE.test(text)) throw new SyntaxFault('Not a date');
+  if (dateMs === undefined && !LIKE_A_DATE.test(text)) throw new ImapSyntaxError('Not a date');
   return dateMs;
 }
 
@@ -76,10 +76,10 @@ export async function appendTo(
     const { uidValidity, uids } = await session.upload.withFile(async (file) => {
       contents = new UploadedContents(file, session.slice.step);
       const fit: NewMessage[] = [];
-      for (const message of messages) fit.push(await madeFit(session, message, contents));
+      for (const message of messages) fit.push(await toNewMessage(session, message, contents));
       return orTryCreate(session.account.append(folder, fit, session.once, replaced));
     });
-    session.selected?.noteOwn(folder, uids);
+    session.selected?.recordOwnChange(folder, uids);
     // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
     return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
   } catch (error) {
@@ -89,7 +89,7 @@ export async function appendTo(
   }
 }
 
-async function madeFit(
+async function toNewMessage(
   { slice, clock }: SessionContext,
   { content, isBinary, dateMs, ...given }: GivenMessage,
   contents: UploadedContents,

@@ -2,19 +2,19 @@
 import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 export const compress = defineCommand({
   name: 'COMPRESS',
   level: neededLevel.imapExtensions,
   announcement: 'nothing',
   parse: (args) => {
-    if (args.keyword() !== 'DEFLATE') throw new SyntaxFault('Unknown way to compress');
+    if (args.keyword() !== 'DEFLATE') throw new ImapSyntaxError('Unknown way to compress');
   },
   run: ({ enabled, frontCompresses, selected }) => {
-    if (!frontCompresses) throw new SyntaxFault('Unknown command');
+    if (!frontCompresses) throw new ImapSyntaxError('Unknown command');
     if (enabled.compressed) throw new CommandRefused('COMPRESSIONACTIVE', 'DEFLATE is active');
-    if (selected !== undefined && selected.atRest() === undefined)
+    if (selected !== undefined && selected.resumeState() === undefined)
       throw new CommandRefused('CANNOT', 'Leave the folder first');
     return { next: 'compress' };
   },

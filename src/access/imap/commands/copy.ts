@@ -18,7 +18,7 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const copied = await orTryCreate(
         session.account.copy(selected.folder, UidSet.of(uids), targetFolder, session.once),
       );
-      selected.noteOwn(targetFolder, copied.targetUids);
+      selected.recordOwnChange(targetFolder, copied.targetUids);
       return copyUid(copied);
     },
   });

@@ -4,19 +4,19 @@ import type { Folder, SpecialUse } from '../../../store/mail-store.ts';
 import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import type { SessionContext } from '../session-context.ts';
-import { newFolderName, readFolderName, spellingToKeep, tellRespelled } from '../syntax/folder-name.ts';
+import { newFolderName, readFolderName, sendRespelled, spellingToKeep } from '../syntax/folder-name.ts';
 import { mailboxIdCode } from '../syntax/object-ids.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 /** `(USE (\Sent))`; in capitals, each once. */
 function readUses(args: ArgumentReader): readonly string[] {
   if (args.atEnd) return [];
   const uses = args.list(() => {
-    if (args.keyword() !== 'USE') throw new SyntaxFault('Unknown option of CREATE');
+    if (args.keyword() !== 'USE') throw new ImapSyntaxError('Unknown option of CREATE');
     return args.list(() => args.keyword());
   });
-  if (uses.flat().some((use) => !use.startsWith('\\'))) throw new SyntaxFault('Not a special use');
+  if (uses.flat().some((use) => !use.startsWith('\\'))) throw new ImapSyntaxError('Not a special use');
   return [...new Set(uses.flat())];
 }
 
@@ -32,13 +32,13 @@ export const create = defineCommand({
   run: async (session, { name, uses }) => {
     const asked = newFolderName(name);
     const folder = await session.account.createFolder(spellingToKeep(session, asked), session.once, useOf(uses));
-    tellRespelled(session, asked);
+    sendRespelled(session, asked);
     return created(session, folder);
   },
   done: (session, { name }) => {
     const uidValidity = session.once && session.store.answerTo(session.once)?.uidValidity;
     if (!uidValidity) return {};
-    tellRespelled(session, newFolderName(name));
+    sendRespelled(session, newFolderName(name));
     return created(session, { mailboxId: session.account.newFolderPlace(newFolderName(name)).mailboxId, uidValidity });
   },
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
-import type { ToldAtRest } from '../session-at-rest.ts';
+import type { ReportedResumeState } from '../session-at-rest.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { LastingClient } from '../testing/lasting-client.ts';
 
@@ -10,7 +10,7 @@ const formatLevel = neededLevel.imapExtensions;
 const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
 
 test('extensions: while a copy of an earlier version may take over: none is announced or on, and it reads the state', async () => {
-  const told: ToldAtRest[] = [];
+  const told: ReportedResumeState[] = [];
   const client = new Client(await makeWorld({ formatLevel: formatLevel - 1 }), { onRest: (state) => told.push(state) });
   assert.doesNotMatch(await client.say('a CAPABILITY'), /rev2|UTF8|BINARY|REPLACE|SAVEDATE|NOTIFY|CREATE-/);
   assert.match(await client.say('a ENABLE IMAP4rev2 UTF8=ACCEPT'), /^\* ENABLED\n/);

@@ -1,11 +1,11 @@
 /** EXAMINE (RFC 3501 6.3.2): SELECT that changes nothing, \Recent and \Seen neither. */
 import { defineCommand } from '../command.ts';
-import { readSelectWish } from '../resync.ts';
+import { readSelectArguments } from '../resync.ts';
 import { selectFolder } from '../select-folder.ts';
 
 export const examine = defineCommand({
   name: 'EXAMINE',
   announcement: 'nothing',
-  parse: readSelectWish,
-  run: (session, wish) => selectFolder(session, wish, true),
+  parse: readSelectArguments,
+  run: (session, request) => selectFolder(session, request, true),
 });

@@ -18,23 +18,23 @@ import { FetchedMessage, hasGlobalMessage } from '../fetch/fetched-message.ts';
 import { printBody, printEnvelope } from '../fetch/print-structure.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
 import { SessionEnded } from '../output.ts';
-import { tellVanished } from '../resync.ts';
+import { sendVanished } from '../resync.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
 import type { SessionContext } from '../session-context.ts';
 import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
 import { printFlags } from '../syntax/print-flags.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 interface FetchArguments {
   readonly set: MessageSet;
   readonly items: readonly FetchItem[];
-  readonly changes: ChangesWish | undefined;
+  readonly changes: ChangedSince | undefined;
 }
 
 /** RFC 7162 3.1.4, 3.2.6 */
-interface ChangesWish {
+interface ChangedSince {
   readonly sinceModseq: number;
   /** What was removed is told, too. */
   readonly vanished: boolean;
@@ -43,7 +43,7 @@ interface ChangesWish {
 async function run(session: SessionContext, { set, items, changes }: FetchArguments): Promise<Completion> {
   const selected = session.selectedFolder();
   if (changes !== undefined || items.some(({ kind }) => kind === 'modseq')) enableCondstore(session);
-  if (changes?.vanished === true) tellWhatVanished(session, selected, set, changes);
+  if (changes?.vanished === true) sendVanishedOfSet(session, selected, set, changes);
   const all = resolveMessages(selected, set);
   const uids = changes === undefined ? all : await changedOf(session, selected, all, changes);
   const count = await printMessages(session, uids, items);
@@ -68,7 +68,7 @@ export async function printMessages(
   const asksParts = items.some(isAboutParts);
   let unwatched = 0;
   for (const row of messageRows(session.store, selected, uids)) {
-    if (showsFlags) selected.toldFlags.tellNew(row.keywords);
+    if (showsFlags) selected.announcedFlags.announceNew(row.keywords);
     const marksSeen = setsSeen && (row.flags & FLAG_SEEN) === 0;
     const opensGlobal = session.enabled.rev2 === true && asksParts && hasGlobalMessage(session, row);
     const isBrief = !marksSeen && !decodes && !opensGlobal && sections * row.sizeBytes <= session.limits.bodyPieceBytes;
@@ -77,22 +77,23 @@ export async function printMessages(
       : await printOrSkip(session, selected, row, { items, marksSeen, opensGlobal });
     count[outcome]++;
     // A look at the clock costs as much as a line.
-    const isWatched = sections > 0 || session.out.isLarge || ++unwatched % LINES_A_LOOK === 0;
+    const isWatched = sections > 0 || session.out.isLarge || ++unwatched % LINES_PER_CLOCK_CHECK === 0;
     if (session.out.isLarge) await session.out.flush();
     if (isWatched && session.slice.isOver()) await session.slice.step();
   }
   return count;
 }
 
-function tellWhatVanished(
+function sendVanishedOfSet(
   session: SessionContext,
   selected: SelectedFolder,
   { numbering, ranges }: MessageSet,
-  { sinceModseq }: ChangesWish,
+  { sinceModseq }: ChangedSince,
 ): void {
-  if (!session.enabled.qresync || numbering !== 'uid') throw new SyntaxFault('VANISHED is for UID FETCH with QRESYNC');
+  if (!session.enabled.qresync || numbering !== 'uid')
+    throw new ImapSyntaxError('VANISHED is for UID FETCH with QRESYNC');
   const wanted = resolve(ranges, selected.uids.at(-1) ?? 0);
-  tellVanished(session, selected, { wanted, sinceModseq });
+  sendVanished(session, selected, { wanted, sinceModseq });
 }
 
 /** Without reading the others. */
@@ -100,7 +101,7 @@ async function changedOf(
   { store, slice }: SessionContext,
   { folder }: SelectedFolder,
   uids: Uint32Array,
-  { sinceModseq }: ChangesWish,
+  { sinceModseq }: ChangedSince,
 ): Promise<Uint32Array> {
   const changed = new Set<number>();
   for (const rows of changedPages(store, folder.id, ownModseq(store, folder.id, sinceModseq), (uids[0] ?? 1) - 1)) {
@@ -114,7 +115,7 @@ function isAboutParts(item: FetchItem): boolean {
   return item.kind === 'section' ? item.path.length > 0 : item.kind === 'body' || item.kind === 'bodyStructure';
 }
 
-const LINES_A_LOOK = 32;
+const LINES_PER_CLOCK_CHECK = 32;
 
 type Outcome = 'printed' | 'gone' | 'damaged' | 'undecodable';
 
@@ -125,7 +126,7 @@ function printBrief(
   row: MessageRow,
   items: readonly FetchItem[],
 ): Outcome {
-  const { answer } = session.out;
+  const { buffer: answer } = session.out;
   const start = answer.length;
   try {
     const message = new FetchedMessage(session, row);
@@ -205,7 +206,7 @@ async function printMessage(
   { items, marksSeen }: Printing,
 ): Promise<void> {
   const { row } = message;
-  beginMessage(session.out.answer, selected, row);
+  beginMessage(session.out.buffer, selected, row);
   let separator = '';
   for (const item of items) {
     if (session.out.pendingBytes >= session.limits.bodyPieceBytes) await session.out.flush();
@@ -215,7 +216,7 @@ async function printMessage(
     separator = ' ';
     if (item.kind === 'section') await printSection(session, message, item);
     else if (item.kind === 'preview') await printPreview(session, message, item);
-    else printItem(session.out.answer, selected, message, item.kind);
+    else printItem(session.out.buffer, selected, message, item.kind);
   }
   if (marksSeen) {
     // RFC 7162 3.1, RFC 9051 7.5.2: a change is told with its UID.
@@ -264,13 +265,14 @@ async function markSeen(session: SessionContext, selected: SelectedFolder, row: 
   const change = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
   const [now = row] = await session.account.changeFlags(selected.folder, UidSet.of([row.uid]), change);
   // Somebody gave it a new keyword meanwhile. FLAGS cannot come within this line: both follow behind the last message.
-  if (selected.toldFlags.lacks(now.keywords)) return selected.printChanged({ ...row, flags: row.flags | FLAG_SEEN });
+  if (selected.announcedFlags.lacks(now.keywords))
+    return selected.printChanged({ ...row, flags: row.flags | FLAG_SEEN });
   selected.flagsKnown(now);
   return selected.printChanged(now);
 }
 
 /** `(CHANGEDSINCE 12345 VANISHED)` */
-function readChangesWish(args: ArgumentReader): ChangesWish | undefined {
+function readChangedSince(args: ArgumentReader): ChangedSince | undefined {
   if (args.atEnd) return undefined;
   let sinceModseq: number | undefined;
   let vanished = false;
@@ -278,9 +280,9 @@ function readChangesWish(args: ArgumentReader): ChangesWish | undefined {
     const option = args.keyword();
     if (option === 'CHANGEDSINCE') sinceModseq = readModseq(args);
     else if (option === 'VANISHED') vanished = true;
-    else throw new SyntaxFault('Unknown option of FETCH');
+    else throw new ImapSyntaxError('Unknown option of FETCH');
   });
-  if (sinceModseq === undefined) throw new SyntaxFault('CHANGEDSINCE is missing');
+  if (sinceModseq === undefined) throw new ImapSyntaxError('CHANGEDSINCE is missing');
   return { sinceModseq, vanished };
 }
 
@@ -292,7 +294,7 @@ function define(name: string, numbering: Numbering): CommandDefinition {
     parse: (args, limits) => {
       const set = readMessageSet(args, numbering);
       const items = readFetchItems(args, limits.fetchItems);
-      const changes = readChangesWish(args);
+      const changes = readChangedSince(args);
       const lacks = (kind: FetchItem['kind']): boolean => !items.some((item) => item.kind === kind);
       // RFC 3501 6.4.8: UID FETCH always tells the UID. RFC 7162 3.1.4.1: CHANGEDSINCE always tells the MODSEQ.
       const uid = numbering === 'uid' && lacks('uid') ? [{ kind: 'uid' } as const] : [];

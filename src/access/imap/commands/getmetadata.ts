@@ -8,7 +8,7 @@ import { printFolderName, readFolderName } from '../syntax/folder-name.ts';
 import { annotationsAt, readEntry } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring, string } from '../wire/print.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 interface MetadataQuery {
   readonly name: string;
@@ -34,7 +34,7 @@ function parse(args: ArgumentReader, limits: SessionLimits): MetadataQuery {
   const behind = optionNames.has(args.peekInList() ?? '') ? readOptions(args) : {};
   const isList = args.peekKind() === 'open';
   const entries = isList ? args.list(() => readEntry(args, limits)) : [readEntry(args, limits)];
-  if (entries.length === 0 || entries.length > limits.metadataEntries) throw new SyntaxFault('Wrong entries');
+  if (entries.length === 0 || entries.length > limits.metadataEntries) throw new ImapSyntaxError('Wrong entries');
   return { name, entries, maxSizeBytes: Number.POSITIVE_INFINITY, depth: 0, ...before, ...behind };
 }
 
@@ -44,14 +44,14 @@ function readOptions(args: ArgumentReader): Partial<MetadataQuery> {
     const option = args.keyword();
     if (option === 'MAXSIZE') options = { ...options, maxSizeBytes: args.number() };
     else if (option === 'DEPTH') options = { ...options, depth: readDepth(args) };
-    else throw new SyntaxFault('Unknown option');
+    else throw new ImapSyntaxError('Unknown option');
   });
   return options;
 }
 
 function readDepth(args: ArgumentReader): number {
   const depth = depths.get(args.keyword());
-  if (depth === undefined) throw new SyntaxFault('DEPTH is 0, 1 or infinity');
+  if (depth === undefined) throw new ImapSyntaxError('DEPTH is 0, 1 or infinity');
   return depth;
 }
 

@@ -11,7 +11,7 @@ import type { SessionContext } from '../session-context.ts';
 import { printStatus, readStatusItems } from '../status-items.ts';
 import { decodeName, printListed, specialUseOf } from '../syntax/folder-name.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 interface ListArguments {
   readonly select: ReadonlySet<string>;
@@ -28,11 +28,12 @@ const returnOptions = new Set(['SUBSCRIBED', 'CHILDREN', 'SPECIAL-USE', 'STATUS'
 function parse(args: ArgumentReader, limits: SessionLimits): ListArguments {
   const select = args.peekKind() === 'open' ? readOptions(args, selectOptions) : new Set<string>();
   // RFC 5258 3.1: it modifies another option and means nothing without one.
-  if (select.has('RECURSIVEMATCH') && !select.has('SUBSCRIBED')) throw new SyntaxFault('RECURSIVEMATCH stands alone');
+  if (select.has('RECURSIVEMATCH') && !select.has('SUBSCRIBED'))
+    throw new ImapSyntaxError('RECURSIVEMATCH stands alone');
   const reference = decodeName(args, args.astring());
   const isList = args.peekKind() === 'open';
   const patterns = isList ? args.list(() => args.listPattern()) : [args.listPattern()];
-  if (patterns.length === 0 || patterns.length > limits.listPatterns) throw new SyntaxFault('Wrong patterns');
+  if (patterns.length === 0 || patterns.length > limits.listPatterns) throw new ImapSyntaxError('Wrong patterns');
   let status: readonly string[] = [];
   let returns: ReadonlySet<string> = new Set();
   if (args.accepts('RETURN')) {
@@ -53,7 +54,7 @@ function parse(args: ArgumentReader, limits: SessionLimits): ListArguments {
 function readOptions(args: ArgumentReader, known: ReadonlySet<string>, onStatus?: () => void): ReadonlySet<string> {
   const options = args.list(() => {
     const option = args.keyword();
-    if (!known.has(option)) throw new SyntaxFault('Unknown option');
+    if (!known.has(option)) throw new ImapSyntaxError('Unknown option');
     if (option === 'STATUS') onStatus?.();
     return option;
   });

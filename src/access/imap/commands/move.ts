@@ -21,7 +21,7 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const targetFolder = existingFolder(session, target, { needs: 'i', orElse: 'TRYCREATE' });
       if (uids.length === 0) return {};
       const result = await orTryCreate(account.move(selected.folder, UidSet.of(uids), targetFolder, once));
-      selected.noteOwn(targetFolder, result.targetUids);
+      selected.recordOwnChange(targetFolder, result.targetUids);
       const { code } = copyUid(result);
       // Before the EXPUNGEs (RFC 6851 4.3), which the announcement then says.
       if (code !== undefined) session.out.text(untagged('OK', 'Moved', code));

@@ -1,12 +1,12 @@
 /** NOTIFY (RFC 5465 3.1). The announcement before its OK tells what has gathered in the selected folder. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
-import { readWishes } from '../notify/wishes.ts';
+import { readEventFilters } from '../notify/wishes.ts';
 
 export const notify = defineCommand({
   name: 'NOTIFY',
   level: neededLevel.imapExtensions,
-  parse: (args, limits) => ({ wishes: readWishes(args, limits), said: args.spelled() }),
+  parse: (args, limits) => ({ wishes: readEventFilters(args, limits), said: args.spelled() }),
   run: async ({ notifier }, { wishes, said }) => {
     await notifier.set(wishes, said);
     return {};

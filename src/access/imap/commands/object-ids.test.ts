@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
-import type { ToldAtRest } from '../session-at-rest.ts';
+import type { ReportedResumeState } from '../session-at-rest.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 const formatLevel = neededLevel.messageIdentities;
@@ -46,11 +46,11 @@ test('OBJECTID: messages: keep their ids when they are copied and moved, and are
 
 test('OBJECTID: a CREATE was done by a copy that died: the next one answers with the same id', async () => {
   const world = await makeWorld({ formatLevel });
-  const told: ToldAtRest[] = [];
-  const options = { connectionId: Buffer.alloc(16, 9), onRest: (state: ToldAtRest) => told.push(state) };
+  const told: ReportedResumeState[] = [];
+  const options = { connectionId: Buffer.alloc(16, 9), onRest: (state: ReportedResumeState) => told.push(state) };
   const first = new Client(world, options);
   await first.session.start('login');
-  const [known, line] = [told.at(-1) as ToldAtRest, 'a CREATE One'];
+  const [known, line] = [told.at(-1) as ReportedResumeState, 'a CREATE One'];
   const created = idsIn(await first.say(line), 'MAILBOXID');
   first.session.disconnected();
   const second = new Client(world, options);

@@ -8,11 +8,11 @@ import { refuseReadOnly } from '../selected-folder.ts';
 import { readFolderName } from '../syntax/folder-name.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { untagged } from '../wire/print.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 import { appendTo, readMessage } from './append.ts';
 
 function readOne(args: ArgumentReader, numbering: Numbering): MessageSet {
-  if (!/^(?:\d+|\*)$/.test(args.peekAtom() ?? '')) throw new SyntaxFault('One message is replaced');
+  if (!/^(?:\d+|\*)$/.test(args.peekAtom() ?? '')) throw new ImapSyntaxError('One message is replaced');
   return readMessageSet(args, numbering);
 }
 

@@ -6,7 +6,7 @@ import type { SessionContext } from '../session-context.ts';
 import { readFolderName } from '../syntax/folder-name.ts';
 import { annotatedFolder, readEntry, scopeOf } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 interface MetadataChange {
   readonly name: string;
@@ -16,7 +16,7 @@ interface MetadataChange {
 function parse(args: ArgumentReader, limits: SessionLimits): MetadataChange {
   const name = readFolderName(args);
   const values = args.list(() => ({ name: readEntry(args, limits), value: args.nstringBytes() }));
-  if (values.length === 0 || values.length > limits.metadataEntries) throw new SyntaxFault('Wrong entries');
+  if (values.length === 0 || values.length > limits.metadataEntries) throw new ImapSyntaxError('Wrong entries');
   return { name, values };
 }
 

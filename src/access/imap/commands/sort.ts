@@ -6,7 +6,7 @@ import type { Numbering } from '../message-set.ts';
 import { readCriteria } from '../search/search-criteria.ts';
 import { answerSearch, readReturns } from '../search/search-response.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 const NAMES: readonly SortName[] = [
   'arrival',
@@ -25,10 +25,10 @@ function readSortCriteria(args: ArgumentReader): readonly SortCriterion[] {
   const criteria = args.list(() => {
     const isReverse = args.accepts('REVERSE');
     const name = names.get(args.keyword());
-    if (name === undefined) throw new SyntaxFault('Unknown sort key');
+    if (name === undefined) throw new ImapSyntaxError('Unknown sort key');
     return { name, isReverse };
   });
-  if (criteria.length === 0) throw new SyntaxFault('A sort key is missing');
+  if (criteria.length === 0) throw new ImapSyntaxError('A sort key is missing');
   return criteria;
 }
 

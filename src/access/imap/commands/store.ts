@@ -16,7 +16,7 @@ import { printUids } from '../syntax/copy-uid.ts';
 import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
 import { readFlags } from '../syntax/read-flags.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 interface StoreArguments {
   readonly set: MessageSet;
@@ -37,7 +37,7 @@ function parse(args: ArgumentReader, numbering: Numbering): StoreArguments {
   const item = args.keyword();
   const silent = item.endsWith('.SILENT');
   const operation = operations.get(silent ? item.slice(0, -'.SILENT'.length) : item);
-  if (operation === undefined) throw new SyntaxFault('Unknown item to store');
+  if (operation === undefined) throw new ImapSyntaxError('Unknown item to store');
   const condition = unchangedSince === undefined ? {} : { unchangedSince };
   const isConditional = unchangedSince !== undefined;
   return { set, silent, isConditional, change: { operation, ...readFlags(args), ...condition } };
@@ -46,9 +46,9 @@ function parse(args: ArgumentReader, numbering: Numbering): StoreArguments {
 /** RFC 7162 3.1.3 */
 function readCondition(args: ArgumentReader): number {
   args.open();
-  if (!args.accepts('UNCHANGEDSINCE')) throw new SyntaxFault('Unknown option of STORE');
+  if (!args.accepts('UNCHANGEDSINCE')) throw new ImapSyntaxError('Unknown option of STORE');
   const modseq = readModseq(args);
-  if (!args.closes()) throw new SyntaxFault('Unknown option of STORE');
+  if (!args.closes()) throw new ImapSyntaxError('Unknown option of STORE');
   return modseq;
 }
 
@@ -63,12 +63,12 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
   const modified: number[] = [];
   for (let start = 0; start < uids.length; start += partSize) {
     const part = uids.subarray(start, start + partSize);
-    const told = new Set(selected.hasNews ? part.filter((uid) => selected.hasFlagNews(uid)) : []);
+    const told = new Set(selected.hasUpdates ? part.filter((uid) => selected.hasFlagUpdate(uid)) : []);
     const once = isConditional && session.once ? { ...session.once, part: start } : undefined;
     const rows = await session.account.changeFlags(selected.folder, UidSet.of(part), { ...change, once });
     changed += rows.length;
     if (isConditional) modified.push(...leftAlone(session, selected, part, rows));
-    for (const row of rows) selected.toldFlags.tellNew(row.keywords);
+    for (const row of rows) selected.announcedFlags.announceNew(row.keywords);
     if (silent) noteSilently(selected, rows, told);
     if (!silent || session.enabled.condstore) printRows(session, selected, rows, { numbering, silent });
     await session.out.flushIfLarge();

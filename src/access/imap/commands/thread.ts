@@ -11,7 +11,7 @@ import { pauseInAnswer } from '../search/search-response.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 const MOVES_A_LOOK = 4_096;
 const threadings = new Map<string, Threading>([
@@ -21,7 +21,7 @@ const threadings = new Map<string, Threading>([
 
 function readThreading(args: ArgumentReader): Threading {
   const threading = threadings.get(args.keyword());
-  if (threading === undefined) throw new SyntaxFault('Unknown way to thread');
+  if (threading === undefined) throw new ImapSyntaxError('Unknown way to thread');
   return threading;
 }
 
@@ -89,7 +89,7 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const threads = await threadMessages(account, folder, uids, threading);
       const printer = new ThreadPrinter(threads, await numbersOf(session, uids, numbering));
       out.text(uids.length === 0 ? '* THREAD' : '* THREAD ');
-      while (printer.printOn(out.answer)) await pauseInAnswer(session);
+      while (printer.printOn(out.buffer)) await pauseInAnswer(session);
       out.text('\r\n');
       return {};
     },

@@ -4,7 +4,7 @@ import { FieldNames } from '../../../mail/message/field-names.ts';
 import type { SectionText } from '../../../mail/message/section.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring, list } from '../wire/print.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 import { type PreviewItem, readPreview } from './fetch-preview.ts';
 
 export type FetchItem =
@@ -74,7 +74,7 @@ export function readFetchItems(args: ArgumentReader, maxItems: number): readonly
     return macro.flatMap((name) => simpleItems.get(name) ?? []);
   }
   const items = args.peekKind() === 'open' ? args.list(() => readItem(args)) : [readItem(args)];
-  if (items.length === 0 || items.length > maxItems) throw new SyntaxFault('Wrong number of items');
+  if (items.length === 0 || items.length > maxItems) throw new ImapSyntaxError('Wrong number of items');
   return [...new Map(items.map((item) => [item.kind === 'section' ? item.label : item.kind, item])).values()];
 }
 
@@ -87,14 +87,14 @@ function readItem(args: ArgumentReader): FetchItem {
     return asBinary(binary, readSection(args, { peek: binary !== 'BINARY', spec: path, end: rest }));
   if (word.toUpperCase() === 'PREVIEW') return readPreview(args);
   const match = SECTION.exec(word);
-  if (match === null) throw new SyntaxFault('Unknown item to fetch');
+  if (match === null) throw new ImapSyntaxError('Unknown item to fetch');
   const [, peek, spec = '', end] = match;
   return readSection(args, { peek: peek !== undefined, spec, end });
 }
 
 function asBinary(name: string, section: SectionItem): SectionItem {
   if (name !== 'BINARY.SIZE') return { ...section, label: section.label.replace('BODY', 'BINARY'), decoded: 'content' };
-  if (section.partial !== undefined) throw new SyntaxFault('Wrong section');
+  if (section.partial !== undefined) throw new ImapSyntaxError('Wrong section');
   return { ...section, label: section.label.replace('BODY', name), decoded: 'size' };
 }
 
@@ -112,10 +112,10 @@ function readSection(args: ArgumentReader, { peek, spec, end }: SectionParts): S
   const path = numbers.split('.').filter(Boolean).map(Number);
   // A dot stands between number and text, and nowhere else.
   const isDotted = numbers === '' || numbers.endsWith('.') === (name !== '');
-  if (match === null || !isDotted || path.length > MAX_PATH) throw new SyntaxFault('Wrong section');
-  if (name === 'MIME' && path.length === 0) throw new SyntaxFault('MIME needs a part');
+  if (match === null || !isDotted || path.length > MAX_PATH) throw new ImapSyntaxError('Wrong section');
+  if (name === 'MIME' && path.length === 0) throw new ImapSyntaxError('MIME needs a part');
   const hasFields = name.startsWith('HEADER.FIELDS');
-  if (hasFields === (end !== undefined)) throw new SyntaxFault('Wrong section');
+  if (hasFields === (end !== undefined)) throw new ImapSyntaxError('Wrong section');
   const names = hasFields ? readFieldNames(args) : [];
   const partial = readPartial(end ?? args.attachedWord());
   const fields = hasFields
@@ -136,16 +136,16 @@ function readFieldNames(args: ArgumentReader): string[] {
   const names = args.list(() => args.astring());
   // RFC 5322 3.6.8, which also keeps what we repeat to the client on one line.
   if (names.length === 0 || !names.every((name) => /^[\x21-\x39\x3b-\x7e]+$/.test(name))) {
-    throw new SyntaxFault('Wrong names of fields');
+    throw new ImapSyntaxError('Wrong names of fields');
   }
   return names;
 }
 
 function readPartial(end: string): { offset: number; length: number } | undefined {
   const match = SECTION_END.exec(end);
-  if (match === null) throw new SyntaxFault('Wrong section');
+  if (match === null) throw new ImapSyntaxError('Wrong section');
   if (match[1] === undefined || match[2] === undefined) return undefined;
   const partial = { offset: Number(match[1]), length: Number(match[2]) };
-  if (partial.length === 0) throw new SyntaxFault('An empty part');
+  if (partial.length === 0) throw new ImapSyntaxError('An empty part');
   return partial;
 }

@@ -3,7 +3,7 @@ import { previewOf } from '../../../mail/search/preview.ts';
 import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { string } from '../wire/print.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 import type { FetchedMessage } from './fetched-message.ts';
 
 export interface PreviewItem {
@@ -16,7 +16,7 @@ export interface PreviewItem {
 export function readPreview(args: ArgumentReader): PreviewItem {
   if (args.peekInList() !== 'LAZY') return { kind: 'preview', isLazy: false };
   if (!args.list(() => args.keyword()).every((word) => word === 'LAZY'))
-    throw new SyntaxFault('Unknown option of PREVIEW');
+    throw new ImapSyntaxError('Unknown option of PREVIEW');
   return { kind: 'preview', isLazy: true };
 }
 

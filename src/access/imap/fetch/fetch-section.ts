@@ -21,7 +21,7 @@ export async function printSection(session: SessionContext, message: FetchedMess
   if (item.decoded !== undefined) return printBinary(session, message, item);
   const range = rangeOf(message, item);
   if (range === undefined || sizeBytes <= limits.bodyPieceBytes)
-    return printShortSection(session.out.answer, message, item);
+    return printShortSection(session.out.buffer, message, item);
   await slice.through(store.stored.checkBody(bodyId));
   const { fields } = item;
   let section = partOf(store.stored.pieces(bodyId), range.start, range.end);

@@ -9,7 +9,7 @@ import type { TimeSlice } from '../../../mailbox/account/time-slice.ts';
 import type { Folder, KeptStructure, MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../session-context.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
-import type { KnownStructures } from './known-structures.ts';
+import type { StructureCache } from './known-structures.ts';
 import { printBody } from './print-structure.ts';
 
 const GLOBAL = Buffer.from('global');
@@ -29,7 +29,7 @@ function namesGlobal({ bytes }: KeptStructure): boolean {
 export class FetchedMessage {
   readonly row: MessageRow;
   readonly #store: MailQueries;
-  readonly #structures: KnownStructures;
+  readonly #structures: StructureCache;
   #structure: MessageStructure | undefined;
   #keptStructure: KeptStructure | undefined;
 

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { SeededRandom } from '../../../base/random.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { ResponseBuffer } from '../wire/response-buffer.ts';
-import { KnownStructures } from './known-structures.ts';
+import { StructureCache } from './known-structures.ts';
 
 test('known structures: any bodies in any order, more than there is room for: each is told as it was, or not at all', () => {
   const random = new SeededRandom(3);
-  const structures = new KnownStructures();
+  const structures = new StructureCache();
   const response = new ResponseBuffer();
   const textOf = (bodyId: number): string => `(${bodyId} ${'x'.repeat((bodyId * 7_919) % 900)})`;
   let known = 0;

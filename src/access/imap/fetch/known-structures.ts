@@ -20,7 +20,7 @@ interface Block {
   usedBytes: number;
 }
 
-export class KnownStructures {
+export class StructureCache {
   /** The one that was begun first comes first. */
   readonly #blocks = new Map<number, Block>();
   #bytes = 0;

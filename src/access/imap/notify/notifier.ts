@@ -8,73 +8,73 @@
 import { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { notifyLimits } from '../../limits.ts';
-import type { NotifyAtRest } from '../session-at-rest.ts';
+import type { NotifyResumeState } from '../session-at-rest.ts';
 import type { SessionContext } from '../session-context.ts';
 import { printFolderName } from '../syntax/folder-name.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
-import { ArgumentReader, type Spelled } from '../wire/arguments.ts';
+import { ArgumentReader, type ArgumentText } from '../wire/arguments.ts';
 import { untagged } from '../wire/print.ts';
 import { mayWatch, type Outline, type Place, takeOutline } from './outline.ts';
 import { printChanges, printClosed } from './outline-changes.ts';
-import { NO_WISHES, readWishes, tooMuch, type Wishes } from './wishes.ts';
+import { type EventFilters, NO_FILTERS, notificationOverflow, readEventFilters } from './wishes.ts';
 
-const NONE: Spelled = { text: ' NONE', hasUtf8Names: false };
+const NONE: ArgumentText = { text: ' NONE', hasUtf8Names: false };
 
 export class Notifier {
   readonly #session: SessionContext;
-  readonly #onNews: () => void;
+  readonly #onChange: () => void;
   #watch: FolderWatch | undefined;
-  #said: Spelled | undefined;
-  #wishes: Wishes | undefined;
+  #arguments: ArgumentText | undefined;
+  #filters: EventFilters | undefined;
   #outline: Outline | undefined;
   /** The folders whose messages are watched, as the client knows them. */
   #known = new Map<number, Folder>();
   /** Of the copy before, until the client was told what has happened since. */
-  #resumed: NotifyAtRest | undefined;
+  #resumed: NotifyResumeState | undefined;
   #isLeft = false;
 
   constructor(session: SessionContext, onNews: () => void) {
     this.#session = session;
-    this.#onNews = onNews;
+    this.#onChange = onNews;
   }
 
   /** Undefined until the client has said NOTIFY. */
-  get wishes(): Wishes | undefined {
-    return this.#wishes;
+  get filters(): EventFilters | undefined {
+    return this.#filters;
   }
 
   /** The client wants to be told between commands. */
   get isOn(): boolean {
-    return this.#wishes !== undefined && this.#wishes !== NO_WISHES;
+    return this.#filters !== undefined && this.#filters !== NO_FILTERS;
   }
 
   /** A refusal leaves the wishes as they were. */
-  async set(wishes: Wishes, said: Spelled): Promise<void> {
-    if (said.text.length > notifyLimits.commandBytes) throw tooMuch();
-    await this.tell();
-    if (!(await this.#begin(wishes, said))) throw tooMuch();
-    if (wishes.selected?.items.some(({ kind }) => kind === 'modseq') === true) enableCondstore(this.#session);
+  async set(filters: EventFilters, said: ArgumentText): Promise<void> {
+    if (said.text.length > notifyLimits.commandBytes) throw notificationOverflow();
+    await this.sendEvents();
+    if (!(await this.#begin(filters, said))) throw notificationOverflow();
+    if (filters.selected?.items.some(({ kind }) => kind === 'modseq') === true) enableCondstore(this.#session);
     if (this.#outline === undefined) return;
-    await this.#say(printClosed(this.#session, this.#outline));
+    await this.#send(printClosed(this.#session, this.#outline));
     for (const place of this.#outline.folders.values()) {
       if (!isWatched(place) || place.folder === undefined) continue;
       this.#known.set(place.folder.id, place.folder);
       // RFC 5465 3.1: whether or not the client has enabled CONDSTORE.
-      if (wishes.tellsStatus) await this.#tellStatus(place, place.folder, place.events.has('FlagChange'));
+      if (filters.tellsStatus) await this.#sendStatus(place, place.folder, place.events.has('FlagChange'));
     }
   }
 
   /** In place of `set`. Nothing is said until `tell`. */
-  goOn(state: NotifyAtRest): void {
-    this.#said = state.said;
-    this.#wishes = readWishes(ArgumentReader.of(state.said), this.#session.limits);
-    if (this.#wishes.groups.length > 0) this.#resumed = state;
+  resume(state: NotifyResumeState): void {
+    this.#arguments = state.said;
+    this.#filters = readEventFilters(ArgumentReader.of(state.said), this.#session.limits);
+    if (this.#filters.groups.length > 0) this.#resumed = state;
   }
 
-  atRest(): NotifyAtRest | undefined {
-    if (this.#resumed !== undefined || this.#said === undefined) return this.#resumed;
-    const lsn = this.#watch?.untoldSinceLsn ?? this.#session.store.commandsNotedAt ?? 0;
-    return { said: this.#said, lsn, digest: this.#outline?.digest ?? '' };
+  resumeState(): NotifyResumeState | undefined {
+    if (this.#resumed !== undefined || this.#arguments === undefined) return this.#resumed;
+    const lsn = this.#watch?.unreportedSinceLsn ?? this.#session.store.commandsNotedAt ?? 0;
+    return { said: this.#arguments, lsn, digest: this.#outline?.digest ?? '' };
   }
 
   /** The session has ended. */
@@ -84,56 +84,56 @@ export class Notifier {
   }
 
   /** Between two lines of an answer, or between two answers. */
-  async tell(): Promise<void> {
+  async sendEvents(): Promise<void> {
     if (this.#resumed !== undefined) return this.#catchUp(this.#resumed);
-    const [watch, before, wishes] = [this.#watch, this.#outline, this.#wishes];
-    if (watch?.untoldSinceLsn === undefined || before === undefined || wishes === undefined) return;
+    const [watch, before, filters] = [this.#watch, this.#outline, this.#filters];
+    if (watch?.unreportedSinceLsn === undefined || before === undefined || filters === undefined) return;
     const { folderIds, isOutlineChanged } = watch.take();
-    if (!isOutlineChanged) return this.#tellMessages(before, folderIds);
-    const outline = await this.#look(wishes, watch);
+    if (!isOutlineChanged) return this.#sendMessageEvents(before, folderIds);
+    const outline = await this.#readOutline(filters, watch);
     if (outline === undefined) return this.#overflow();
     this.#outline = outline;
-    await this.#say(printChanges(this.#session, before, outline));
-    await this.#tellMessages(outline, new Set([...this.#known.keys(), ...outline.folders.keys()]));
+    await this.#send(printChanges(this.#session, before, outline));
+    await this.#sendMessageEvents(outline, new Set([...this.#known.keys(), ...outline.folders.keys()]));
   }
 
   /** False, and nothing has changed: there are too many folders. */
-  async #begin(wishes: Wishes, said: Spelled): Promise<boolean> {
-    const watch = wishes.groups.length === 0 ? undefined : new FolderWatch(this.#session.account, this.#onNews);
-    const outline = watch && (await this.#look(wishes, watch));
+  async #begin(filters: EventFilters, said: ArgumentText): Promise<boolean> {
+    const watch = filters.groups.length === 0 ? undefined : new FolderWatch(this.#session.account, this.#onChange);
+    const outline = watch && (await this.#readOutline(filters, watch));
     if (watch !== undefined && outline === undefined) return false;
     this.#watch?.leave();
-    [this.#watch, this.#outline, this.#wishes, this.#said] = [watch, outline, wishes, said];
+    [this.#watch, this.#outline, this.#filters, this.#arguments] = [watch, outline, filters, said];
     this.#known = new Map();
     this.#resumed = undefined;
     return true;
   }
 
   /** A session may end at any pause: what listens to the store then would do so for ever. */
-  async #look(wishes: Wishes, watch: FolderWatch): Promise<Outline | undefined> {
+  async #readOutline(filters: EventFilters, watch: FolderWatch): Promise<Outline | undefined> {
     try {
-      return await takeOutline(this.#session.account, wishes, watch);
+      return await takeOutline(this.#session.account, filters, watch);
     } finally {
       if (this.#isLeft) watch.leave();
     }
   }
 
-  async #catchUp({ said, lsn, digest }: NotifyAtRest): Promise<void> {
-    const outline = (await this.#begin(this.#wishes ?? NO_WISHES, said)) ? this.#outline : undefined;
+  async #catchUp({ said, lsn, digest }: NotifyResumeState): Promise<void> {
+    const outline = (await this.#begin(this.#filters ?? NO_FILTERS, said)) ? this.#outline : undefined;
     if (outline?.digest !== digest) return this.#overflow();
     for (const [id, { folder }] of outline.folders)
       if (folder !== undefined && folder.highestModseq <= lsn) this.#known.set(id, folder);
-    await this.#tellMessages(outline, outline.folders.keys());
+    await this.#sendMessageEvents(outline, outline.folders.keys());
   }
 
   /** RFC 5465 5.8 */
   async #overflow(): Promise<void> {
-    await this.#begin(NO_WISHES, NONE);
+    await this.#begin(NO_FILTERS, NONE);
     this.#session.out.text(untagged('OK', 'Not all can be told, say NOTIFY again', 'NOTIFICATIONOVERFLOW'));
   }
 
   /** A folder that is newly watched is told as it is: it may be another one of the same name (RFC 5465 5.1). */
-  async #tellMessages({ folders }: Outline, folderIds: Iterable<number>): Promise<void> {
+  async #sendMessageEvents({ folders }: Outline, folderIds: Iterable<number>): Promise<void> {
     const { store, account, enabled, slice } = this.#session;
     for (const id of folderIds) {
       const [place, known] = [folders.get(id), this.#known.get(id)];
@@ -141,22 +141,22 @@ export class Notifier {
       this.#known.delete(id);
       if (place === undefined || folder === undefined || !mayWatch(account, folder)) continue;
       this.#known.set(id, folder);
-      if (known === undefined || isNews(place, known, folder, enabled.condstore)) await this.#tellStatus(place, folder);
+      if (known === undefined || isNews(place, known, folder, enabled.condstore)) await this.#sendStatus(place, folder);
       else if (slice.isOver()) await slice.step();
     }
   }
 
   /** The selected folder is told of in its own way (selected-folder.ts). */
-  async #tellStatus({ name, events }: Place, folder: Folder, withModseq = false): Promise<void> {
+  async #sendStatus({ name, events }: Place, folder: Folder, withModseq = false): Promise<void> {
     const session = this.#session;
     if (folder.id === session.selected?.folder.id) return;
     const unseen = events.has('FlagChange') ? ` UNSEEN ${folder.unseenCount}` : '';
     const modseq = withModseq || session.enabled.condstore ? ` HIGHESTMODSEQ ${folder.highestModseq}` : '';
     const always = `MESSAGES ${folder.messageCount} UIDNEXT ${folder.uidNext} UIDVALIDITY ${folder.uidValidity}`;
-    await this.#say([`* STATUS ${printFolderName(session, name)} (${always}${unseen}${modseq})\r\n`]);
+    await this.#send([`* STATUS ${printFolderName(session, name)} (${always}${unseen}${modseq})\r\n`]);
   }
 
-  async #say(lines: Iterable<string>): Promise<void> {
+  async #send(lines: Iterable<string>): Promise<void> {
     const { out, slice } = this.#session;
     for (const line of lines) {
       out.text(line);

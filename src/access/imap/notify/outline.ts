@@ -6,7 +6,7 @@ import { type ListedFolder, listFolders } from '../../../mailbox/account/folder-
 import type { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { notifyLimits } from '../../limits.ts';
-import { type Events, eventsFor, isWished, type Wishes } from './wishes.ts';
+import { type EventFilters, type Events, eventsFor, isRequested } from './wishes.ts';
 
 /** The checksum of each entry's value, by its name. */
 export type Metadata = ReadonlyMap<string, number>;
@@ -32,27 +32,31 @@ export interface Outline {
 export const DIGEST_CHARACTERS = 16;
 
 /** Undefined: there are too many. Whatever changes while it is made, `watch` notes. */
-export async function takeOutline(account: Account, wishes: Wishes, watch: FolderWatch): Promise<Outline | undefined> {
+export async function takeOutline(
+  account: Account,
+  filters: EventFilters,
+  watch: FolderWatch,
+): Promise<Outline | undefined> {
   const all = listFolders(account);
   if (all.length > notifyLimits.folders) return undefined;
   watch.follow(all.flatMap(({ folder }) => folder ?? []));
-  const metadata = isWished(wishes, 'ServerMetadataChange') ? metadataOf(account, undefined) : undefined;
+  const metadata = isRequested(filters, 'ServerMetadataChange') ? metadataOf(account, undefined) : undefined;
   const places = new Map<string, Place>();
   const folders = new Map<number, Place>();
   for (const listed of all) {
-    const place = placeOf(account, wishes, listed);
+    const place = placeOf(account, filters, listed);
     places.set(place.key, place);
     if (place.folder !== undefined) folders.set(place.folder.id, place);
     if (account.slice.isOver()) await account.slice.step();
   }
-  return { places, folders, metadata, digest: digestOf(wishes, [...places.values()], metadata) };
+  return { places, folders, metadata, digest: digestOf(filters, [...places.values()], metadata) };
 }
 
-function placeOf(account: Account, wishes: Wishes, listed: ListedFolder): Place {
+function placeOf(account: Account, filters: EventFilters, listed: ListedFolder): Place {
   const { name, folder, subscribed } = listed;
   const key = name.normalize('NFC');
   const isOwn = folder === undefined ? !isOthers(name) : folder.mailboxId === account.mailboxId;
-  const events = eventsFor(wishes, { key, isOwn, subscribed });
+  const events = eventsFor(filters, { key, isOwn, subscribed });
   const isClosed = folder !== undefined && !mayWatch(account, folder);
   const hasMetadata = folder !== undefined && !isClosed && events.has('MailboxMetadataChange');
   return { ...listed, key, events, isClosed, metadata: hasMetadata ? metadataOf(account, folder) : undefined };
@@ -68,8 +72,8 @@ function metadataOf(account: Account, folder: Folder | undefined): Metadata {
   return new Map(all.map(({ name, value }) => [name, crc32(value)]));
 }
 
-function digestOf(wishes: Wishes, places: readonly Place[], metadata: Metadata | undefined): string {
-  const watchesNames = isWished(wishes, 'MailboxName');
+function digestOf(filters: EventFilters, places: readonly Place[], metadata: Metadata | undefined): string {
+  const watchesNames = isRequested(filters, 'MailboxName');
   const facts = places.map(({ name, folder, subscribed, events, isClosed, metadata: own }) => [
     ...(watchesNames && folder !== undefined ? [name, folder.id] : []),
     ...(subscribed && events.has('SubscriptionChange') ? [name, 'subscribed'] : []),

@@ -6,7 +6,7 @@ import { type FetchItem, readFetchItems } from '../fetch/fetch-items.ts';
 import { readFolderName } from '../syntax/folder-name.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { list } from '../wire/print.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 const MESSAGE_EVENTS = ['MessageNew', 'MessageExpunge', 'FlagChange'] as const;
 const EVENTS = [
@@ -30,7 +30,7 @@ interface Group {
   readonly events: Events;
 }
 
-export interface SelectedWish {
+export interface SelectedFilter {
   /** Expunges wait for a command that allows them. */
   readonly isDelayed: boolean;
   readonly events: Events;
@@ -38,59 +38,59 @@ export interface SelectedWish {
   readonly items: readonly FetchItem[];
 }
 
-export interface Wishes {
+export interface EventFilters {
   readonly tellsStatus: boolean;
-  readonly selected: SelectedWish | undefined;
+  readonly selected: SelectedFilter | undefined;
   readonly groups: readonly Group[];
 }
 
-export const NO_WISHES: Wishes = { tellsStatus: false, selected: undefined, groups: [] };
+export const NO_FILTERS: EventFilters = { tellsStatus: false, selected: undefined, groups: [] };
 
-export function readWishes(args: ArgumentReader, limits: SessionLimits): Wishes {
-  if (args.accepts('NONE')) return NO_WISHES;
-  if (!args.accepts('SET')) throw new SyntaxFault('SET or NONE is missing');
+export function readEventFilters(args: ArgumentReader, limits: SessionLimits): EventFilters {
+  if (args.accepts('NONE')) return NO_FILTERS;
+  if (!args.accepts('SET')) throw new ImapSyntaxError('SET or NONE is missing');
   const tellsStatus = args.accepts('STATUS');
   const groups: Group[] = [];
-  let selected: SelectedWish | undefined;
+  let selected: SelectedFilter | undefined;
   do {
     args.open();
     const filter = args.keyword();
     if (filter !== 'SELECTED' && filter !== 'SELECTED-DELAYED') groups.push(readGroup(args, filter, limits));
     else if (selected === undefined) selected = readSelected(args, filter, limits);
-    else throw new SyntaxFault('The selected folder is named twice');
-    if (!args.closes()) throw new SyntaxFault(') is missing');
+    else throw new ImapSyntaxError('The selected folder is named twice');
+    if (!args.closes()) throw new ImapSyntaxError(') is missing');
   } while (!args.atEnd);
-  if (groups.length > notifyLimits.groups) throw tooMuch();
+  if (groups.length > notifyLimits.groups) throw notificationOverflow();
   return { tellsStatus, selected, groups };
 }
 
-export function tooMuch(): CommandRefused {
+export function notificationOverflow(): CommandRefused {
   return new CommandRefused('NOTIFICATIONOVERFLOW', 'This is too much to watch');
 }
 
-function readSelected(args: ArgumentReader, filter: string, limits: SessionLimits): SelectedWish {
+function readSelected(args: ArgumentReader, filter: string, limits: SessionLimits): SelectedFilter {
   const { events, items } = readEvents(args, limits);
   if (!events.isSubsetOf(new Set(MESSAGE_EVENTS)))
-    throw new SyntaxFault('The selected folder has events of messages only');
+    throw new ImapSyntaxError('The selected folder has events of messages only');
   return { isDelayed: filter === 'SELECTED-DELAYED', events, items };
 }
 
 function readGroup(args: ArgumentReader, word: string, limits: SessionLimits): Group {
-  if (!Object.hasOwn(FILTERS, word)) throw new SyntaxFault('Unknown choice of folders');
+  if (!Object.hasOwn(FILTERS, word)) throw new ImapSyntaxError('Unknown choice of folders');
   const filter = word as Group['filter'];
   const names = FILTERS[filter] === 0 ? [] : readNames(args);
   const { events, items } = readEvents(args, limits);
-  if (items.length > 0) throw new SyntaxFault('Items are fetched in the selected folder only');
+  if (items.length > 0) throw new ImapSyntaxError('Items are fetched in the selected folder only');
   return { filter, names: new Set(names.flatMap((name) => normaliseMailboxName(name) ?? [])), events };
 }
 
 function readNames(args: ArgumentReader): readonly string[] {
   const names = args.peekKind() === 'open' ? args.list(() => readFolderName(args)) : [readFolderName(args)];
-  if (names.length === 0) throw new SyntaxFault('Folders are missing');
+  if (names.length === 0) throw new ImapSyntaxError('Folders are missing');
   return names;
 }
 
-function readEvents(args: ArgumentReader, limits: SessionLimits): Pick<SelectedWish, 'events' | 'items'> {
+function readEvents(args: ArgumentReader, limits: SessionLimits): Pick<SelectedFilter, 'events' | 'items'> {
   if (args.accepts('NONE')) return { events: new Set(), items: [] };
   let items: readonly FetchItem[] = [];
   const events = new Set(
@@ -100,10 +100,10 @@ function readEvents(args: ArgumentReader, limits: SessionLimits): Pick<SelectedW
       return event;
     }),
   );
-  if (events.size === 0) throw new SyntaxFault('Events are missing');
+  if (events.size === 0) throw new ImapSyntaxError('Events are missing');
   // RFC 5465 5
   if (MESSAGE_EVENTS.some((event) => events.has(event)) && !(events.has('MessageNew') && events.has('MessageExpunge')))
-    throw new SyntaxFault('Events of messages include MessageNew and MessageExpunge');
+    throw new ImapSyntaxError('Events of messages include MessageNew and MessageExpunge');
   return { events, items };
 }
 
@@ -122,7 +122,7 @@ export interface NamedPlace {
 }
 
 /** Those of all groups that mean it (RFC 5465 6). NONE silences the groups that mean it no more closely. */
-export function eventsFor({ groups }: Wishes, place: NamedPlace): Events {
+export function eventsFor({ groups }: EventFilters, place: NamedPlace): Events {
   const meant = groups.filter((group) => means(group, place));
   const silenced = Math.max(-1, ...meant.map(({ filter, events }) => (events.size === 0 ? FILTERS[filter] : -1)));
   const heard = meant.filter(({ filter }) => FILTERS[filter] > silenced).map(({ events }) => events);
@@ -137,6 +137,6 @@ function means({ filter, names }: Group, { key, isOwn, subscribed }: NamedPlace)
   return filter === 'SUBSCRIBED' ? subscribed : isOwn;
 }
 
-export function isWished({ groups }: Wishes, event: NotifyEvent): boolean {
+export function isRequested({ groups }: EventFilters, event: NotifyEvent): boolean {
   return groups.some(({ events }) => events.has(event));
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { sessionLimits } from '../../limits.ts';
-import type { ToldAtRest } from '../session-at-rest.ts';
+import type { ReportedResumeState } from '../session-at-rest.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 const formatLevel = neededLevel.searchExtensions;
@@ -12,7 +12,7 @@ const connectionId = Buffer.alloc(16, 5);
 /** Every second one is flagged. */
 async function withMessages(count: number) {
   const world = await makeWorld({ formatLevel });
-  const told: ToldAtRest[] = [];
+  const told: ReportedResumeState[] = [];
   const connect = (): Client => new Client(world, { connectionId, onRest: (state) => told.push(state) });
   const client = connect();
   const messages = Array.from({ length: count }, (_, at) => `(${at % 2 === 1 ? '\\Flagged' : ''}) ${literal('x')}`);

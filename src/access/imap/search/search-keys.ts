@@ -11,7 +11,7 @@ import type { SearchKey, StateKey } from '../../../mail/search/search.ts';
 import { parseSequenceSet, resolve, type UidSet } from '../../../mail/uid-set.ts';
 import { readModseq } from '../syntax/modseq.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 interface SearchScope {
   /** Of the selected folder. */
@@ -49,19 +49,19 @@ function state(key: StateKey): PendingKey {
 
 function readKey(args: ArgumentReader, depth: number): PendingKey {
   // Each level here is one of the key's; the `and` of the whole and a NOT of an UN... key need two more.
-  if (depth > MAX_SEARCH_DEPTH - 2) throw new SyntaxFault('Too deeply nested');
+  if (depth > MAX_SEARCH_DEPTH - 2) throw new ImapSyntaxError('Too deeply nested');
   if (args.peekKind() === 'open') return readGroup(args, depth);
   const word = args.word();
   const reader = readers.get(word.toUpperCase());
   if (reader !== undefined) return reader(args, depth);
   const ranges = parseSequenceSet(word);
-  if (ranges === undefined) throw new SyntaxFault('Unknown search key');
+  if (ranges === undefined) throw new ImapSyntaxError('Unknown search key');
   return ({ uids }) => ({ key: 'sequence', set: resolve(ranges, uids.length) });
 }
 
 function readGroup(args: ArgumentReader, depth: number): PendingKey {
   const keys = args.list(() => readKey(args, depth + 1));
-  if (keys.length === 0) throw new SyntaxFault('An empty group');
+  if (keys.length === 0) throw new ImapSyntaxError('An empty group');
   return all(keys);
 }
 
@@ -121,7 +121,7 @@ function readSaveDate(when: 'before' | 'on' | 'since'): KeyReader {
 
 function readDay(args: ArgumentReader): number {
   const dayMs = parseSearchDate(args.astring());
-  if (dayMs === undefined) throw new SyntaxFault('Not a date');
+  if (dayMs === undefined) throw new ImapSyntaxError('Not a date');
   return dayMs;
 }
 
@@ -129,7 +129,7 @@ function readDay(args: ArgumentReader): number {
 function readAge(key: 'older' | 'younger'): KeyReader {
   return (args) => {
     const ageSeconds = args.number();
-    if (ageSeconds === 0) throw new SyntaxFault('An age of no seconds');
+    if (ageSeconds === 0) throw new ImapSyntaxError('An age of no seconds');
     return ({ nowMs }) => ({ key, timeSeconds: Math.floor(nowMs / 1_000) - ageSeconds });
   };
 }
@@ -145,14 +145,14 @@ function readSize(key: (typeof sizes)[number]): KeyReader {
 function readObjectId(key: 'emailId' | 'threadId'): KeyReader {
   return (args) => {
     const id = args.word();
-    if (!/^[\w-]{1,255}$/.test(id)) throw new SyntaxFault('Not an id');
+    if (!/^[\w-]{1,255}$/.test(id)) throw new ImapSyntaxError('Not an id');
     return () => ({ key, id });
   };
 }
 
 function readKeyword(args: ArgumentReader): PendingKey {
   const keyword = args.word();
-  if (!isKeyword(keyword)) throw new SyntaxFault('Not a keyword');
+  if (!isKeyword(keyword)) throw new ImapSyntaxError('Not a keyword');
   return () => ({ key: 'keyword', keyword });
 }
 
@@ -181,7 +181,7 @@ function savedKey({ saved }: SearchScope): SearchKey {
 function readUids(args: ArgumentReader): PendingKey {
   if (args.accepts('$')) return savedKey;
   const ranges = parseSequenceSet(args.word());
-  if (ranges === undefined) throw new SyntaxFault('Not a set of messages');
+  if (ranges === undefined) throw new ImapSyntaxError('Not a set of messages');
   return ({ uids }) => ({ key: 'uid', set: resolve(ranges, uids.at(-1) ?? 0) });
 }
 

@@ -13,14 +13,14 @@ import type { SessionContext } from '../session-context.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { string } from '../wire/print.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 import { SavedResult } from './saved-result.ts';
 import { keyOf, numbersOf } from './search-criteria.ts';
 import type { PendingKey } from './search-keys.ts';
 
 export type Returns = ReadonlySet<string>;
 
-export interface SearchWish {
+export interface SearchRequest {
   /** Of the plain answer. */
   readonly name: 'SEARCH' | 'SORT';
   readonly numbering: Numbering;
@@ -48,11 +48,11 @@ const returnOptions = new Set(['MIN', 'MAX', 'ALL', 'COUNT', 'SAVE']);
 export function readReturns(args: ArgumentReader): Returns | undefined {
   if (!args.accepts('RETURN')) return undefined;
   const names = new Set(args.list(() => args.keyword()));
-  for (const name of names) if (!returnOptions.has(name)) throw new SyntaxFault('Unknown return option');
+  for (const name of names) if (!returnOptions.has(name)) throw new ImapSyntaxError('Unknown return option');
   return names.size === 0 ? new Set(['ALL']) : names;
 }
 
-export async function answerSearch(session: SessionContext, wish: SearchWish): Promise<void> {
+export async function answerSearch(session: SessionContext, wish: SearchRequest): Promise<void> {
   const { returns } = wish;
   if (returns === undefined) return printPlain(session, wish, await find(session, wish));
   if (!returns.has('SAVE')) return printExtended(session, wish, await find(session, wish));
@@ -61,13 +61,13 @@ export async function answerSearch(session: SessionContext, wish: SearchWish): P
 }
 
 /** RFC 5182 2.1: a search that fails leaves `$` empty. Its own criteria may still name the one before. */
-async function findAndSave(session: SessionContext, wish: SearchWish): Promise<Found> {
+async function findAndSave(session: SessionContext, wish: SearchRequest): Promise<Found> {
   const folder = session.selectedFolder();
   let saved = SavedResult.EMPTY;
   try {
     if (session.store.formatLevel < neededLevel.searchExtensions)
       throw new CommandRefused('NOTSAVED', 'Results are saved once the whole cluster is upgraded');
-    if (session.isLate && mayDiffer(session, keyOf(session, wish.criteria)))
+    if (session.hasMoreToReplay && mayDiffer(session, keyOf(session, wish.criteria)))
       throw new Problem('CommandForgotten', 'Cannot search again: later commands may have used another result.');
     const found = await find(session, wish);
     saved = await session.slice.through(SavedResult.of(found.returned, folder.uids));
@@ -86,7 +86,7 @@ function mayDiffer(session: SessionContext, key: SearchKey): boolean {
   return modseq > (session.once?.saidSinceLsn ?? 0) || hasKey(key, ['older', 'younger', 'recent', 'new', 'old']);
 }
 
-async function find(session: SessionContext, { criteria, numbering, returns, order }: SearchWish): Promise<Found> {
+async function find(session: SessionContext, { criteria, numbering, returns, order }: SearchRequest): Promise<Found> {
   const key = keyOf(session, criteria);
   const uids = await searchFolder(session.account, session.selectedFolder(), key);
   const numbers = await numbersOf(session, uids, numbering);
@@ -116,18 +116,18 @@ async function highestModseq(session: SessionContext, uids: Uint32Array): Promis
   return highest;
 }
 
-async function printPlain(session: SessionContext, { name }: SearchWish, { numbers, modseq }: Found): Promise<void> {
+async function printPlain(session: SessionContext, { name }: SearchRequest, { numbers, modseq }: Found): Promise<void> {
   const { out } = session;
   out.text(`* ${name}`);
   for (let start = 0; start < numbers.length; start += NUMBERS_A_LOOK) {
     if (start > 0) await pauseInAnswer(session);
-    out.answer.numbers(numbers.subarray(start, start + NUMBERS_A_LOOK));
+    out.buffer.numbers(numbers.subarray(start, start + NUMBERS_A_LOOK));
   }
   out.text(modseq === 0 ? '\r\n' : ` (MODSEQ ${modseq})\r\n`);
 }
 
 /** RFC 4731 3.1: MIN, MAX and ALL only when something was found. */
-async function printExtended(session: SessionContext, wish: SearchWish, { numbers, modseq }: Found): Promise<void> {
+async function printExtended(session: SessionContext, wish: SearchRequest, { numbers, modseq }: Found): Promise<void> {
   const { out } = session;
   const asks = (option: string): boolean => wish.returns?.has(option) === true;
   out.text(`* ESEARCH (TAG ${string(session.tag)})${wish.numbering === 'uid' ? ' UID' : ''}`);
@@ -142,7 +142,7 @@ async function printExtended(session: SessionContext, wish: SearchWish, { number
 
 /** In their order, so only numbers that ascend are a range (RFC 5267 3.2). */
 async function printAll(session: SessionContext, numbers: Uint32Array): Promise<void> {
-  const { answer } = session.out;
+  const { buffer: answer } = session.out;
   for (let at = 0, ranges = 1; at < numbers.length; ranges++) {
     const first = numbers[at] ?? 0;
     answer.text(at === 0 ? ' ALL ' : ',');

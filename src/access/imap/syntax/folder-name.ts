@@ -46,7 +46,7 @@ export function printOldName(session: SessionContext, name: string): string {
 }
 
 /** For IMAP4rev2: how the folder is spelled that the client has called `asked`. */
-export function tellListed(session: SessionContext, folder: Folder, asked: string): void {
+export function sendListed(session: SessionContext, folder: Folder, asked: string): void {
   const name = session.account.nameOf(folder);
   const listed = printListed(session, 'LIST', [specialUseOf(session, folder) ?? []].flat(), name);
   const isOtherSpelling = name !== asked && !isAscii(asked);
@@ -101,7 +101,7 @@ export function spellingToKeep({ enabled }: SessionContext, name: string): strin
 }
 
 /** Behind CREATE and RENAME. */
-export function tellRespelled(session: SessionContext, asked: string): void {
+export function sendRespelled(session: SessionContext, asked: string): void {
   const folder = session.enabled.rev2 && !isAscii(asked) ? session.account.findFolder(asked, '') : undefined;
-  if (folder !== undefined && session.account.nameOf(folder) !== asked) tellListed(session, folder, asked);
+  if (folder !== undefined && session.account.nameOf(folder) !== asked) sendListed(session, folder, asked);
 }

@@ -8,7 +8,7 @@ import type { Annotation } from '../../../store/mailbox-keeping.ts';
 import type { SessionLimits } from '../../limits.ts';
 import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 import { existingFolder } from './folder-name.ts';
 
 /** Printable ASCII but for / * and %. */
@@ -17,7 +17,8 @@ const ENTRY = /^\/(?:private|shared)(?:\/[ -$&-)+-.0-~]+)+$/;
 /** In the one spelling that is kept. */
 export function readEntry(args: ArgumentReader, limits: SessionLimits): string {
   const entry = args.astring().toLowerCase();
-  if (entry.length > limits.metadataNameBytes || !ENTRY.test(entry)) throw new SyntaxFault('Not an entry of metadata');
+  if (entry.length > limits.metadataNameBytes || !ENTRY.test(entry))
+    throw new ImapSyntaxError('Not an entry of metadata');
   return entry;
 }
 

@@ -6,7 +6,7 @@
 import { parseFlag } from '../../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../../mail/limits.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 export interface Flags {
   readonly flags: number;
@@ -33,6 +33,6 @@ function combine(words: readonly string[]): Flags {
     if (flag?.kind === 'system') flags |= flag.bit;
     if (flag?.kind === 'keyword') keywords.push(flag.keyword);
   }
-  if (keywords.length > MAX_KEYWORDS) throw new SyntaxFault('Too many keywords');
+  if (keywords.length > MAX_KEYWORDS) throw new ImapSyntaxError('Too many keywords');
   return { flags, keywords };
 }

@@ -7,7 +7,7 @@ import type { Folder } from '../../../store/mail-store.ts';
 import { ALL_RIGHTS, ANYONE, type InactiveRights } from '../../../store/mailbox-keeping.ts';
 import { CommandRefused } from '../errors.ts';
 import type { SessionContext } from '../session-context.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { ImapSyntaxError } from '../wire/token.ts';
 
 const OLD_RIGHTS: ReadonlyMap<string, string> = new Map([
   ['c', 'kx'],
@@ -26,7 +26,7 @@ export function parseRights(text: string): RightsChange {
     .split('')
     .map((letter) => OLD_RIGHTS.get(letter) ?? letter)
     .join('');
-  if (rights.split('').some((right) => !ALL_RIGHTS.includes(right))) throw new SyntaxFault('Unknown right');
+  if (rights.split('').some((right) => !ALL_RIGHTS.includes(right))) throw new ImapSyntaxError('Unknown right');
   return { operation, rights };
 }
 

@@ -10,14 +10,14 @@ import { Account } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
 import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import type { GreetingEffect } from '../../front/protocol.ts';
-import { GreetingSession } from '../greeting-session.ts';
+import { ImapGreeting } from '../greeting-session.ts';
 import { ImapSession } from '../session.ts';
 import type { ImapWorld } from './imap-world.ts';
 
 class Connection {
   readonly #socket: Socket;
   readonly #world: ImapWorld;
-  readonly #greeting = new GreetingSession({ secure: false, startTls: false, allowPlaintext: true });
+  readonly #greeting = new ImapGreeting({ secure: false, startTls: false, allowPlaintext: true });
   #session: ImapSession | undefined;
 
   constructor(socket: Socket, world: ImapWorld) {

@@ -20,11 +20,11 @@ import { StorageGroup } from '../../../store/storage-group.ts';
 import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
-import { KnownStructures } from '../fetch/known-structures.ts';
+import { StructureCache } from '../fetch/known-structures.ts';
 import { RecentRegistry } from '../recent.ts';
 import { ImapSession } from '../session.ts';
-import type { ToldAtRest } from '../session-at-rest.ts';
-import { UploadRoom } from '../upload-room.ts';
+import type { ReportedResumeState } from '../session-at-rest.ts';
+import { UploadSpace } from '../upload-room.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export interface ImapWorld {
@@ -34,8 +34,8 @@ export interface ImapWorld {
   readonly clock: ManualClock;
   readonly mailboxId: number;
   readonly recent: RecentRegistry;
-  readonly structures: KnownStructures;
-  readonly uploads: UploadRoom;
+  readonly structures: StructureCache;
+  readonly uploads: UploadSpace;
   readonly searchReader: SearchReader;
 }
 
@@ -68,8 +68,8 @@ export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?
     clock,
     mailboxId: mailbox.id,
     recent: new RecentRegistry({ store, clock, logger: silentLogger }),
-    structures: new KnownStructures(),
-    uploads: new UploadRoom(clock, openMemoryFile),
+    structures: new StructureCache(),
+    uploads: new UploadSpace(clock, openMemoryFile),
     searchReader: searchHere,
     forgetBodies: () => bodies.returnTo(database.tally),
   };
@@ -81,9 +81,9 @@ export interface ClientOptions {
   readonly store?: MailStore;
   readonly mailboxId?: number;
   /** Also what leaves with an answer. */
-  readonly onRest?: (state: ToldAtRest) => void;
+  readonly onRest?: (state: ReportedResumeState) => void;
   readonly connectionId?: Buffer;
-  readonly uploads?: UploadRoom;
+  readonly uploads?: UploadSpace;
   readonly teacher?: FilingListener;
   readonly sliceMs?: number;
   /** Absent: it shares the thread with nobody. */
@@ -115,7 +115,7 @@ export class Client {
       ...(options.onRest === undefined ? {} : { onRest: options.onRest }),
       ...(options.connectionId === undefined ? {} : { connectionId: options.connectionId }),
       uploads: options.uploads ?? world.uploads,
-      answerMemory: new BufferPool(2 * sessionLimits.outputBytes, 1),
+      responseMemory: new BufferPool(2 * sessionLimits.outputBytes, 1),
       send: async (parts, taken, rest) => {
         const bytes = Buffer.concat(parts);
         taken();

@@ -1,16 +1,16 @@
 /** A client whose session goes on in another one, as after a takeover. */
 import { present } from '../../../base/assert.ts';
-import type { ToldAtRest } from '../session-at-rest.ts';
+import type { ReportedResumeState } from '../session-at-rest.ts';
 import { Client, type ClientOptions, type ImapWorld } from './imap-world.ts';
 
 export class LastingClient {
   readonly #connect: () => Client;
   #client: Client;
-  #atRest: ToldAtRest | undefined;
+  #atRest: ReportedResumeState | undefined;
 
   constructor(world: ImapWorld, options: ClientOptions = {}) {
-    const onRest = (state: ToldAtRest): void => {
-      this.#atRest = JSON.parse(JSON.stringify(state)) as ToldAtRest;
+    const onRest = (state: ReportedResumeState): void => {
+      this.#atRest = JSON.parse(JSON.stringify(state)) as ReportedResumeState;
     };
     this.#connect = () => new Client(world, { ...options, connectionId: Buffer.alloc(16, 9), onRest });
     this.#client = this.#connect();
@@ -38,7 +38,11 @@ export class LastingClient {
     return this.say(line);
   }
 
-  async #goOn(state: ToldAtRest | undefined, repeatedBytes: number, meanwhile?: () => Promise<unknown>): Promise<void> {
+  async #goOn(
+    state: ReportedResumeState | undefined,
+    repeatedBytes: number,
+    meanwhile?: () => Promise<unknown>,
+  ): Promise<void> {
     this.#client.session.disconnected();
     await meanwhile?.();
     this.#client = this.#connect();

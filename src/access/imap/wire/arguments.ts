@@ -1,10 +1,10 @@
 /**
  * A command's arguments, read from left to right. Between two of them stands a space; every reader here checks that, so
  * no command has to. Spaces that the grammar does not have (two for one, inside of parentheses) mean nothing and are
- * forgiven, because clients send them. What is wrong is thrown as a SyntaxFault.
+ * forgiven, because clients send them. What is wrong is thrown as a ImapSyntaxError.
  */
 import { quoted } from './print.ts';
-import { type PieceRange, SyntaxFault, type Token } from './token.ts';
+import { ImapSyntaxError, type PieceRange, type Token } from './token.ts';
 import { tokeniseLine } from './tokenise.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -17,7 +17,7 @@ export function decodeText(bytes: Uint8Array, decode: Decode = decodeUtf8): stri
   try {
     return decode(bytes);
   } catch {
-    throw new SyntaxFault('Text is not in its charset');
+    throw new ImapSyntaxError('Text is not in its charset');
   }
 }
 
@@ -28,7 +28,7 @@ function decodeUtf8(bytes: Uint8Array): string {
 }
 
 /** Arguments in one line, with a character for each byte. */
-export interface Spelled {
+export interface ArgumentText {
   readonly text: string;
   readonly hasUtf8Names: boolean;
 }
@@ -52,14 +52,14 @@ export class ArgumentReader {
     this.#tokens = tokens;
   }
 
-  static of({ text, hasUtf8Names }: Spelled): ArgumentReader {
+  static of({ text, hasUtf8Names }: ArgumentText): ArgumentReader {
     const tokens: Token[] = [];
     tokeniseLine(Buffer.from(text, 'latin1'), { tokens, maxTokens: text.length, maxDepth: text.length, depth: 0 });
     return new ArgumentReader(tokens, hasUtf8Names);
   }
 
   /** All of them, for `of`. Not of a command that has a message. */
-  spelled(): Spelled {
+  spelled(): ArgumentText {
     const text = this.#tokens.map((token) => (token.spaced ? ' ' : '') + spell(token)).join('');
     return { text, hasUtf8Names: this.hasUtf8Names };
   }
@@ -74,7 +74,7 @@ export class ArgumentReader {
   }
 
   end(): void {
-    if (!this.atEnd) throw new SyntaxFault('Too many arguments');
+    if (!this.atEnd) throw new ImapSyntaxError('Too many arguments');
   }
 
   /** Upper-cased text of the next argument when it is an atom. */
@@ -102,7 +102,7 @@ export class ArgumentReader {
   /** Any printable word, wildcards and flags included, as it was written. */
   word(): string {
     const token = this.#next();
-    if (token.kind !== 'atom') throw new SyntaxFault('A word is missing');
+    if (token.kind !== 'atom') throw new ImapSyntaxError('A word is missing');
     return token.text;
   }
 
@@ -120,15 +120,15 @@ export class ArgumentReader {
   /** The rest of a word behind `)`, without a space, as in `BODY[HEADER.FIELDS (To)]<0.10>`. */
   attachedWord(): string {
     const token = this.#tokens[this.#at];
-    if (token?.kind !== 'atom' || token.spaced) throw new SyntaxFault('A word is missing');
+    if (token?.kind !== 'atom' || token.spaced) throw new ImapSyntaxError('A word is missing');
     this.#at++;
     return token.text;
   }
 
   stringBytes(): Buffer {
     const token = this.#next();
-    if (token.kind !== 'string') throw new SyntaxFault('A string is missing');
-    if (token.form === 'literal8') throw new SyntaxFault('literal8 is not allowed here');
+    if (token.kind !== 'string') throw new ImapSyntaxError('A string is missing');
+    if (token.form === 'literal8') throw new ImapSyntaxError('literal8 is not allowed here');
     return token.bytes;
   }
 
@@ -136,7 +136,7 @@ export class ArgumentReader {
   literal(): { readonly content: Buffer | PieceRange; readonly isBinary: boolean } {
     const token = this.#tokens[this.#at];
     if (token === undefined || !('form' in token) || token.form === 'quoted')
-      throw new SyntaxFault('A literal is missing');
+      throw new ImapSyntaxError('A literal is missing');
     this.#next();
     return { content: token.kind === 'string' ? token.bytes : token, isBinary: token.form === 'literal8' };
   }
@@ -145,7 +145,7 @@ export class ArgumentReader {
   nstringBytes(): Buffer | null {
     if (this.accepts('NIL')) return null;
     const token = this.#next();
-    if (token.kind !== 'string') throw new SyntaxFault('A string is missing');
+    if (token.kind !== 'string') throw new ImapSyntaxError('A string is missing');
     return token.bytes;
   }
 
@@ -157,7 +157,7 @@ export class ArgumentReader {
   astring(): string {
     if (this.peekKind() !== 'atom') return this.text();
     const word = this.word();
-    if (/[%*\\]/.test(word)) throw new SyntaxFault('Wrong character in a name');
+    if (/[%*\\]/.test(word)) throw new ImapSyntaxError('Wrong character in a name');
     return word;
   }
 
@@ -173,19 +173,19 @@ export class ArgumentReader {
   number(): number {
     const word = this.word();
     const value = NUMBER.test(word) ? Number(word) : Number.NaN;
-    if (!(value <= MAX_NUMBER)) throw new SyntaxFault('A number is missing');
+    if (!(value <= MAX_NUMBER)) throw new ImapSyntaxError('A number is missing');
     return value;
   }
 
   /** RFC 9051 9. Nothing here is as large as the safe integers. */
   number64(): number {
     const word = this.word();
-    if (!NUMBER_64.test(word)) throw new SyntaxFault('A number is missing');
+    if (!NUMBER_64.test(word)) throw new ImapSyntaxError('A number is missing');
     return Math.min(Number(word), Number.MAX_SAFE_INTEGER);
   }
 
   open(): void {
-    if (this.#next().kind !== 'open') throw new SyntaxFault('( is missing');
+    if (this.#next().kind !== 'open') throw new ImapSyntaxError('( is missing');
     this.#afterOpen = true;
   }
 
@@ -211,9 +211,9 @@ export class ArgumentReader {
 
   #next(): Token {
     const token = this.#tokens[this.#at];
-    if (token === undefined) throw new SyntaxFault('Too few arguments');
+    if (token === undefined) throw new ImapSyntaxError('Too few arguments');
     if (token.kind !== 'close' && !token.spaced && !this.#afterOpen) {
-      throw new SyntaxFault('Arguments are separated by a space');
+      throw new ImapSyntaxError('Arguments are separated by a space');
     }
     this.#at++;
     this.#afterOpen = false;

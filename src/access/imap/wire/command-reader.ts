@@ -13,7 +13,7 @@ import { KIB } from '../../../base/units.ts';
 import type { CommandLimits } from '../../limits.ts';
 import { GrowingBytes } from '../../wire/growing-bytes.ts';
 import { InputQueue } from '../../wire/input-queue.ts';
-import { type Command, type LiteralAnnouncement, SyntaxFault, type Token } from './token.ts';
+import { type Command, ImapSyntaxError, type LiteralAnnouncement, type Token } from './token.ts';
 import { literalAtEnd, type TokenSink, tokeniseLine } from './tokenise.ts';
 
 export type ReaderEvent =
@@ -79,7 +79,7 @@ export class CommandReader {
   }
 
   /** Nothing of a command has come. */
-  get isAtRest(): boolean {
+  get isEmpty(): boolean {
     return this.isBetweenCommands && this.#input.length === 0;
   }
 
@@ -149,7 +149,7 @@ export class CommandReader {
       if (literal !== undefined) return this.#onAnnouncement(literal);
       return this.#finish();
     } catch (error) {
-      if (!(error instanceof SyntaxFault)) throw error;
+      if (!(error instanceof ImapSyntaxError)) throw error;
       this.#refusal = this.#makeRefusal('BAD', error.message);
       return this.#skipLine(text);
     }
@@ -254,11 +254,11 @@ export class CommandReader {
   }
 
   #finish(): ReaderEvent {
-    if (this.#sink.depth !== 0) throw new SyntaxFault('Missing )');
+    if (this.#sink.depth !== 0) throw new ImapSyntaxError('Missing )');
     const tag = this.#tag();
-    if (tag === undefined) throw new SyntaxFault('A command starts with a tag');
+    if (tag === undefined) throw new ImapSyntaxError('A command starts with a tag');
     const name: Token | undefined = this.#sink.tokens[1];
-    if (name?.kind !== 'atom' || !name.spaced) throw new SyntaxFault('A command follows the tag');
+    if (name?.kind !== 'atom' || !name.spaced) throw new ImapSyntaxError('A command follows the tag');
     const command = { tag, name: name.text.toUpperCase(), arguments: this.#sink.tokens.slice(2) };
     this.#reset();
     return { type: 'command', command };
@@ -306,8 +306,9 @@ export class CommandReader {
 
 /** A line ends in CR LF, and neither these two nor a NUL stand inside it. */
 function checkLine(line: Buffer): void {
-  if (line.includes(0)) throw new SyntaxFault('NUL in a command');
-  if (line.indexOf(0x0d) !== line.length - 2) throw new SyntaxFault('A line ends in CR LF, and CR stands nowhere else');
+  if (line.includes(0)) throw new ImapSyntaxError('NUL in a command');
+  if (line.indexOf(0x0d) !== line.length - 2)
+    throw new ImapSyntaxError('A line ends in CR LF, and CR stands nowhere else');
 }
 
 /** Wrong line ends too: a literal that is announced before one is under way all the same. */

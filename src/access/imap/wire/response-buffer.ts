@@ -8,9 +8,9 @@ import { asBuffer } from '../../../base/bytes.ts';
 import { rawText, rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { MAX_QUOTED_BYTES, string } from './print.ts';
 
-const LEAST_BYTES = 1_024;
+const MIN_BYTES = 1_024;
 /** From here on a block that is used again is worth it. */
-const LEAST_BLOCK_BYTES = 32 * 1_024;
+const MIN_BLOCK_BYTES = 32 * 1_024;
 const NOTHING = Buffer.alloc(0);
 /** Of 32 bits, with the blank before it. */
 const MAX_NUMBER_BYTES = 11;
@@ -32,7 +32,7 @@ export class ResponseBuffer {
   #start = 0;
   #end = 0;
   /** A little more than was written before it was taken: the next time it is probably as much. */
-  #usualBytes = LEAST_BYTES;
+  #usualBytes = MIN_BYTES;
 
   constructor(blocks?: BufferPool) {
     this.#blocks = blocks;
@@ -46,7 +46,7 @@ export class ResponseBuffer {
   /** All that was written, which does not change any more. */
   take(): Buffer {
     const taken = this.#bytes.subarray(this.#start, this.#end);
-    this.#usualBytes = Math.ceil(taken.length / LEAST_BYTES + 1) * LEAST_BYTES;
+    this.#usualBytes = Math.ceil(taken.length / MIN_BYTES + 1) * MIN_BYTES;
     this.#start = this.#end;
     if (this.#isBlock) this.#begin(NOTHING, false);
     return taken;
@@ -70,7 +70,7 @@ export class ResponseBuffer {
     const written = this.#bytes.subarray(this.#start, this.#end);
     const leastBytes = written.length + bytes;
     const wantedBytes = Math.max(this.#usualBytes, 2 * written.length, leastBytes);
-    const hasBlock = wantedBytes >= LEAST_BLOCK_BYTES && leastBytes <= (this.#blocks?.blockBytes ?? 0);
+    const hasBlock = wantedBytes >= MIN_BLOCK_BYTES && leastBytes <= (this.#blocks?.blockBytes ?? 0);
     const block = hasBlock ? this.#blocks?.take() : undefined;
     const grown = block ?? Buffer.allocUnsafe(wantedBytes);
     grown.set(written);

@@ -37,6 +37,6 @@ export interface Command {
 }
 
 /** What the client said is not IMAP; becomes `BAD`. The text never holds the client's own bytes. */
-export class SyntaxFault extends Error {
-  override name = 'SyntaxFault';
+export class ImapSyntaxError extends Error {
+  override name = 'ImapSyntaxError';
 }

@@ -2,7 +2,7 @@
  * One line of a command into tokens, in one pass. A line may end in the announcement of a literal; then the command
  * goes on behind the literal's bytes with another line.
  */
-import { type LiteralAnnouncement, SyntaxFault, type Token } from './token.ts';
+import { ImapSyntaxError, type LiteralAnnouncement, type Token } from './token.ts';
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
@@ -51,9 +51,9 @@ function behindSpaces(line: Buffer, start: number, tokensBefore: number): number
 }
 
 function add(token: Token, sink: TokenSink): void {
-  if (sink.tokens.length >= sink.maxTokens) throw new SyntaxFault('Too many arguments');
-  if (token.kind === 'open' && ++sink.depth > sink.maxDepth) throw new SyntaxFault('Too deeply nested');
-  if (token.kind === 'close' && --sink.depth < 0) throw new SyntaxFault('Unexpected )');
+  if (sink.tokens.length >= sink.maxTokens) throw new ImapSyntaxError('Too many arguments');
+  if (token.kind === 'open' && ++sink.depth > sink.maxDepth) throw new ImapSyntaxError('Too deeply nested');
+  if (token.kind === 'close' && --sink.depth < 0) throw new ImapSyntaxError('Unexpected )');
   sink.tokens.push(token);
 }
 
@@ -71,7 +71,7 @@ function cutAtom(line: Buffer, start: number, spaced: boolean): Cut {
   let end = start;
   let isAscii = true;
   for (let byte = line[end] ?? 0; isAtomByte(byte) || byte >= 0x80; byte = line[++end] ?? 0) isAscii &&= byte < 0x80;
-  if (end === start) throw new SyntaxFault('Unexpected character');
+  if (end === start) throw new ImapSyntaxError('Unexpected character');
   if (!isAscii)
     return { token: { kind: 'string', form: 'quoted', bytes: Buffer.from(line.subarray(start, end)), spaced }, end };
   return { token: { kind: 'atom', text: line.toString('latin1', start, end), spaced }, end };
@@ -89,9 +89,9 @@ function cutQuoted(line: Buffer, start: number, spaced: boolean): Cut {
     if (line[end] === BACKSLASH) {
       end++;
       escapes++;
-      if (line[end] !== QUOTE && line[end] !== BACKSLASH) throw new SyntaxFault('Wrong escape in a quoted string');
+      if (line[end] !== QUOTE && line[end] !== BACKSLASH) throw new ImapSyntaxError('Wrong escape in a quoted string');
     }
-    if (++end >= line.length) throw new SyntaxFault('Quoted string does not end');
+    if (++end >= line.length) throw new ImapSyntaxError('Quoted string does not end');
   }
   const bytes = withoutEscapes(line.subarray(start, end), escapes);
   return { token: { kind: 'string', form: 'quoted', bytes, spaced }, end: end + 1 };
@@ -111,7 +111,7 @@ function withoutEscapes(quoted: Buffer, escapes: number): Buffer {
 
 function cutLiteral(line: Buffer, at: number, spaced: boolean): Cut {
   const announced = literalAtEnd(line);
-  if (announced === undefined || announced.start !== at) throw new SyntaxFault('Wrong literal');
+  if (announced === undefined || announced.start !== at) throw new ImapSyntaxError('Wrong literal');
   return { literal: { ...announced.literal, spaced }, end: line.length };
 }
 
