@@ -5,10 +5,10 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { StructureCache } from '../src/access/imap/fetch/known-structures.ts';
+import { StructureCache } from '../src/access/imap/fetch/structure-cache.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
-import { UploadSpace } from '../src/access/imap/upload-room.ts';
+import { UploadSpace } from '../src/access/imap/upload-space.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { openMemoryFile } from '../src/base/testing/memory-file.ts';

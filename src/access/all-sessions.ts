@@ -1,7 +1,7 @@
 /** The protocols that a copy's process speaks with people. */
 import { ImapSessions, type ImapSessionsOptions } from './imap/imap-sessions.ts';
-import { manageSieveSessions } from './managesieve/managesieve-speaker.ts';
-import { pop3Sessions } from './pop3/pop3-speaker.ts';
+import { manageSieveSessions } from './managesieve/managesieve-session.ts';
+import { pop3Sessions } from './pop3/pop3-session.ts';
 import { CopySessions, type CopySessionsOptions } from './sessions/copy-sessions.ts';
 
 export function allSessions(options: CopySessionsOptions & ImapSessionsOptions): CopySessions {

@@ -15,7 +15,7 @@ import { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
 import { ClientConnection } from './client-connection.ts';
 import type { FrontProtocol } from './protocol.ts';
-import { ReplayBudget } from './unanswered-bytes.ts';
+import { ReplayBudget } from './replay-buffer.ts';
 
 /** Of those who come when there is no room: so many are told so at once. The others cost too much. */
 const MAX_REFUSALS = 50;

@@ -18,7 +18,7 @@ import type { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import { copyEndpoint, encodeHello } from '../../copy-api/copy-protocol.ts';
 import { relayLimits } from '../limits.ts';
 import type { FrontProtocol, LoginHandover } from './protocol.ts';
-import { type ReplayBudget, ReplayBuffer } from './unanswered-bytes.ts';
+import { type ReplayBudget, ReplayBuffer } from './replay-buffer.ts';
 
 export interface RelayedClient {
   /** `taken`: the bytes may change again. False: the client has too much to read; `onDrained` tells when it has not. */

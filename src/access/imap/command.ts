@@ -39,7 +39,7 @@ interface CommandParts<Arguments> {
   readonly announcement?: Announcement;
   readonly parse: (args: ArgumentReader, limits: SessionLimits) => Arguments;
   readonly run: (session: SessionContext, args: Arguments) => Promise<Completion> | Completion;
-  /** In place of `run`, where another copy has done it (said-again.ts). Absent: a plain OK. */
+  /** In place of `run`, where another copy has done it (replayed-commands.ts). Absent: a plain OK. */
   readonly done?: (session: SessionContext, args: Arguments) => Completion;
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { COMMAND_HALF_MS } from '../../store/limits.ts';
-import type { ReportedResumeState } from './session-at-rest.ts';
+import type { ReportedResumeState } from './resume-state.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 
 test('continuity: a command was done and is forgotten, and the next copy dies too: the third does not do it again', async () => {

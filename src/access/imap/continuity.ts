@@ -1,10 +1,10 @@
 /**
  * How a session stands to the one before it, with which another copy has died, and to the one that may come after it:
- * what of a client's words was said before, and by what state they go on (session-at-rest.ts).
+ * what of a client's words was said before, and by what state they go on (resume-state.ts).
  */
 import type { MailQueries } from '../../mailbox/account/account.ts';
 import { commandId, type IdempotencyKey } from '../../store/messages/command-memory.ts';
-import type { ImapResumeState, ReplayedInput, ReportedResumeState } from './session-at-rest.ts';
+import type { ImapResumeState, ReplayedInput, ReportedResumeState } from './resume-state.ts';
 import type { SessionContext } from './session-context.ts';
 
 /** The session's state between two commands, or when a whole command has been read. */

@@ -11,7 +11,7 @@ import { MIB } from '../../base/units.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
-import { UploadSpace } from './upload-room.ts';
+import { UploadSpace } from './upload-space.ts';
 
 /** Two slices, and the step that ends each. */
 const MAX_TURN_MS = 2 * accountLimits.sliceMs + 5;

@@ -1,7 +1,7 @@
 /** IMAP, as a front end sees it. */
 import { IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
-import { ImapGreeting, imapResponses } from './greeting-session.ts';
+import { ImapGreeting, imapResponses } from './imap-greeting.ts';
 
 export const imapProtocol: FrontProtocol = {
   name: 'imap',

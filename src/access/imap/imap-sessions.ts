@@ -12,12 +12,12 @@ import { count, text } from '../../base/wire/schemas.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
-import { StructureCache } from './fetch/known-structures.ts';
+import { StructureCache } from './fetch/structure-cache.ts';
 import { imapProtocol } from './imap-protocol.ts';
 import { DIGEST_CHARACTERS } from './notify/outline.ts';
 import { RecentRegistry } from './recent.ts';
 import { ImapSession, type ImapSessionOptions } from './session.ts';
-import { UploadSpace } from './upload-room.ts';
+import { UploadSpace } from './upload-space.ts';
 
 const tag = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024));
 

@@ -4,7 +4,7 @@ import { present } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { IMPORTED_IDS } from '../../store/limits.ts';
 import { newMessage } from '../../store/testing/store-world.ts';
-import { pop3Sessions } from '../pop3/pop3-speaker.ts';
+import { pop3Sessions } from '../pop3/pop3-session.ts';
 import { DialogueClient } from '../testing/dialogue-client.ts';
 import { Client, makeWorld } from './testing/imap-world.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Account } from '../../mailbox/account/account.ts';
-import type { ReportedResumeState } from './session-at-rest.ts';
+import type { ReportedResumeState } from './resume-state.ts';
 import { ResponseBuffer } from './wire/response-buffer.ts';
 
 /** The connection is to be closed without another word: this copy no longer serves, or the client is gone. */

@@ -6,13 +6,13 @@ import type { KnownView } from '../../mailbox/account/folder-changes.ts';
 import { FolderView } from '../../mailbox/account/folder-view.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
+import { AnnouncedFlags } from './announced-flags.ts';
 import { CommandRefused } from './errors.ts';
+import type { FolderResumeState } from './resume-state.ts';
 import { SavedResult } from './search/saved-result.ts';
-import type { FolderResumeState } from './session-at-rest.ts';
 import type { SessionContext } from './session-context.ts';
 import { printModseq } from './syntax/modseq.ts';
 import { printFlags } from './syntax/print-flags.ts';
-import { AnnouncedFlags } from './told-flags.ts';
 
 export interface SelectedFolderOptions {
   readonly folder: Folder;

@@ -8,12 +8,12 @@ import type { TimeSlice } from '../../mailbox/account/time-slice.ts';
 import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import type { Continuity } from './continuity.ts';
-import type { StructureCache } from './fetch/known-structures.ts';
+import type { StructureCache } from './fetch/structure-cache.ts';
 import { Notifier } from './notify/notifier.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
+import { type EnabledExtensions, enabledIn, type ImapResumeState } from './resume-state.ts';
 import { SelectedFolder } from './selected-folder.ts';
-import { type EnabledExtensions, enabledIn, type ImapResumeState } from './session-at-rest.ts';
 import type { Upload } from './upload.ts';
 
 export interface SessionContextOptions {

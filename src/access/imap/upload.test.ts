@@ -5,9 +5,9 @@ import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import type { ReportedResumeState } from './session-at-rest.ts';
+import type { ReportedResumeState } from './resume-state.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
-import { UploadSpace, uploadLimits } from './upload-room.ts';
+import { UploadSpace, uploadLimits } from './upload-space.ts';
 
 const LONG = uploadLimits.inMemoryBytes + 1;
 

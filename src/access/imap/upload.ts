@@ -6,7 +6,7 @@
 import { isProblem, type Problem } from '../../base/problem.ts';
 import type { TempFile } from '../../base/temp-file.ts';
 import { SessionEnded } from './output.ts';
-import { type Uploader, type UploadSpace, uploadLimits } from './upload-room.ts';
+import { type Uploader, type UploadSpace, uploadLimits } from './upload-space.ts';
 
 /** The pieces that have come, behind each other. More may be appended. */
 export interface UploadFile extends Pick<TempFile, 'read' | 'append'> {

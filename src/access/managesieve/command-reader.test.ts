@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { SieveCommandLimits } from '../limits.ts';
 import { cutAt } from '../testing/dialogue-client.ts';
 import { type SieveCommand, SieveCommandReader } from './command-reader.ts';
-import { string } from './words.ts';
+import { string } from './responses.ts';
 
 const limits: SieveCommandLimits = { textBytes: 200, literalSumBytes: 100, swallowBytes: 1_000, arguments: 2 };
 

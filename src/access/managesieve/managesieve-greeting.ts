@@ -4,7 +4,7 @@ import { LoginGreeting } from '../front/login-greeting.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { manageSieveLimits } from '../limits.ts';
 import { type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
-import { capabilities, manageSieveResponses, noop, response } from './words.ts';
+import { capabilities, manageSieveResponses, noop, response } from './responses.ts';
 
 /** The protocol has no tags. */
 const TAG = '*';

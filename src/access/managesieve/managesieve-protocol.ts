@@ -2,7 +2,7 @@
 import { MANAGESIEVE_SERVICE } from '../../copy-api/copy-protocol.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
 import { ManageSieveGreeting } from './managesieve-greeting.ts';
-import { manageSieveResponses } from './words.ts';
+import { manageSieveResponses } from './responses.ts';
 
 export const manageSieveProtocol: FrontProtocol = {
   name: 'managesieve',

@@ -7,7 +7,7 @@ import { sampled } from '../../base/testing/sample.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { makeWorld } from '../imap/testing/imap-world.ts';
 import { cutAt, DialogueClient } from '../testing/dialogue-client.ts';
-import { manageSieveSessions } from './managesieve-speaker.ts';
+import { manageSieveSessions } from './managesieve-session.ts';
 
 const DONE = 'OK "Done"\n';
 const literal = (text: string): string => `{${Buffer.byteLength(text)}+}\r\n${text}`;

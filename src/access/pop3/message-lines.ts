@@ -2,7 +2,7 @@
  * A message as the lines of an answer (RFC 1939 3), from pieces that are cut anywhere: a dot at the beginning of a line
  * is doubled, and a line with one dot ends it. For TOP it stops after some lines of the body.
  */
-import { END_OF_LIST } from './words.ts';
+import { END_OF_LIST } from './responses.ts';
 
 const [LINE_FEED, CARRIAGE_RETURN, DOT] = [0x0a, 0x0d, 0x2e];
 

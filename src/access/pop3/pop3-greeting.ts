@@ -5,7 +5,7 @@
 import { LoginGreeting } from '../front/login-greeting.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { CommandLines, type Pop3Command } from './command-lines.ts';
-import { capabilities, list, ok, pop3Responses } from './words.ts';
+import { capabilities, list, ok, pop3Responses } from './responses.ts';
 
 export class Pop3Greeting extends LoginGreeting {
   protected readonly input = new CommandLines();

@@ -2,7 +2,7 @@
 import { POP3_SERVICE } from '../../copy-api/copy-protocol.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
 import { Pop3Greeting } from './pop3-greeting.ts';
-import { pop3Responses } from './words.ts';
+import { pop3Responses } from './responses.ts';
 
 export const pop3Protocol: FrontProtocol = {
   name: 'pop3',

@@ -7,7 +7,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { Client, makeWorld } from '../imap/testing/imap-world.ts';
 import { dialogueLimits, pop3Limits } from '../limits.ts';
 import { cutAt, DialogueClient } from '../testing/dialogue-client.ts';
-import { pop3Sessions } from './pop3-speaker.ts';
+import { pop3Sessions } from './pop3-session.ts';
 
 const mail = (word: string): string => `Subject: ${word}\r\n\r\n${word}\r\n`;
 

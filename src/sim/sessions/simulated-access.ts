@@ -2,8 +2,9 @@
  * The access role behind its sockets: the relay of production joins each client to its session, through takeovers too.
  * Simulated people have no passwords, so a client's first frame is the id of its mailbox.
  */
+
+import { ReplayBudget } from '../../access/front/replay-buffer.ts';
 import { type RelayedClient, type RelayParts, SessionRelay } from '../../access/front/session-relay.ts';
-import { ReplayBudget } from '../../access/front/unanswered-bytes.ts';
 import { imapProtocol } from '../../access/imap/imap-protocol.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

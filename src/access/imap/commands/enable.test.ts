@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
-import type { ReportedResumeState } from '../session-at-rest.ts';
+import type { ReportedResumeState } from '../resume-state.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { LastingClient } from '../testing/lasting-client.ts';
 

@@ -4,8 +4,8 @@ import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
 import { hasAny } from '../../../store/sharing/rights.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
+import { granteeOf, identifierOf, inactiveIdentifier, inactiveNamed, printRights } from '../syntax/acl-rights.ts';
 import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
-import { granteeOf, identifierOf, inactiveIdentifier, inactiveNamed, printRights } from '../syntax/rights-words.ts';
 import { astring, line } from '../wire/print.ts';
 
 export const getAcl = defineCommand({

@@ -1,7 +1,7 @@
 /** NOTIFY (RFC 5465 3.1). The announcement before its OK tells what has gathered in the selected folder. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
-import { readEventFilters } from '../notify/wishes.ts';
+import { readEventFilters } from '../notify/event-filters.ts';
 
 export const notify = defineCommand({
   name: 'NOTIFY',

@@ -3,8 +3,8 @@ import type { Folder } from '../../../store/mail-store.ts';
 import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import type { SessionContext } from '../session-context.ts';
+import { changedRights, granteeOf, inactiveNamed, parseRights, type RightsChange } from '../syntax/acl-rights.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
-import { changedRights, granteeOf, inactiveNamed, parseRights, type RightsChange } from '../syntax/rights-words.ts';
 
 async function change(
   session: SessionContext,

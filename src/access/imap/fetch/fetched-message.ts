@@ -9,8 +9,8 @@ import type { TimeSlice } from '../../../mailbox/account/time-slice.ts';
 import type { Folder, KeptStructure, MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../session-context.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
-import type { StructureCache } from './known-structures.ts';
 import { printBody } from './print-structure.ts';
+import type { StructureCache } from './structure-cache.ts';
 
 const GLOBAL = Buffer.from('global');
 

@@ -8,15 +8,15 @@
 import { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { notifyLimits } from '../../limits.ts';
-import type { NotifyResumeState } from '../session-at-rest.ts';
+import type { NotifyResumeState } from '../resume-state.ts';
 import type { SessionContext } from '../session-context.ts';
 import { printFolderName } from '../syntax/folder-name.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
 import { ArgumentReader, type ArgumentText } from '../wire/arguments.ts';
 import { untagged } from '../wire/print.ts';
+import { type EventFilters, NO_FILTERS, notificationOverflow, readEventFilters } from './event-filters.ts';
 import { mayWatch, type Outline, type Place, takeOutline } from './outline.ts';
 import { printChanges, printClosed } from './outline-changes.ts';
-import { type EventFilters, NO_FILTERS, notificationOverflow, readEventFilters } from './wishes.ts';
 
 const NONE: ArgumentText = { text: ' NONE', hasUtf8Names: false };
 

@@ -3,8 +3,8 @@ import { parentNames } from '../../../mail/mailbox-name.ts';
 import type { SessionContext } from '../session-context.ts';
 import { printFolderName, printListed, printOldName, specialUseOf } from '../syntax/folder-name.ts';
 import { astring } from '../wire/print.ts';
+import type { NotifyEvent } from './event-filters.ts';
 import type { Metadata, Outline, Place } from './outline.ts';
-import type { NotifyEvent } from './wishes.ts';
 
 /** A line about a name as it is now. */
 interface Notice {

@@ -6,7 +6,7 @@ import { type ListedFolder, listFolders } from '../../../mailbox/account/folder-
 import type { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import { notifyLimits } from '../../limits.ts';
-import { type EventFilters, type Events, eventsFor, isRequested } from './wishes.ts';
+import { type EventFilters, type Events, eventsFor, isRequested } from './event-filters.ts';
 
 /** The checksum of each entry's value, by its name. */
 export type Metadata = ReadonlyMap<string, number>;

@@ -2,7 +2,7 @@
  * `$`, the result of the last search that was saved (RFC 5182). It is kept as UIDs, so no expunge has to change it: it
  * is held against the view whenever it is used.
  *
- * It is part of the state by which another copy goes on (session-at-rest.ts), which is told with every answer. So it is
+ * It is part of the state by which another copy goes on (resume-state.ts), which is told with every answer. So it is
  * short where it can be: neighbours in the folder are one range, since the UIDs between them never come back.
  */
 import type { Steps } from '../../../base/async/turns.ts';

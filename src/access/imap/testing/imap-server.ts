@@ -10,7 +10,7 @@ import { Account } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
 import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import type { GreetingEffect } from '../../front/protocol.ts';
-import { ImapGreeting } from '../greeting-session.ts';
+import { ImapGreeting } from '../imap-greeting.ts';
 import { ImapSession } from '../session.ts';
 import type { ImapWorld } from './imap-world.ts';
 

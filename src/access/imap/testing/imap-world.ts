@@ -20,11 +20,11 @@ import { StorageGroup } from '../../../store/storage-group.ts';
 import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
-import { StructureCache } from '../fetch/known-structures.ts';
+import { StructureCache } from '../fetch/structure-cache.ts';
 import { RecentRegistry } from '../recent.ts';
+import type { ReportedResumeState } from '../resume-state.ts';
 import { ImapSession } from '../session.ts';
-import type { ReportedResumeState } from '../session-at-rest.ts';
-import { UploadSpace } from '../upload-room.ts';
+import { UploadSpace } from '../upload-space.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export interface ImapWorld {

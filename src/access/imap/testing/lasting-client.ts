@@ -1,6 +1,6 @@
 /** A client whose session goes on in another one, as after a takeover. */
 import { present } from '../../../base/assert.ts';
-import type { ReportedResumeState } from '../session-at-rest.ts';
+import type { ReportedResumeState } from '../resume-state.ts';
 import { Client, type ClientOptions, type ImapWorld } from './imap-world.ts';
 
 export class LastingClient {

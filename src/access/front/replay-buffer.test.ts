@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ReplayBudget, ReplayBuffer, replayLimits } from './unanswered-bytes.ts';
+import { ReplayBudget, ReplayBuffer, replayLimits } from './replay-buffer.ts';
 
 const text = (unanswered: ReplayBuffer): string | undefined =>
   unanswered.pieces && Buffer.concat(unanswered.pieces).toString('latin1');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
 import { sessionLimits } from '../limits.ts';
-import type { ImapResumeState, ReportedResumeState } from './session-at-rest.ts';
+import type { ImapResumeState, ReportedResumeState } from './resume-state.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
 
 /** Counts as a mail program does. */

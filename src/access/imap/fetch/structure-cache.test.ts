@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SeededRandom } from '../../../base/random.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { ResponseBuffer } from '../wire/response-buffer.ts';
-import { StructureCache } from './known-structures.ts';
+import { StructureCache } from './structure-cache.ts';
 
 test('known structures: any bodies in any order, more than there is room for: each is told as it was, or not at all', () => {
   const random = new SeededRandom(3);

@@ -16,7 +16,7 @@ import { Maildrop, maildropStateSchema, type NumberedMessage } from './maildrop.
 import { MessageLines } from './message-lines.ts';
 import { mechanismsIn } from './pop3-greeting.ts';
 import { pop3Protocol as front } from './pop3-protocol.ts';
-import { capabilities, END_OF_LIST, ok, pop3Responses, refused } from './words.ts';
+import { capabilities, END_OF_LIST, ok, pop3Responses, refused } from './responses.ts';
 
 const NO_SUCH_MESSAGE = refused('No such message');
 

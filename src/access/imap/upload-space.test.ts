@@ -4,7 +4,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MIB } from '../../base/units.ts';
 import { Client, makeWorld } from './testing/imap-world.ts';
-import { UploadSpace, uploadLimits } from './upload-room.ts';
+import { UploadSpace, uploadLimits } from './upload-space.ts';
 
 const SMALL_ROOM_BYTES = 128 * MIB;
 

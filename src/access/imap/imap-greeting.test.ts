@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { GreetingEffect, GreetingOptions } from '../front/protocol.ts';
-import { ImapGreeting } from './greeting-session.ts';
+import { ImapGreeting } from './imap-greeting.ts';
 
 const tls: GreetingOptions = { secure: true, startTls: false, allowPlaintext: false };
 const plain: GreetingOptions = { secure: false, startTls: true, allowPlaintext: false };
