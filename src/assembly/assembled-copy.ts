@@ -1,6 +1,6 @@
 /**
- * A copy's process, put together: the copy, the mail service over it, the sessions, and the listener that leads to
- * them. Production and the simulation both begin here and bring only their world, so what runs is what was simulated.
+ * Wires the parts of a copy's process: the copy, its mail service, the sessions and their listener. Production and the
+ * simulation share this code and differ only in their ports, so the simulation tests what really runs.
  */
 import type { Gate } from '../base/wire/callers.ts';
 import type { Channel, Network } from '../base/wire/network.ts';
@@ -16,7 +16,7 @@ import type { ReturnMail } from '../replication/passive/mail-return.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import { CopyListener, type Sessions } from './copy-listener.ts';
 
-/** An activation as the mail service and the sessions get it. */
+/** An activation, as the mail service and the sessions receive it. */
 export interface Offer extends Omit<Serving, 'store'> {
   readonly store: MailStore;
 }
@@ -27,9 +27,9 @@ export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMai
   readonly site?: CopyServiceOptions['site'];
   readonly track?: CopyServiceOptions['track'];
   readonly sessions: Sessions;
-  /** Takes the channel of another copy that asks for a body which is damaged there. */
+  /** Takes the channel of another copy that requests a replacement for a damaged body. */
   readonly acceptRepair: (channel: Channel) => void;
-  /** Where two parts meet that have no port between them, the simulation watches and plants bugs. */
+  /** Hooks with which the simulation observes and plants bugs where two parts have no port between them. */
   readonly wrapOffer?: (serving: Serving) => Offer;
   readonly wrapReturn?: (returnMail: ReturnMail) => ReturnMail;
 }
@@ -54,12 +54,12 @@ export class AssembledCopy {
     });
   }
 
-  /** Hosts that ask it for mail. */
+  /** The hosts that are connected to the mail service. */
   get callers(): readonly string[] {
     return this.#mail.callers;
   }
 
-  /** Once the copy is open. Returns what closes the listener. */
+  /** Call this once the copy is open. Returns a function that closes the listener. */
   listen(network: Pick<Network, 'listen'>): () => void {
     const { host, storageGroup } = this.#options;
     const listener = new CopyListener({ ...this.#options, copy: this.copy, mail: this.#mail });

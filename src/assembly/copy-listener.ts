@@ -1,7 +1,4 @@
-/**
- * The first frame on a channel to a copy says what the channel is for; here it is read, and
- * the channel handed on to who may have it.
- */
+/** Reads the hello of each channel to a copy, authorises the caller, and passes the channel to the service named. */
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
@@ -24,9 +21,9 @@ import { HISTORY_SERVICE } from '../replication/history/history-service.ts';
 import { parseReplicationHello, speakerOf } from '../replication/protocol.ts';
 import type { MailStore } from '../store/mail-store.ts';
 
-/** People's sessions, which listeners lead here. */
+/** The IMAP, POP3 and ManageSieve sessions that front ends relay to this copy. */
 export interface Sessions {
-  /** They work on this store from now on. Undefined: the copy serves no more. */
+  /** Switches the sessions to this store. Undefined means that the copy has stopped serving. */
   serve(store: MailStore | undefined): void;
   join(channel: Channel, hello: CopyHello): void;
 }

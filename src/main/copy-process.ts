@@ -1,7 +1,6 @@
 /**
- * The process of one copy: "one database, one process". It holds the database and the sessions that work on it, does
- * what the cluster service tells it through the pipe, and ends with it: a copy whose service is gone cannot know
- * whether it still owns anything.
+ * The process of one copy. It holds the database and the sessions that use it, and takes commands from the cluster
+ * service through a pipe. It exits with the service, because without it the copy cannot know whether it is the owner.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -137,7 +136,7 @@ function openLink(
   });
 }
 
-/** Nobody else has it from now on. */
+/** Opens the copy's folder and locks it against other processes. */
 async function openFolder(args: CopyArguments, root: string, logger: Logger): Promise<CopyFolder> {
   const { copy, dataFolder, storageGroup, shared } = args;
   const missing = (why: string): Problem => new Problem('FolderMissing', `Cannot open the copy ${copy}: ${why}.`);
@@ -199,7 +198,6 @@ function openNetwork(
   });
 }
 
-/** In this order, one after the other. */
 function stopOnSignal(fail: (reason: string) => void, steps: readonly (() => Promise<void>)[]): void {
   const end = async (): Promise<void> => {
     for (const step of steps) await step();

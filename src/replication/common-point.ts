@@ -1,8 +1,7 @@
 /**
- * Where two copies of one log part ways. Every copy knows for each epoch in its log the last record of it. Two copies
- * agree on everything up to the last epoch that both have, and in that epoch up to the shorter of the two: an epoch has
- * one writer (S1), so two logs of one epoch are prefixes of each other. The chain value at that point is compared
- * afterwards, because "cannot differ" is not "was checked".
+ * Finds the last record that two logs have in common, from the last LSN of each epoch. An epoch has one writer (S1), so
+ * within the last epoch that both logs have, the shorter log is a prefix of the other. The caller still compares the
+ * chain value at that point, in case this assumption was broken.
  */
 
 export interface EpochEnd {
@@ -11,10 +10,7 @@ export interface EpochEnd {
   readonly lastLsn: number;
 }
 
-/**
- * The last common LSN by the ends of epochs (ascending), 0 when there is no epoch that both know: then the copy must be
- * seeded, or begin with the first record of the log.
- */
+/** The epochs must be ascending. Returns 0 if none is shared: the target then needs a seed or the whole log. */
 export function lastCommonLsn(source: readonly EpochEnd[], target: readonly EpochEnd[]): number {
   const ends = new Map(source.map((end) => [end.epoch, end.lastLsn]));
   let common = 0;
@@ -31,9 +27,8 @@ export interface EpochRange extends EpochEnd {
 }
 
 /**
- * The same without trusting the numbers: after a rollback, one epoch may have had two writers. `agrees` compares the
- * chain values of a record that both logs have. The chain covers all earlier records, so a binary search finds the
- * last one that agrees.
+ * Finds the point without trusting LSNs, because after a rollback an epoch may have had two writers. `agrees` compares
+ * the chain values of a record. The chain covers all earlier records, so a binary search finds the last match.
  */
 export async function searchCommonLsn(
   own: readonly EpochRange[],

@@ -1,9 +1,9 @@
 /**
- * What one copy has on its disk: the log, the database, the packs and the highest epoch it has seen, kept in step with
- * each other. The log is the truth; the database is built from it and never holds a record that is not committed.
+ * Keeps the files of one copy consistent: the log, the database, the packs and the epoch file. The log is the source of
+ * truth. The database is built from it and never holds an uncommitted record.
  *
- * To cut off a tail the log is closed for a while, for seconds on a slow disk. Applying, committing, truncating,
- * cutting and closing therefore take turns: nobody finds the log closed by somebody else's work.
+ * Cutting off a tail closes the log, for seconds on a slow disk. So applying, committing, truncating, cutting and
+ * closing share a mutex, and none of them finds the log closed by another.
  */
 
 import { assert, present } from '../base/assert.ts';
@@ -46,13 +46,13 @@ type SharedOptions =
   | 'onUnreadableFile';
 
 export interface CopyFilesOptions extends Pick<CopyOptions, SharedOptions> {
-  /** Absent: what this version knows. */
+  /** Defaults to the formats of this version. */
   readonly formats?: RecordFormats;
-  /** The last LSN that may have been answered; 0 while this copy is not active. */
+  /** The last LSN that may have been acknowledged to a client; 0 while this copy is passive. */
   readonly committedLsn: () => number;
   readonly onDatabaseUnreadable?: (what: string) => void;
   readonly onLogFailed?: (failure: Error) => void;
-  /** Records that the active copy does not have are in quarantine now. */
+  /** Called when records that the active copy lacks have been quarantined. */
   readonly onPutAside?: () => void;
 }
 
@@ -65,13 +65,11 @@ export interface Store {
 export class CopyFiles {
   readonly epochs: EpochFile;
   readonly backups: BackupState;
-  /** May change while the copy lives. */
   circularLogging: boolean;
   readonly #options: CopyFilesOptions;
   readonly #log: CopyLog;
   readonly #applier: LogApplier;
   #store: Store | undefined;
-  /** Of a passive copy; an active one's database is written by its mounted storage group. */
   #storeSignature: Buffer | undefined;
   #replayer: Replayer | undefined;
   readonly #incomplete: IncompleteMarker;
@@ -101,7 +99,7 @@ export class CopyFiles {
     this.#checkpoints = new DatabaseCheckpoints(checkpoint, () => this.committedLsn);
   }
 
-  /** Where the database file stands even after a loss of power. */
+  /** The position of the database file that survives a power loss. */
   get checkpointedLsn(): number {
     return this.#checkpoints.lsn;
   }
@@ -112,7 +110,7 @@ export class CopyFiles {
     await finishSeed(storage.disk);
     await storage.prepare();
     await storage.disk.makeFolder(LOG_FOLDER);
-    // A file that a killed process put in place and did not live to sync is read, and a loss of power may take it back.
+    // A killed process may have renamed a file without syncing. Sync before reading, or a power loss could undo it.
     await storage.disk.syncFolder('');
     await this.epochs.load();
     await this.backups.load();
@@ -123,7 +121,7 @@ export class CopyFiles {
     this.#checkDatabase();
   }
 
-  /** Only the log says which database is its own, so how far back that stands is known when the log is open already. */
+  /** Checks older log files too if replay needs them. That is only known now: the log identifies its database. */
   async #checkWhatIsToReplay(): Promise<void> {
     if (this.#log.unreadUpToLsn === 0 || this.committedLsn > this.#log.unreadUpToLsn) return;
     try {
@@ -135,7 +133,7 @@ export class CopyFiles {
     }
   }
 
-  /** The database belongs to a stream, so it begins when the stream is known. */
+  /** A database belongs to one log stream, so it cannot be opened before the stream's signature is known. */
   #openStore(signature: Buffer | undefined): void {
     if (this.#store !== undefined || signature === undefined) return;
     const { storage, onDatabaseUnreadable: onUnreadable } = this.#options;
@@ -148,7 +146,7 @@ export class CopyFiles {
     this.#replayer = new Replayer(this.#store);
   }
 
-  /** A database that is ahead of its log would serve what no log can prove. */
+  /** A database that is ahead of its log would serve changes that no log contains. */
   #checkDatabase(): void {
     const { endLsn, generation } = this.log;
     if (generation > 0 && this.appliedLsn > endLsn && !this.#incomplete.isThere)
@@ -159,7 +157,7 @@ export class CopyFiles {
     return this.exclusive(() => this.#close());
   }
 
-  /** Nobody else works on these files meanwhile: none is deleted, cut off or closed. */
+  /** While `work` runs, no other task deletes, cuts or closes these files. */
   exclusive<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run(work);
   }
@@ -182,24 +180,22 @@ export class CopyFiles {
   }
 
   /**
-   * Whether this copy could lead, as far as it can know: a log without a database is damage, no log at all is a copy
-   * that is new. Whether a new one may lead is for the register, which knows where the log ended.
+   * Whether the files are fit for activation. A log without a database is damage. A copy without any log is new: only
+   * the register, which knows where the log ended, can tell whether it may be activated.
    */
   get isComplete(): boolean {
     return this.isOpen && this.lacksRecords === this.isRestored && (this.#store !== undefined || this.generation === 0);
   }
 
-  /** Creation time of the log file that records go to; null without one. */
   get fileCreatedMs(): number | null {
     return this.#log.current?.fileCreatedMs ?? null;
   }
 
-  /** A snapshot of an active copy for another one's seed. */
   takeSnapshot(): Promise<SeedSnapshot> {
     return this.#options.storage.takeSnapshot(this.openStore.packs, this.signature);
   }
 
-  /** Of the log stream. A copy that was just seeded has no log yet, and its database knows the stream. */
+  /** Identifies the log stream. A copy that was just seeded has no log yet, so its database supplies the signature. */
   get signature(): string {
     return (this.#log.current?.signature ?? (this.#store && this.#storeSignature))?.toString('hex') ?? '';
   }
@@ -220,12 +216,12 @@ export class CopyFiles {
     return this.#store?.database.appliedLsn ?? 0;
   }
 
-  /** Records that this copy once had were damaged: until an active copy has sent them again, it must not lead. */
+  /** The copy is new, damaged or restored. It is not activated automatically until it has all committed records. */
   get lacksRecords(): boolean {
     return this.#incomplete.isThere;
   }
 
-  /** It comes from a backup: whole, but only an administrator may let it lead. */
+  /** The copy comes from a backup. It is consistent, but only an administrator may activate it. */
   get isRestored(): boolean {
     return this.#incomplete.isRestored;
   }
@@ -234,12 +230,11 @@ export class CopyFiles {
     return this.#incomplete.rewrite(this.isRestored ? this.endLsn : 0);
   }
 
-  /** Everything that was ever committed is here again. */
   markComplete(): Promise<void> {
     return this.#incomplete.remove();
   }
 
-  /** Where the database was last committed. */
+  /** The LSN of the last database commit. */
   get committedLsn(): number {
     return this.#store?.database.committedLsn ?? 0;
   }
@@ -269,8 +264,8 @@ export class CopyFiles {
   // ── following ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Makes the log end at `commonLsn`; what lies behind goes to quarantine. An open file without records goes with it:
-   * the active copy's file of that generation may have another header.
+   * Ends the log at `commonLsn` and quarantines the later records. An open file without records is quarantined too,
+   * because the active copy's file of that generation may have a different header.
    */
   async continueFrom({ commonLsn, chain, isSetBack }: SharedEnd, epoch: number): Promise<void> {
     if (this.log.generation > 0) await this.log.durable(this.log.endLsn);
@@ -278,7 +273,7 @@ export class CopyFiles {
     await this.exclusive(() => this.#continueFrom(commonLsn, chain, tail));
   }
 
-  /** Of a copy that follows nobody: what stands behind `lsn` goes to quarantine. */
+  /** Quarantines the records after `lsn`. The copy must not be following. */
   endAt(lsn: number, tail: TailPlace): Promise<void> {
     return this.exclusive(() => this.#cutLog(lsn, tail));
   }
@@ -296,7 +291,7 @@ export class CopyFiles {
 
   async #forgetEmptyLog(): Promise<void> {
     const { storage, logger } = this.#options;
-    // The database of a seed stays open: it says from where the records are wanted.
+    // A seeded database stays open, because its position tells the active copy where to start sending.
     await (this.appliedLsn > 0 ? this.#log.close() : this.#close());
     await this.#log.whileClosed(() => removeEmptyLog(storage.disk, LOG_FOLDER));
     logger.warn({}, 'an empty log was removed: the log of the active copy replaces it');
@@ -309,7 +304,7 @@ export class CopyFiles {
     return this.#log.cut(lsn, place);
   }
 
-  /** The first record of an epoch under which this copy is active. `applyAll` follows. */
+  /** Appends the first record of an epoch in which this copy is active. The caller must run `applyAll` afterwards. */
   startEpoch(epoch: number, kind: number, payload: Buffer): void {
     this.log.startEpoch(epoch, kind, payload);
   }
@@ -319,14 +314,14 @@ export class CopyFiles {
     this.#openStore(this.log.signature);
   }
 
-  /** As FollowedCopy has it. Problem('LogMismatch' | 'Malformed' | 'UnknownRecordKind') */
+  /** See FollowedCopy. Problem('LogMismatch' | 'Malformed' | 'UnknownRecordKind') */
   appendFrames(frames: Buffer, onApplied?: () => void): number {
     return this.#applier.append(frames, onApplied);
   }
 
   // ── applying ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Everything that the log holds. A database begins behind a first record that is durable. */
+  /** Applies the whole log. A new database is only created once the first record is durable. */
   async applyAll(): Promise<void> {
     await this.log.durable(this.log.endLsn);
     this.#openStore(this.log.signature);
@@ -334,14 +329,13 @@ export class CopyFiles {
     assert(this.appliedLsn >= this.log.endLsn, 'Everything that the log holds is applied');
   }
 
-  /** What is durable here, up to `committedLsn`, in slices that let other work through. One at a time. */
   applyUpTo(committedLsn: number): Promise<void> {
     return this.exclusive(() => this.#store && this.#applier.applyUpTo(committedLsn));
   }
 
   // ── the database and its log ─────────────────────────────────────────────────────────────────────────────────────
 
-  /** Of a passive copy: what it has applied is committed by the mode's rule already. */
+  /** Commits the database of a passive copy. That is always safe, since it has applied only committed records. */
   commitDatabase(): Promise<void> {
     return this.exclusive(async () => {
       const replayer = this.#replayer;
@@ -351,12 +345,12 @@ export class CopyFiles {
     });
   }
 
-  /** Everything is committed and carried over: at rest nothing is written. */
+  /** Everything is committed and checkpointed, so an idle copy writes nothing. */
   get #isSettled(): boolean {
     return this.#store === undefined || (!this.#store.database.hasNews && this.#checkpoints.isComplete);
   }
 
-  /** Of an active copy, whose storage group commits the database. */
+  /** Commits the database of an active copy, through its storage group. */
   async commitMounted(store: StorageGroup): Promise<void> {
     if (this.#isSettled) return;
     const checkpoint = this.#checkpoints.due(this.generation);
@@ -366,7 +360,7 @@ export class CopyFiles {
     if (this.committedLsn !== committedBefore) this.#store?.contentIndex?.committed();
   }
 
-  /** Of a passive copy: short work on its database between its records. Problem('NotPassive') */
+  /** Runs a short task on the database of a passive copy, between two replay runs. Problem('NotPassive') */
   inTurn<T>(work: (store: Store) => T): Promise<T> {
     return this.exclusive(() => {
       if (this.#store !== undefined && this.#replayer !== undefined) return work(this.#store);
@@ -374,7 +368,7 @@ export class CopyFiles {
     });
   }
 
-  /** The database as it was last committed, replayed from there on: what was applied behind it may be withdrawn. */
+  /** Rolls the database back to its last commit and prepares replay, because later records may yet be withdrawn. */
   async returnToCommitted(): Promise<void> {
     await this.#mutex.idle;
     this.#applier.pending.clear();

@@ -1,7 +1,6 @@
 /**
- * Which copies of the storage group there are, as this copy last heard. They come and go while everything runs, so
- * whoever needs the list asks for it again. It says whom to follow and whose following to accept, and never, in mode
- * sync, without whom a record counts: that is the in-sync set's matter (C1).
+ * The last known list of a storage group's copies. It changes at run time, so callers must not cache it. It determines
+ * which copies to follow and accept. In sync mode it never determines what commits wait for: the in-sync set does (C1).
  */
 import { hostOf } from '../cluster/copy-name.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';

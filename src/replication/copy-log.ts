@@ -102,7 +102,7 @@ export class CopyLog {
     this.#options.onPutAside?.();
   }
 
-  /** The log is open again behind it, also when `work` failed: whoever opens it finishes a cut that was decided. */
+  /** Reopens the log even if `work` fails. Opening completes a cut that was interrupted. */
   async whileClosed<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();

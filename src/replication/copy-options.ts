@@ -1,4 +1,4 @@
-/** What a copy is made of, what may be set while it lives, and what it hands out when it serves. */
+/** The dependencies and settings of a copy, and what it hands out while it is active. */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -23,17 +23,14 @@ export interface CopyOptions {
   readonly copies: CopyHosts;
   readonly incarnation: number;
   readonly circularLogging: boolean;
-  /** True unless it is given. */
+  /** Defaults to true. */
   readonly seedsItself?: boolean;
-  /** Absent: it replays at once. */
   readonly standby?: StandbyLag;
-  /** Size of a log file; 1 MiB unless it is given. */
+  /** The size of a log file; 1 MiB by default. */
   readonly fileSizeBytes?: number;
-  /** Of what is kept of the log; those of log-retention.ts unless they are given. */
   readonly logBounds?: LogBounds | undefined;
-  /** Of large messages on their way into the log; those of the store unless they are given. */
   readonly pieceSizes?: PieceSizes;
-  /** Undefined while the cluster has none. */
+  /** Returns undefined while the cluster has no archive. */
   readonly archive?: () => ArchiveSetup | undefined;
   readonly storage: CopyStorage;
   readonly network: Network;
@@ -42,11 +39,11 @@ export interface CopyOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly clockJumpMs: number;
-  /** How long a renewal of the lease holds from when it was sent. */
+  /** How long a lease renewal is valid, counted from when it was sent. */
   readonly leaseMs: number;
   readonly formats: FormatRange & RecordFormats;
   readonly yieldTurn: () => Promise<void>;
-  /** Called with the mounted storage group when this copy begins to serve, with undefined when it ends. */
+  /** Called with the mounted storage group when this copy starts serving, and with undefined when it stops. */
   readonly onServing: (serving: Serving | undefined) => void;
   /** The log device failed: this copy must not go on in this process. */
   readonly onFatal: (error: unknown) => void;
@@ -56,13 +53,13 @@ export interface CopyOptions {
   readonly onRepaired?: (what: CopyDamage['what']) => void;
 }
 
-/** What an administrator may change while the copy lives. */
+/** What an administrator may change while the copy runs. */
 export interface CopySettings {
-  /** Log files go as soon as no copy needs them; otherwise they stay until a backup holds them. */
+  /** Log files are deleted as soon as no copy needs them. Otherwise they stay until a backup contains them. */
   readonly circularLogging: boolean;
-  /** It may be reseeded without an order when the active copy has no log for it any more. */
+  /** The copy is reseeded automatically when the active copy no longer has the log files that it needs. */
   readonly seedsItself: boolean;
-  /** Absent: it replays at once. */
+  /** Absent unless the copy delays its replay. */
   readonly standby?: StandbyLag;
 }
 

@@ -1,8 +1,6 @@
 /**
- * The small parts of an open copy that can be mended while it goes on: closed log files, which another copy has with
- * the same records, and its notes, which it has in memory. What is to be mended is found elsewhere (the scrub, a read);
- * here is what the copy knows about it, and the turn in which a file may be replaced. An administrator may also set
- * back the end of its log.
+ * Replaces small damaged parts of a running copy: closed log files from another copy, and state files from memory. The
+ * scrub or a read finds the damage. An administrator can also set back the end of the log through this class.
  */
 import { encodeCheckedJson } from '../base/checked-json.ts';
 import { Problem } from '../base/problem.ts';

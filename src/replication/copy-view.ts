@@ -1,4 +1,4 @@
-/** What a copy tells the cluster service of itself: facts of now, from which the service decides who may lead. */
+/** The status that a copy reports to the cluster service, which decides from it which copy may be activated. */
 import { epochOf } from '../base/lsn.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { CopyFiles } from './copy-files.ts';
@@ -10,12 +10,12 @@ export interface CopySituation {
   readonly files: CopyFiles;
   readonly history: Pick<CopyHistory, 'verifiedEpoch' | 'fork'>;
   readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'hold' | 'sourceMayLive'> | undefined;
-  /** Why it cannot be used, whoever is active. */
+  /** Why the copy cannot be opened. */
   readonly failure: string | null;
   readonly isSuspended: boolean;
   readonly isSeeding: boolean;
   readonly isDatabaseDamaged: boolean;
-  /** It is to be reseeded by itself. */
+  /** Present if an automatic reseed is due or running. */
   readonly autoReseed: { readonly failure: string | null } | undefined;
 }
 

@@ -1,7 +1,6 @@
 /**
- * One copy of a storage group on one host, through its lives: it opens what is on its disk, follows the active copy as
- * a passive one, becomes active when the cluster service grants it, and steps down again. What it may do is decided
- * elsewhere (cluster/); here it is done, one step at a time and in order.
+ * The life cycle of one copy of a storage group. It opens its files, follows the active copy, becomes active when the
+ * cluster service grants it, and steps down again. cluster/ makes the decisions; this class runs them one at a time.
  *
  *   opening -> passive <-> active
  *      └────────┴──> failed   (says why; repaired by following, or by a seed)
@@ -38,7 +37,6 @@ import { CopySeeding, type SeedRequest } from './seeding/copy-seeding.ts';
 
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
-  /** Backups, the content index, work on the database. */
   readonly upkeep: CopyHousekeeping;
   readonly parts: CopyParts;
   readonly history: CopyHistory;
@@ -53,7 +51,7 @@ export class Copy implements CopyControl {
   #follower: Follower | undefined;
   #suspended: string | null = null;
   #isSeeding = false;
-  /** Steps run one after the other: activate, step down, suspend, commit. */
+  /** Serialises activating, stepping down, suspending, reseeding and committing the database. */
   readonly #steps = new Mutex();
   #cancelTimer: Cancel | undefined;
 
@@ -129,7 +127,7 @@ export class Copy implements CopyControl {
     return this.#selfRepair.openProblem?.message ?? null;
   }
 
-  /** Opens what is on the disk. A copy that cannot be opened is `failed` and says why; it never throws for that. */
+  /** If the files cannot be opened, this does not throw: the copy becomes `failed`, and its view gives the reason. */
   async open(options: { suspended: string | null }): Promise<void> {
     await this.#steps.run(async () => {
       this.#suspended = options.suspended;
@@ -182,17 +180,15 @@ export class Copy implements CopyControl {
     });
   }
 
-  /** For the watchdog. A suspended copy leaves its disk alone. */
+  /** Checks the disk for the watchdog. A suspended passive copy does no I/O. */
   async probe(): Promise<void> {
     if (!this.isSuspended || this.#active !== undefined) await this.upkeep.probe();
   }
 
-  /** The ends of the pipeline, in log files, for the status. */
   logMarks(): LogMarks {
     return logMarksOf(this.#files, this.#follower?.state.progress?.generation ?? 0);
   }
 
-  /** Each closed log file with why it is still there. */
   logFileNeeds(): readonly LogFileNeed[] {
     return explainLogFiles(this.#files, this.#active, this.#follower, this.upkeep.archiving.neededLsn);
   }
@@ -248,7 +244,7 @@ export class Copy implements CopyControl {
     return this.#steps.run(async () => {
       if (this.#active !== undefined && this.#active.epoch > epoch) return;
       await this.#endServing(reason);
-      // Also where it never served: an activation that failed half-way has stopped the follower.
+      // Needed even if the copy never served: an activation that failed half-way has stopped the follower.
       if (this.#state === 'passive') this.#startFollowing();
     });
   }
@@ -272,7 +268,7 @@ export class Copy implements CopyControl {
     this.#files.circularLogging = settings.circularLogging;
   }
 
-  /** No more I/O on a passive copy until it is resumed with null. */
+  /** A suspended passive copy does no I/O. A null `comment` resumes it. */
   setSuspended(comment: string | null): Promise<void> {
     if (comment !== null) this.#stopAutoReseed();
     return this.#steps.run(async () => {
@@ -284,13 +280,15 @@ export class Copy implements CopyControl {
     });
   }
 
-  /** Reseeds this copy from an active one. Problems: it is as it was, or failed and to be seeded again. */
+  /**
+   * Reseeds this copy from the active one. After a Problem it is either unchanged, or failed and needs another seed.
+   */
   seed(order: SeedRequest, onProgress: (line: string) => void): Promise<void> {
     this.#stopAutoReseed();
     return this.#replaceFiles(() => this.#seeding.receive(order, onProgress));
   }
 
-  /** An administrator's word comes first; what has come so far is kept. */
+  /** An administrator's command takes priority. The data fetched so far is kept. */
   #stopAutoReseed(): void {
     if (this.#selfRepair.autoReseed.isRunning) this.#seeding.stop();
   }
@@ -314,7 +312,7 @@ export class Copy implements CopyControl {
     });
   }
 
-  /** Found beside the serving, or by a single read (not `isProven`). An active copy with an heir hands over first. */
+  /** The scrub proves damage. A single failed read does not (`isProven` is false). */
   databaseDamaged(reason: string, isProven = true): void {
     this.#selfRepair.databaseDamaged(reason, isProven, this.#active);
   }
@@ -323,7 +321,7 @@ export class Copy implements CopyControl {
     this.#role.accept(channel, hello);
   }
 
-  /** Another copy asks for a seed: the log behind the snapshot is kept until it is through. */
+  /** Serves a seed to another copy. The log after the snapshot is kept until that seed has finished. */
   acceptSeed(channel: Channel, copy: string): void {
     if (this.#active === undefined) return channel.close('this copy is not active');
     this.#seeding.serve(channel, copy);
@@ -350,7 +348,6 @@ export class Copy implements CopyControl {
     this.#follower = undefined;
   }
 
-  /** Of the copy that takes mail now, as far as this one knows. */
   #activeHost(): string | undefined {
     const { following, source } = this.#follower?.state ?? {};
     if (this.#role.serving !== undefined) return this.#options.host;

@@ -1,8 +1,7 @@
 /**
- * The folders in `quarantine/` that hold the tail of a log which lost against another one. Each has a note that says
- * behind which record the tail begins: whole files are put aside, and what they hold before that record is in the new
- * history too. The note is written before the first file is moved or cut, so a folder without one holds something else:
- * a database, or a log of which nobody can say what it shares with today's.
+ * The folders in `quarantine/` that hold divergent log tails. Whole files are quarantined, so `tail.json` names the
+ * last record that the new history also has. It is written before any file is moved or cut. A folder without it
+ * therefore holds something else: a database, or a log whose relation to the current one is unknown.
  */
 import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-json.ts';
 import type { ForkFinding } from '../cluster/register/rollback-findings.ts';
@@ -22,18 +21,18 @@ export const QUARANTINE = 'quarantine';
 const TAIL_NOTE = 'tail.json';
 const SETTLED_NOTE = 'settled.json';
 
-/** What became of a tail, once nothing more is to be done for it. */
+/** The outcome for a settled tail. */
 export interface TailCounts {
   readonly messages: number;
-  /** Of them, those that did not come back: their id may have been forgotten. */
+  /** Messages that were not returned because their id may have expired. */
   readonly tooOld: number;
-  /** And those whose folder is gone. Earlier versions do not count them. */
+  /** Messages that were not returned because their folder no longer exists. Earlier versions do not count them. */
   readonly placeless?: number;
   /** Records that added no message. */
   readonly changes: number;
 }
 
-/** Of a tail with acknowledged records that the served history lacks, although no loss is on record (C17). */
+/** Describes a tail with acknowledged records that the served history lacks, although no loss is recorded (C17). */
 export interface ForkNote {
   /** Where the records were found. */
   readonly fork?: ForkFinding['evidence'];
@@ -49,24 +48,19 @@ export interface ForkNote {
 export interface TailNote extends ForkNote {
   /** The last record that the new history has too. */
   readonly behindLsn: number;
-  /** Cut off because of damage before it: the new history may have its records too. */
+  /** The tail was cut off because of damage before it, so the new history may have its records too. */
   readonly isDamaged: boolean;
-  /**
-   * Its mail goes back. Of a tail that a seed put aside only by an
-   * administrator's order: the copy was reseeded by one.
-   */
+  /** Whether its mail is returned. For a tail that a seed quarantined, only an administrator turns this on. */
   readonly returns: boolean;
 }
 
 export interface Tail extends TailNote {
-  /** In the copy's folder. */
+  /** Relative to the copy's folder. */
   readonly folder: string;
   readonly settled: TailCounts | undefined;
 }
 
-/**
- * Before anything is put into `folder`, while the copy's log is closed: nobody takes a part of the tail for the whole.
- */
+/** Call this before filling `folder`, with the log closed, so that a partial tail is never taken for a whole one. */
 export async function saveTail(disk: Disk, folder: string, note: TailNote): Promise<void> {
   const { behindLsn, isDamaged, returns } = note;
   await disk.makeFolder(folder);
@@ -116,7 +110,7 @@ export async function markSettled(disk: Disk, { folder }: Tail, counts: TailCoun
   await disk.writeAtomically(joinName(folder, SETTLED_NOTE), encodeCheckedJson({ ...counts }));
 }
 
-/** Oldest name first. A folder whose note is damaged is left out: its files are for people. */
+/** Sorted by name. A folder whose `tail.json` is damaged is skipped, and left to the administrator. */
 export async function listTails(disk: Disk): Promise<readonly Tail[]> {
   const tails: Tail[] = [];
   for (const name of (await disk.list(QUARANTINE)).sort()) {
@@ -145,7 +139,7 @@ function forkNoteOf({ fork, forkUids, exportedLsn }: { readonly [K in keyof Fork
   };
 }
 
-/** A note that is damaged counts for none: then the tail is looked at again, which changes nothing. */
+/** A damaged file counts as missing. The tail is then processed again, which is harmless. */
 function countsOf(note: Readonly<Record<string, unknown>> | undefined): TailCounts | undefined {
   const { messages, tooOld, placeless, changes } = note ?? {};
   if (typeof messages !== 'number' || typeof tooOld !== 'number' || typeof changes !== 'number') return undefined;

@@ -12,7 +12,7 @@ import { cameInPieces } from '../store/bodies/piece-facts.ts';
 import { type Fact, factIfKnown } from '../store/facts.ts';
 import { replicationLimits } from './limits.ts';
 
-/** Of the files up to the one that holds `behindLsn`, those that the tail needs, oldest first. Usually none. */
+/** Lists the files up to the one with `behindLsn` that the tail needs, oldest first. Usually there are none. */
 export async function filesWithEarlierPieces(
   disk: Disk,
   folder: string,

@@ -1,7 +1,6 @@
 /**
- * What a copy remembers of epochs (C2), durably and in one small file: the highest one that it has seen in use, and the
- * highest one that it has promised to a takeover. A promise is taken back when the takeover is known to have failed;
- * an epoch in use never is.
+ * Stores two epochs durably (C2): the highest that this copy has seen in use, and the highest that it has promised to a
+ * failover. A promise is withdrawn when the failover is known to have failed. An epoch in use is never withdrawn.
  */
 import { Mutex } from '../base/async/mutex.ts';
 import { decodeCheckedJson, encodeCheckedJson } from '../base/checked-json.ts';
@@ -18,7 +17,7 @@ interface Epochs {
 export class EpochFile {
   readonly #disk: Disk;
   #epochs: Epochs = { inUse: 0, promised: 0 };
-  /** Writes one after the other: the file holds what was decided last. */
+  /** Keeps the writes in order, so that the file ends up with the latest state. */
   readonly #writes = new Mutex();
   #failure: string | null = null;
 
@@ -41,9 +40,8 @@ export class EpochFile {
   }
 
   /**
-   * Begins again where the file is damaged (and goes on with what it knows where the disk does not give it), for a copy
-   * that is reseeded. A promise may be forgotten with it; what this copy acknowledges it has, so a takeover of its own
-   * that the register granted after all misses nothing.
+   * Used during a reseed. A damaged file is reset, and an unreadable one is rewritten from memory. A reset may forget a
+   * promise. That is safe: this copy has all that it acknowledges, so its own failover, if granted late, loses nothing.
    */
   async resetIfDamaged(): Promise<void> {
     try {
@@ -61,24 +59,24 @@ export class EpochFile {
   }
 
   /**
-   * Why the file lacks what was decided last. Such a copy cannot lead, and must say so: as the owner it would try for
-   * ever, and keep the storage group from a copy that can.
+   * Why the last write failed. Such a copy cannot be activated and must report that. Otherwise, as the owner, it would
+   * retry for ever and keep the storage group from a copy that can serve.
    */
   get failure(): string | null {
     return this.#failure;
   }
 
-  /** After a failure. Another one is told by `failure`. */
+  /** Repeats a failed write. If it fails again, `failure` reports that. */
   async tryAgain(): Promise<void> {
     if (this.#failure !== null) await this.rewrite().catch(() => undefined);
   }
 
-  /** Resolves when the promise is durable; it counts from the call on. */
+  /** The promise takes effect at once. The result resolves when it is durable. */
   promise(epoch: number): Promise<void> {
     return this.#change({ ...this.#epochs, promised: Math.max(epoch, this.#epochs.promised) });
   }
 
-  /** The takeover under `epoch` is known to have failed. */
+  /** Called when the failover to `epoch` is known to have failed. */
   withdraw(epoch: number): Promise<void> {
     if (this.#epochs.promised !== epoch) return this.#writes.idle;
     return this.#change({ ...this.#epochs, promised: 0 });
@@ -91,7 +89,7 @@ export class EpochFile {
     return this.#change({ ...this.#epochs, inUse: epoch });
   }
 
-  /** The file is damaged while this copy is open: it gets what it had. */
+  /** Restores a damaged file from memory. */
   rewrite(): Promise<void> {
     return this.#change(this.#epochs);
   }

@@ -1,7 +1,7 @@
 /**
- * The first record of an epoch (C6): it names the end of the epoch before, by which copies recognise where their logs
- * part, and leaves a gap of UIDs where records may be missing. A gap does not protect the UIDs of records that are
- * here and that a missed epoch has gone on without: those are put aside first (C14).
+ * Writes the first record of an epoch (C6). It names the end of the previous epoch, so that copies can find where their
+ * logs diverge, and leaves a gap of UIDs if records may be missing. A gap does not protect the UIDs of local records
+ * that a missed epoch continued without, so those records are quarantined first (C14).
  */
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
@@ -16,14 +16,14 @@ import type { CopyOptions, Serving } from './copy-options.ts';
 import { QUARANTINE } from './divergent-tails.ts';
 import { type RepairParts, repairMoves } from './maintenance/move-repairs.ts';
 
-/** How many positions UIDNEXT moves on for each step of a gap: more than a folder gets in one epoch. */
+/** How far UIDNEXT advances for each step of a gap: more than a folder receives in one epoch. */
 const UIDS_PER_STEP = 1_000_000;
 /** The same for UIDVALIDITY: more than the folders that a storage group makes in one epoch. */
 const VALIDITIES_PER_STEP = 100_000;
 
 export interface EpochStart {
   readonly epoch: number;
-  /** Of a takeover that may have left records behind. */
+  /** Set after a failover that may have lost records. */
   readonly loss: LossyTakeOver | null;
   /** The copy may have been rolled back, so another log may have used the next UIDs (C16). */
   readonly isUnverified?: boolean;
@@ -34,7 +34,7 @@ export interface EpochStart {
   readonly clock: Clock;
 }
 
-/** Takes the files of a passive copy into the granted epoch, and says why it began with a gap. As `beginEpoch`. */
+/** Takes a passive copy's files into the granted epoch, and returns why it has a gap. Problem('CannotActivate') */
 export async function enterEpoch(
   files: CopyFiles,
   grant: ActivationGrant,
@@ -45,14 +45,14 @@ export async function enterEpoch(
   await files.applyAll();
   options.copies.become(grant);
   if (files.isRestored) await files.markComplete();
-  // The register keeps both for longer; each counts once, for the first epoch that this log begins after it.
+  // The register keeps both marks for longer, but each applies only to the first epoch that this log starts after it.
   const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
   const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;
   await beginEpoch(files, { ...options, ...grant, loss, isUnverified });
   return { lossy: loss !== null, isUnverified };
 }
 
-/** Mail in what is cut off comes back from quarantine, under new UIDs. What is applied was committed, and stays. */
+/** Mail in the tail returns from quarantine with new UIDs. Applied records were committed, so they are never cut. */
 async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGrant): Promise<void> {
   const point = lossy?.switchPoint;
   if (lossy === null || point === undefined || point.epoch <= files.log.epoch) return;
@@ -75,7 +75,7 @@ async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
     try {
       await publishFirstHint(start, start.epoch, { lsn: files.log.durableLsn, generation: files.generation });
     } catch (error) {
-      // A passive copy commits what it has applied. Here that may be records which the next leader lacks (C9).
+      // A passive copy commits all that it has applied, and the next active copy may lack these records (C9).
       await files.returnToCommitted();
       throw error;
     }

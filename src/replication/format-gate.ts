@@ -1,8 +1,7 @@
 /**
- * Both ends of the rule that nothing is written which a member does not read (C11). The active copy refuses
- * a change whose record the cluster's level does not allow yet, before it is applied. A passive copy refuses
- * a record whose kind it does not know, before it is in its log: what it acknowledges counts as held by a
- * copy that can lead, and this one could not.
+ * Ensures that no record is written that a member cannot read (C11). The active copy refuses a change that the
+ * cluster's format level does not allow. A passive copy refuses a record of an unknown kind before logging it, because
+ * its acknowledgement would claim that it could take over with that record.
  */
 import { Problem, temporaryProblem } from '../base/problem.ts';
 import { announcedBy, type FormatRange, reads } from '../cluster/register/format-level.ts';

@@ -79,7 +79,7 @@ export const replicationLimits = {
   /** A seed that is interrupted goes on by itself, but not after so many attempts in which nothing came. */
   seedAttempts: 8,
   seedRetryMs: 1_000,
-  /** Of a seed that nobody ordered: the active copy's disk and the network are there for mail first. */
+  /** Throttles an automatic reseed, because mail has priority on the active copy's disk and the network. */
   ownSeedBytesPerSecond: 50 * MIB,
   /** From one such seed to the next when the copy does not follow after it; doubled each time. */
   ownSeedPauseMs: 3_000,

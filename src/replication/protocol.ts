@@ -1,7 +1,6 @@
 /**
- * What two copies say to each other on a replication channel. The target speaks first (the hello, as JSON, is the
- * channel's first frame), then frames of one type byte each. Every frame of the source carries its epoch: a target
- * that has promised a higher one answers with it and closes (C2).
+ * The frames of a replication channel. The target first sends a hello as JSON. Every later frame starts with a type
+ * byte. Each frame of the source carries its epoch, and a target that has promised a higher one refuses it (C2).
  */
 import * as v from 'valibot';
 import * as b from '../base/binary.ts';
@@ -11,10 +10,7 @@ import { count } from '../base/wire/schemas.ts';
 import { isOn, placeOf } from '../cluster/copy-name.ts';
 import { replicationLimits } from './limits.ts';
 
-/**
- * Which copy speaks. Absent for a host's first one, whose name is that of the certificate; and always where the cluster
- * writes below format level 3.
- */
+/** Names the calling copy. It is absent for a host's first copy, which the certificate names, and below level 3. */
 export interface Introduction {
   readonly copy?: string;
 }
@@ -23,7 +19,7 @@ export function introductionOf(copy: string): Introduction {
   return placeOf(copy) === undefined ? {} : { copy };
 }
 
-/** `remoteHost`: as the certificate says; a host speaks for copies of its own only. Problem('Malformed') */
+/** `remoteHost` comes from the certificate. A host may only act for its own copies. Problem('Malformed') */
 export function speakerOf(remoteHost: string, hello: object): string {
   const copy: unknown = 'copy' in hello ? hello.copy : remoteHost;
   if (typeof copy === 'string' && isOn(copy, remoteHost)) return copy;
@@ -39,9 +35,9 @@ const helloSchema = v.object({
   /** Hex; empty while the copy has no log. */
   logSignature: v.string(),
   ends: v.pipe(v.array(v.object({ epoch: count, lastLsn: count })), v.maxLength(replicationLimits.epochsInLog)),
-  /** LSN of the database, when the copy was seeded and its log has still to begin; else 0. */
+  /** The LSN of the database if the copy was seeded and has no log yet, otherwise 0. */
   seededLsn: count,
-  /** What its software reads. Absent: it is older than levels. */
+  /** The format levels that its software reads. Absent in versions from before format levels. */
   formats: v.exactOptional(v.object({ lowest: count, highest: count })),
 });
 
@@ -61,7 +57,7 @@ const progress = b.struct({
   endLsn: b.u64,
   generation: b.u32,
   inSync: b.boolean,
-  /** The oldest log file that the active copy has: the others keep theirs from there on. Null: it does not say. */
+  /** The active copy's oldest log file. Followers keep their files from there on. Null from older versions. */
   firstGeneration: b.added(
     b.mapped(
       b.u32,
@@ -82,15 +78,15 @@ const sourceFrame = b.union(
   'a replication frame',
   { tag: 'type', first: 1 },
   {
-    /** The log continues behind `commonLsn`, whose chain value is `chain` (0 for the log's beginning). */
+    /** The log continues after `commonLsn`, whose chain value is `chain` (0 at the start of the log). */
     start: { epoch, commonLsn: b.u64, chain: b.u32, isSetBack: b.added(b.boolean, false), canCompare },
     /**
-     * This copy cannot continue from its log; `reason` says why, for the administrator. `isUndisputed`: nobody has to
-     * decide first which of the two histories is wanted, so it may be seeded by itself.
+     * The target cannot continue from its log, and `reason` tells the administrator why. With `isUndisputed`, no
+     * decision between two histories is needed, so the target may reseed automatically.
      */
     'seed-needed': { epoch, reason: b.string, isUndisputed: b.added(b.boolean, false), canCompare },
     file: { epoch, header: b.rest },
-    /** Whole record frames, one behind the other, as they lie in the log file. */
+    /** Consecutive record frames, exactly as they are in the log file. */
     records: { epoch, committedLsn: b.u64, frames: b.rest },
     progress: { epoch, progress },
     archived,
@@ -114,7 +110,7 @@ export const encodeTargetFrame = (frame: TargetFrame): Buffer => b.encode(target
 export const decodeSourceFrame = (bytes: Buffer): SourceFrame => b.decodeStart(sourceFrame, bytes);
 export const decodeTargetFrame = (bytes: Buffer): TargetFrame => b.decodeStart(targetFrame, bytes);
 
-/** What stands before the records in a frame of type `records`. */
+/** The bytes that precede the records in a frame of type `records`. */
 export function encodeRecordsHead(head: { epoch: number; committedLsn: number }): Buffer {
   return encodeSourceFrame({ type: 'records', ...head, frames: Buffer.alloc(0) });
 }

@@ -5,7 +5,8 @@
  * every command runs under a lock that its processes inherit: flock(1), for Node has none. Only a command that ends by
  * itself gives it back, which lets it leave a daemon behind; of any other one it lasts as long as one process does.
  *
- * The exit code is not believed alone. The shell looks at the folder, because dead storage holds whoever asks it.
+ * The exit code alone is not trusted. The shell checks the folder, because dead storage blocks any process that reads
+ * it.
  */
 import { join } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -20,13 +21,13 @@ export interface StorageStep {
   readonly command: string;
   readonly host: string;
   readonly storageGroup: string;
-  /** Of the storage group, below the mount point. */
+  /** The storage group's folder below the mount point. */
   readonly folder: string;
-  /** Of the storage group in the host's data folder. */
+  /** The storage group's folder in the host's data folder. */
   readonly ownFolder: string;
 }
 
-/** Its words go through a file: whoever inherited the pipe would be waited for. */
+/** Error output goes through a file. With a pipe, we would wait for every process that inherited it. */
 const UNDER_LOCK = `
 fail() { echo "$1" >&2; exit 1; }
 exec 9>>"$HOLDFAST_STEP_FILE.lock"

@@ -1,10 +1,9 @@
 /**
- * How long work in the background rests after a stretch, so that those who serve people have the processors. Where
- * these have nothing to do it does not rest, and where they are busy it rests long. But never so long that it
- * would be behind for days on a machine that is always busy.
+ * Computes how long background work pauses after each slice, so that serving threads get the processors. It does not
+ * pause on an idle machine and pauses long on a busy one, but never so long that it falls days behind.
  *
- * Several copies on one machine must not take each other's background work for mail. So such a thread has a nice value
- * of 1. That hardly changes its share of a processor, but Linux counts its time apart.
+ * Copies on one machine must not mistake each other's background work for serving. So such a thread has a nice value of
+ * 1, which hardly changes its share of a processor, but makes Linux count its time separately.
  */
 import { cpus, getPriority, setPriority } from 'node:os';
 
@@ -19,8 +18,8 @@ const QUIET_SHARE = 0.3;
 /** While others leave so many processors or more, it rests the least. */
 const PLENTY_PROCESSORS = 1;
 /**
- * With so few it rests the most. A machine at its limit is never quite busy: those who serve wait for each other and
- * for the disk, and whoever takes these gaps is in their way when they go on.
+ * With this few idle processors, the pause is longest. A saturated machine is never fully busy: serving threads wait
+ * for each other and for the disk, and work that fills those gaps delays them when they resume.
  */
 const SCARCE_PROCESSORS = 0.5;
 /** What others leave is measured over so long a time or more. The system counts in steps of 10 ms. */
@@ -32,7 +31,7 @@ const BACKGROUND_NICE = 1;
 /** Since the machine's start, all processors together. */
 export interface ProcessorTimes {
   readonly idleMs: number;
-  /** Of all but background work. */
+  /** Processor time without background work. */
   readonly servingMs: number;
   readonly processors: number;
 }
@@ -57,7 +56,7 @@ export class BackgroundThrottle {
 
   after({ processorMs, passedMs }: Stretch, nowMs: number): number {
     this.#workedMs += processorMs;
-    // Of many such threads, few more than there are processors are to work at once.
+    // With many such threads, only a few more than there are processors should run at once.
     if (this.isQuiet(nowMs)) return Math.min(Math.max(0, 2 * (passedMs - USUAL_WAIT * processorMs)), LONGEST_REST_MS);
     // Squared: a machine that is a little too busy gets a little more rest, and does not swing between the ends.
     return Math.min(processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * this.#crowd ** 2), LONGEST_REST_MS);
@@ -75,7 +74,7 @@ export class BackgroundThrottle {
     if (this.#last !== undefined) {
       const passedMs = nowMs - this.#last.atMs;
       const left = (idleMs - this.#last.idleMs + this.#workedMs) / passedMs;
-      // Of a single processor nobody leaves all.
+      // A machine with a single processor never has all of it idle.
       const plenty = Math.min(PLENTY_PROCESSORS, processors * 0.75);
       this.#crowd = Math.min(1, Math.max(0, (plenty - left) / (plenty - SCARCE_PROCESSORS)));
       this.#isQuiet = servingMs - this.#last.servingMs <= QUIET_SHARE * processors * passedMs;

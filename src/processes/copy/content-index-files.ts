@@ -1,8 +1,7 @@
 /**
- * The files of a copy's content index. Whoever changes what a search finds (mail/search/search-fold.ts,
- * mail/search/decoded-text.ts) makes every index of before out of date, and to rebuild one takes a big storage group
- * hours. So the old file goes on answering, as well as it can, while the new one grows beside it and takes its place
- * when it is complete. Both survive a restart.
+ * The files of a copy's content index. A change to what a search finds (mail/search/search-fold.ts,
+ * mail/search/decoded-text.ts) outdates every index, and rebuilding a large one takes hours. So the old file keeps
+ * serving queries as well as it can until the new one is complete. Both survive a restart.
  */
 import { renameSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';

@@ -1,11 +1,9 @@
 /**
- * The thread behind processes/copy/content-index.ts. It works when there is something to do, a stretch at a time with a
- * rest after it so that those who serve keep their processor; questions are answered between two stretches. (A much
- * lower priority of the thread would do for the work, but questions would wait with it.)
+ * The worker thread of content-index.ts. It indexes in slices, pauses after each to leave the processor to serving
+ * threads, and handles queries between slices. A much lower thread priority would delay the queries too.
  *
- * A file that is damaged or of another log is thrown away and rebuilt; one of an older version answers
- * until then (content-index-files.ts). Everything else that goes wrong (a full disk, a database that cannot
- * be opened) is tried again after a while.
+ * A file that is damaged or belongs to another log is rebuilt. One of an older version serves queries until then
+ * (content-index-files.ts). After other failures, such as a full disk, the thread retries later.
  */
 
 import type { DatabaseSync } from 'node:sqlite';

@@ -1,10 +1,9 @@
 /**
- * The content index of one copy: a thread that reads the copy's database and packs by itself (content-index-thread.ts),
- * and this end, which pokes it after a commit and asks it. No message's bytes pass through the serving thread, and when
- * the thread dies, hangs or loses its file, a search has to read messages: nothing else happens.
+ * The serving thread's handle on the content index. A worker thread (content-index-thread.ts) reads the database and
+ * the packs itself, so no message passes through here. If it dies, hangs or loses its file, searches just read
+ * messages.
  *
- * The thread holds 12 MB, so it ends after a while without work. The next commit or question starts another one, which
- * goes on from there.
+ * The thread takes 12 MB, so it exits when idle. The next commit or query starts another one, which resumes.
  */
 
 import { join } from 'node:path';
@@ -74,7 +73,7 @@ const NOT_RUNNING: ContentIndexStatus = {
 export interface ThreadContentIndexOptions {
   /** The copy's folder. */
   readonly root: string;
-  /** Of content-index-thread.ts. */
+  /** The URL of content-index-thread.ts. */
   readonly thread: URL;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -1,4 +1,4 @@
-/** The archive as a copy's process knows it: from the note that its host's service keeps of the register. */
+/** Reads the archive settings in a copy's process, from the file in which the service caches them from the register. */
 import { Mutex } from '../../base/async/mutex.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';

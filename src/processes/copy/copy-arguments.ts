@@ -1,4 +1,4 @@
-/** What a host's service and the process of a copy agree on at its start. */
+/** The arguments with which a host's service starts the process of a copy. */
 import type { KnownCopies } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';

@@ -1,6 +1,6 @@
 /**
- * The port between the cluster service and a copy (cluster/copy-control.ts), spoken between two processes of one host:
- * the service's end looks to it like the copy, the copy's end looks to it like the service.
+ * Carries the interfaces of cluster/copy-control.ts between the cluster service and a copy's process on the same host.
+ * RemoteCopy represents the copy in the service, and ServiceLink represents the service in the copy's process.
  */
 
 import type { TrainingCounts } from '../../access/spam-trainer.ts';
@@ -43,18 +43,16 @@ const SHORT_STEP_MS = 10_000;
 const LONG_STEP_MS = 10 * MINUTE_MS;
 const REREAD_MS = 1_000;
 const REQUEST_MS = 10_000;
-/** A seed, a backup, a defragmentation, a drill. */
 const LONG_JOB_MS = DAY_MS;
-/** The copy tells how it stands this often, and at once when something happened. */
+/** The copy checks this often whether its status has changed. After a command it reports at once. */
 const VIEW_INTERVAL_MS = 100;
 
-/** The part of the configuration by which the other hosts are found. */
 export type KnownHosts = Pick<HostConfig, 'hosts' | 'networks'>;
 
 type Progress = (line: string) => void;
 type LongJob = 'seed' | 'backUp' | 'defragment' | 'testArchive';
 
-/** A copy as the cluster service sees it, with what administrators ask of it. */
+/** A copy with the operations of the cluster service and of administrators. */
 export interface ControlledCopy extends CopyControl {
   probe(): Promise<void>;
   setSuspended(comment: string | null): Promise<void>;
@@ -67,14 +65,12 @@ export interface ControlledCopy extends CopyControl {
   readonly upkeep: Pick<CopyHousekeeping, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex' | 'archiving'>;
 }
 
-/** The part of a copy's maintenance that administrators ask. */
 export interface ControlledMaintenance {
   report(): CopyMaintenanceReport;
   compare(): Promise<readonly CopyComparison[]>;
   defragment(onProgress: Progress): Promise<OnlineDefragmentation>;
 }
 
-/** What a copy tells of itself. */
 export interface CopyStatusUpdate {
   readonly view: CopyView;
   readonly logs: LogMarks | null;
@@ -93,7 +89,7 @@ export const NO_STATUS: CopyStatusUpdate = {
   lessons: null,
 };
 
-/** What the service's end answers, and what it hears. */
+/** The requests and notices that the service handles. */
 type Requests = Omit<CopyRequests, 'nudge'>;
 interface Notices {
   nudge(): void;
@@ -107,11 +103,9 @@ export interface RemoteCopyOptions {
   readonly storageGroup: string;
   readonly folder: string;
   readonly requests: CopyRequests;
-  /** Of its process. */
   readonly watchdog: Watchdog;
 }
 
-/** The service's end. */
 export class RemoteCopy implements CopyControl {
   readonly #options: RemoteCopyOptions;
   readonly #rpc: Rpc;
@@ -146,7 +140,7 @@ export class RemoteCopy implements CopyControl {
   constructor(options: RemoteCopyOptions) {
     const { requests, storageGroup, watchdog } = options;
     this.#options = options;
-    // A process that has ended is no disk that fails.
+    // A process that has exited must not be reported as a disk failure.
     const unlessEnded = (error: unknown): void => {
       if (!this.#rpc.isClosed) throw error;
     };
@@ -174,7 +168,7 @@ export class RemoteCopy implements CopyControl {
     this.#isListening = news !== NO_STATUS;
   }
 
-  /** It first tells of itself when it has opened its files, and takes connections from that turn on. */
+  /** The copy sends its first status when its files are open, and accepts connections from then on. */
   get isListening(): boolean {
     return this.#isListening;
   }
@@ -188,7 +182,7 @@ export class RemoteCopy implements CopyControl {
     return watchedView(this.#news.view, this.#rpc.isClosed ? undefined : watchdog.stall, folder);
   }
 
-  /** Resolves when its disk has synced, or has failed: the view tells. */
+  /** Resolves when the copy's disk has synced or failed. The view shows which. */
   probe(): Promise<void> {
     return this.#options.watchdog.probe();
   }
@@ -201,7 +195,7 @@ export class RemoteCopy implements CopyControl {
     return this.#longJob('seed', onProgress)(order);
   }
 
-  /** `path`: absolute, on this host. */
+  /** `path` is an absolute path on this host. */
   backUp(path: string, type: BackupType, onProgress: Progress) {
     return this.#longJob('backUp', onProgress)(path, type);
   }
@@ -210,7 +204,6 @@ export class RemoteCopy implements CopyControl {
     return this.#longJob('defragment', onProgress)();
   }
 
-  /** Of the active copy. */
   testArchive(onProgress: Progress) {
     return this.#longJob('testArchive', onProgress)();
   }
@@ -221,24 +214,23 @@ export class RemoteCopy implements CopyControl {
   }
 }
 
-/** What the copy's end works on. */
 interface CopyEnd {
   readonly opened: PromiseWithResolvers<ControlledCopy>;
   /** Absent while it is opening. */
   open?: { readonly copy: ControlledCopy; readonly maintenance: ControlledMaintenance };
-  /** As last told; a copy that is still opening is told when it is open. */
+  /** The latest list, kept for a copy that is still opening. */
   copies?: KnownCopies;
 }
 
 function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, tell: Notices['progress']) {
-  /** An order must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
+  /** A copy that is still opening must not drop a command. It fails with a temporary error, and the caller retries. */
   const open = () => {
     if (end.open !== undefined) return end.open;
     const message = 'Cannot run the command on this copy: it is still being opened. Try again in a moment.';
     throw temporaryProblem('CopyStarting', message);
   };
   return {
-    // These five a copy that is still opening need not do: it has promised nothing, serves nobody and follows nobody.
+    // A copy that is still opening can skip these five: it has promised nothing, and neither serves nor follows.
     probe: () => end.open?.copy.probe(),
     fence: (epoch: number) => end.open?.copy.fence(epoch) ?? false,
     unfence: (epoch: number) => end.open?.copy.unfence(epoch),
@@ -248,11 +240,11 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
     compareLogs: (request: ComparisonRequest) => open().copy.compareLogs(request),
     activate: (grant: ActivationGrant) => open().copy.activate(grant),
     seed: (order: SeedRequest) => open().copy.seed(order, (line) => tell('seed', line)),
-    /** Resolves with its last record. */
+    /** Resolves with the new last LSN. */
     setBack: (point: RestorePoint) => open().copy.parts.setBack(point),
     logFiles: () => open().copy.logFileNeeds(),
     quarantinedChanges: () => open().copy.quarantine.changes(),
-    /** Resolves with the number of tails whose mail is brought back from now on. */
+    /** Resolves with the number of tails whose mail will now be returned. */
     returnQuarantined: () => open().copy.quarantine.returnAll(),
     compare: () => open().maintenance.compare(),
     defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
@@ -294,9 +286,9 @@ interface ServiceLinkOptions extends Pick<RpcOptions, 'clock' | 'onClose' | 'onI
   readonly onNetworkBack: (peer: string, network: string) => void;
 }
 
-/** The copy's end: carries out what the service asks, and carries the copy's requests to it. */
+/** Runs the service's commands in the copy's process, and forwards the copy's requests. */
 export class ServiceLink implements CopyRequests {
-  /** What the spam filter was to be taught. */
+  /** The counts of spam filter training. */
   lessons: () => TrainingCounts | null = () => null;
   readonly #rpc: Rpc;
   readonly #clock: Clock;
@@ -319,7 +311,7 @@ export class ServiceLink implements CopyRequests {
     this.#rpc = new Rpc(options.channel, { ...options, handlers, notices: noticesFor(noticesOf(this.#end, options)) });
   }
 
-  /** From now on `copy` is asked, and its view is told. */
+  /** Starts passing commands to `copy` and reporting its status. */
   connect(copy: ControlledCopy, maintenance: ControlledMaintenance, frontEnds: () => readonly string[]): void {
     this.#frontEnds = frontEnds;
     this.#end.open = { copy, maintenance };

@@ -1,7 +1,6 @@
 /**
- * Where a further copy of a storage group may lie on this host: on another disk, which only this host can see. Nothing
- * is taken for the copy that something else has: its folder is new or empty, and a port of its own, where it needs one,
- * is free.
+ * Checks the location of an additional copy on this host. It must be on another disk that only this host can see, its
+ * folder must be new or empty, and its port, if it needs one, must be free.
  */
 import {
   existsSync,

@@ -1,6 +1,6 @@
 /**
- * Bodies for a reader beside the serving thread: whatever a committed row names has been written and synced. Of a large
- * one only the ranges are read that somebody looks at. Most of it is attachments, in which nobody searches.
+ * Reads bodies outside the serving thread, which is safe because a committed row only names synced data. Only the
+ * requested ranges of a large body are read, since most of it is attachments, which are not searched.
  */
 
 import { closeSync, openSync, readSync } from 'node:fs';
@@ -49,7 +49,7 @@ export class PackReader {
     return sizeBytes === first.length ? first : { length: sizeBytes, subarray };
   }
 
-  /** Of the last body. */
+  /** Releases the last body. */
   letGo(): void {
     for (const memory of this.#given.splice(0)) memory.transfer(0);
   }

@@ -1,6 +1,5 @@
 /**
- * The thread behind search-reader.ts: one message after the other. It asks the serving thread for the ranges that it
- * looks at, and sleeps until they lie in the memory that both see.
+ * The worker thread of search-reader.ts. It requests ranges of a message, and sleeps until they are in shared memory.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';

@@ -1,7 +1,6 @@
 /**
- * The thread that looks through large messages for the sessions of a copy (mailbox/account/large-message-search.ts).
- * It has one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each
- * of them has. The thread is there only while somebody searches.
+ * Searches large messages in a worker thread, one at a time (mailbox/account/large-message-search.ts). Users are served
+ * in rotation, however many sessions each has. The thread only exists while searches run.
  */
 import type { Worker } from 'node:worker_threads';
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';

@@ -1,7 +1,6 @@
 /**
- * Whether storage that several hosts reach keeps their locks: one host holds a lock there, the others try to take it.
- * It is the lock that the process of a copy takes before it opens the files (platform/disk/folder-lock.ts), in a folder
- * of its own, so that nobody who has files open there is disturbed.
+ * Tests whether shared storage enforces locks across hosts: one host holds a lock, and the others try to take it. It is
+ * the lock that a copy's process takes (platform/disk/folder-lock.ts), in a separate folder so as not to disturb one.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,13 +12,13 @@ import { type FolderLock, lockFolder } from '../../platform/disk/folder-lock.ts'
 
 export const LOCK_TRIAL_NAME = 'lock-trial';
 
-/** Whoever carries out the command may die: then the lock goes by itself. The folder stays for the next trial. */
+/** The lock expires in case the host that runs the command dies. The folder stays for the next test. */
 const HOLD_LIMIT_MS = 30_000;
 
 export type StorageLockRequest = RequestOf<typeof storageMethods.lockStorage>;
 
 export interface StorageLockResponse {
-  /** hold, release: this host holds it, or held it until now. try: it is held by somebody. */
+  /** For hold and release: this host holds it, or held it until now. For try: another process holds it. */
   readonly isHeld: boolean;
 }
 

@@ -1,8 +1,7 @@
 /**
  * The active copy's side of replication: the journal that the mounted storage group writes to, and the feed that the
- * other copies follow. It answers one question a thousand times a second: may this be told to a client? Only when it
- * is committed (commit-point.ts), and the lease is held at the very moment of asking (commit-waiters.ts). Whose word a
- * commit needs is the matter of in-sync-membership.ts.
+ * other copies follow. A change may be acknowledged to a client only when it is committed (commit-point.ts) and the
+ * lease is held at that moment (commit-waiters.ts). in-sync-membership.ts decides which copies a commit waits for.
  *
  *   append -> log queue -> disk here ──┐
  *          └> subscriptions -> disks ──┴> commit point -> lease check -> answer
@@ -41,30 +40,28 @@ export interface ActiveCopyOptions {
   readonly storageGroup: string;
   readonly epoch: number;
   readonly mode: ReplicationMode;
-  /** Of the cluster, as of this epoch. */
+  /** The cluster's level at the start of this epoch. */
   readonly formatLevel: number;
   readonly formats: RecordFormats;
   readonly copies: CopyHosts;
   readonly inSync: readonly string[];
-  /** The last takeover that may have lost records. */
   readonly lossy: LossyEpoch | null;
   readonly log: TransactionLog;
   readonly lease: LeaseHolder;
   readonly requests: CopyRequests;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** A planned move is under way: no further change is taken. */
+  /** True during a planned move, when no further change is accepted. */
   readonly isDraining: () => boolean;
-  /** Of room on its disk. */
   readonly shortage: () => Shortage;
-  /** This copy must answer nothing more: the log failed, or somebody is ahead. Called once. */
+  /** Called once when this copy must stop serving, for example because its log failed or another copy is ahead. */
   readonly onLost: (reason: string) => void;
 }
 
-/** From where on the others need the log; 0: nobody knows. */
+/** The LSNs from which other copies need the log; 0 if unknown. */
 export interface OthersNeeds {
   readonly copies: readonly { readonly host: string; readonly durableLsn: number; readonly isAbsent: boolean }[];
-  /** Of copies that are being seeded. */
+  /** One for each seed in progress. */
   readonly heldLsns: readonly number[];
 }
 
@@ -91,7 +88,7 @@ export class ActiveCopy implements Journal {
     this.epoch = options.epoch;
     this.#log = options.log;
     this.#holds = new LogHolds(options.clock);
-    // Alone in the set, everything durable here is committed; with others, only what they acknowledge.
+    // If this copy is alone in the set, all that is durable here is committed. Otherwise the others must confirm it.
     const startLsn = options.inSync.length === 1 ? this.#log.durableLsn : 0;
     this.#commit = new CommitPoint({ ...options, startLsn });
     this.#commitTimes = new CommitTimes(options.clock);
@@ -100,7 +97,7 @@ export class ActiveCopy implements Journal {
       uncommittedBytes: replicationLimits.windowBytes,
       endLsn: this.#log.endLsn,
     });
-    // The epoch's own first records are durable already, and without traffic nothing else would say so.
+    // The epoch's first records are already durable. Without traffic, nothing else would report that.
     this.#commit.localDurable(this.#log.durableLsn);
     this.#databaseGate = new DatabaseGate({
       ...options,
@@ -140,9 +137,8 @@ export class ActiveCopy implements Journal {
   }
 
   /**
-   * Changes of this epoch that are committed and, as far as this copy has heard, durable on no other machine: what the
-   * loss of this one would lose now. Null where no other has a copy. The first record of an epoch is nobody's change;
-   * each of the others counts as one.
+   * The number of committed records of this epoch that no other machine has confirmed, and that the loss of this one
+   * would lose. Null if no other machine has a copy. The first record of an epoch is no change and does not count.
    */
   get exposedChanges(): number | null {
     const { elsewhere } = this.#options.copies;
@@ -155,7 +151,7 @@ export class ActiveCopy implements Journal {
     return this.#commitTimes.facts;
   }
 
-  /** By which the archive tells a fork from a recorded loss, and from a successor's records. */
+  /** The archive needs these facts to distinguish a fork from a recorded loss and from a successor's records. */
   get standing(): { lossEpoch: number | undefined; confirmedMs: number | undefined; mayBeReplaced: boolean } {
     const { lossy, lease, epoch, clock } = this.#options;
     const confirmedMs = lease.epoch === epoch ? lease.sentMs : undefined;
@@ -166,12 +162,10 @@ export class ActiveCopy implements Journal {
     return this.#ended !== undefined;
   }
 
-  /** The other copies that are connected and lack nothing but what was appended just now. */
   caughtUpCopies(): readonly string[] {
     return [...this.#subscriptions.values()].filter((subscription) => subscription.caughtUp).map(({ host }) => host);
   }
 
-  /** Who else needs the log, and from where on: the other copies, and seeds that are under way. */
   logNeeds(): OthersNeeds {
     const { others } = this.#options.copies;
     return {
@@ -184,15 +178,12 @@ export class ActiveCopy implements Journal {
     };
   }
 
-  /**
-   * Keeps the log from `lsn` on for the copy on `host`, which is being seeded;
-   * returns what to call when that has ended.
-   */
+  /** Keeps the log from `lsn` on while the copy on `host` is seeded. Call the result when the seed has ended. */
   holdLog(host: string, lsn: number): () => void {
     return this.#holds.add(host, lsn);
   }
 
-  /** The oldest log files have gone: the other copies need not keep them any longer than this one. */
+  /** Notifies the other copies that they may delete their oldest log files too. */
   logTruncated(): void {
     this.#pokeAll();
   }
@@ -213,7 +204,7 @@ export class ActiveCopy implements Journal {
     if (missing.length > 0) throw notRedundant(missing);
   }
 
-  /** A full disk here is no reason to refuse mail as long as a copy with room can lead. */
+  /** A nearly full disk is no reason to refuse mail as long as a copy with free space can take over. */
   #admitToLog(payloadBytes: number): void {
     const shortage = this.#options.shortage();
     if (shortage !== 'none' && !this.#hasSuccessor) throw diskNearlyFull();
@@ -227,7 +218,7 @@ export class ActiveCopy implements Journal {
     }
   }
 
-  /** A copy that is connected has room: it would let go otherwise. */
+  /** A connected copy has free space, because a follower disconnects when it runs low. */
   get #hasSuccessor(): boolean {
     return [...this.#subscriptions.keys()].some((copy) => this.#isSuccessor(copy));
   }
@@ -261,7 +252,6 @@ export class ActiveCopy implements Journal {
     return this.#databaseGate.mayPass(lsn);
   }
 
-  /** The cluster service confirmed a renewal. */
   leaseRenewed(): void {
     this.#waiters.leaseRenewed();
   }
@@ -362,15 +352,13 @@ export class ActiveCopy implements Journal {
     this.#membership.considerJoining(subscription);
   }
 
-  /** The register says so (it may have been changed by somebody else). */
+  /** Applies the set that the register holds, which another host may have changed. */
   inSyncChanged(inSync: readonly string[]): void {
     if (this.#ended !== undefined) return;
     this.#membership.recorded(inSync);
   }
 
-  /**
-   * Copies have come or gone. One that has gone is required no longer when the register says that it is not in sync.
-   */
+  /** A removed copy stays required for commits until the register has dropped it from the in-sync set. */
   copiesChanged(): void {
     const { copies } = this.#options;
     this.#membership.copiesChanged();
@@ -384,7 +372,7 @@ export class ActiveCopy implements Journal {
     const { host } = subscription;
     if (this.#subscriptions.get(host) !== subscription) return;
     this.#subscriptions.delete(host);
-    // The one that follows in its place needs the register for itself.
+    // That copy may be taking over, so check the lease with the register at once.
     if (this.#ended === undefined) this.#options.lease.doubt(this.#options.clock.monotonicMs());
     if (this.#ended === undefined) this.#options.requests.nudge();
     this.#options.logger.warn({ peer: host, reason }, 'a copy is no longer connected');
@@ -393,7 +381,7 @@ export class ActiveCopy implements Journal {
 
   // ── what is held back ────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Nobody waits, for a commit or for the lease, and no copy is about to join the in-sync set. */
+  /** No client waits for a commit or the lease, and no copy is about to join or leave the in-sync set. */
   get #isIdle(): boolean {
     return this.#waiters.count === 0 && this.#membership.isIdle;
   }
@@ -405,7 +393,7 @@ export class ActiveCopy implements Journal {
     this.#membership.considerLeaving(this.#waiters.oldest, now);
   }
 
-  /** Resolves true when `host` holds everything that was appended, durably; false if it fails, or after `timeoutMs`. */
+  /** Resolves true when the whole log is durable on `host`, and false if that copy fails or `timeoutMs` passes. */
   drainedTo(host: string, timeoutMs: number): Promise<boolean> {
     return drain(this.#options.clock, timeoutMs, () => {
       if (this.#ended !== undefined) return undefined;
@@ -420,14 +408,14 @@ export class ActiveCopy implements Journal {
     for (const subscription of this.#subscriptions.values()) subscription.poke();
   }
 
-  /** Something went wrong that only another activation mends. */
+  /** Stops serving after a failure that only a new activation can resolve. */
   lose(reason: string): void {
     if (this.#ended !== undefined) return;
     this.end(reason);
     this.#options.onLost(reason);
   }
 
-  /** Answers nothing more. Whoever waits learns that the outcome is not known here. */
+  /** Stops acknowledging. Waiting commits are rejected, although their records may still survive. */
   end(reason: string): void {
     if (this.#ended !== undefined) return;
     this.#ended = reason;

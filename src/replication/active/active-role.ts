@@ -22,7 +22,6 @@ interface ActiveRoleParts {
   readonly history: Pick<CopyHistory, 'noteCommitted'>;
   readonly upkeep: Pick<CopyHousekeeping, 'room' | 'archiving'>;
   readonly stepDown: (epoch: number, reason: string) => Promise<void>;
-  /** Resolves with the number of files that were deleted. */
   readonly truncateLog: () => Promise<number>;
 }
 
@@ -98,7 +97,7 @@ export class ActiveRole {
     if (this.active?.epoch === epoch) this.#draining = false;
   }
 
-  /** Those who wait for the log learn it too, but it may fail while nobody waits. */
+  /** Waiting commits see the failure too, but the log may fail while none is waiting. */
   logFailed(failure: Error): void {
     if (this.active?.hasEnded === false) this.active.lose(`the log failed: ${failure.message}`);
     else this.#options.onFatal(failure);
@@ -107,7 +106,7 @@ export class ActiveRole {
   #onLost(epoch: number, reason: string): void {
     const { logger, requests, storageGroup, onFatal } = this.#options;
     logger.error({ epoch, reason }, 'this copy stops serving');
-    // It steps down only when its service answers, which may take long.
+    // The copy steps down only when its service responds, which may take long, so the archive is notified now.
     if (this.active !== undefined) this.#parts.upkeep.archiving.servedUpTo(this.active.committedLsn);
     const failure = this.#parts.files.log.failure;
     requests.giveUpLease(storageGroup, epoch, reason).then(

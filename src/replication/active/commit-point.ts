@@ -1,10 +1,10 @@
 /**
- * When is a record committed? Rule C1 of the protocol as a pure object: the active copy reports what is durable here,
- * every other copy reports what is durable there, and the commit point is the lowest of all whose word is required.
+ * Computes the commit point (C1), without I/O: the lowest durable LSN among the active copy and all required copies.
+ * The methods that change state return true if the commit point has advanced.
  *
- * Who is required is the subtle part. The in-sync set *as this copy knows it to be durable in the register*, plus every
- * copy that is joining, plus every copy whose joining or leaving has an unknown outcome: a copy that may be in the
- * recorded set may take over, so nothing may be acknowledged without it.
+ * Required are the copies that the register is known to list as in sync, those that are joining, and those whose
+ * joining or leaving has an unknown outcome. Any copy that the register might list could take over, so nothing may be
+ * acknowledged without it.
  */
 import { assert } from '../../base/assert.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
@@ -57,7 +57,7 @@ export class CommitPoint {
     return this.#joining.has(host);
   }
 
-  /** It may be in the recorded set or not; its word is required until the register has answered. */
+  /** The register may or may not list the copy, so it stays required until the register has responded. */
   isUndecided(host: string): boolean {
     return this.#undecided.has(host);
   }
@@ -66,7 +66,7 @@ export class CommitPoint {
     return host === this.#self ? this.#localDurable : (this.#durable.get(host) ?? 0);
   }
 
-  /** The other copies without whose word nothing is committed. */
+  /** The other copies that must confirm a record before it is committed. */
   required(): readonly string[] {
     if (this.#mode === 'async') return [];
     const required = new Set([...this.#inSync, ...this.#joining, ...this.#undecided]);
@@ -77,7 +77,7 @@ export class CommitPoint {
     return [...required];
   }
 
-  /** The required copies that hold the commit point back from `lsn`. */
+  /** The required copies that have not confirmed `lsn`. */
   missing(lsn: number): readonly string[] {
     return this.required().filter((host) => this.durableAt(host) < lsn);
   }
@@ -93,12 +93,12 @@ export class CommitPoint {
     return this.#advance();
   }
 
-  /** From now on the copy's word is required, although the register does not name it yet (C3). */
+  /** Makes the copy required, although the register does not list it yet (C3). */
   startJoining(host: string): void {
     this.#joining.add(host);
   }
 
-  /** A joining copy is gone before the register was asked to name it. */
+  /** Called when a joining copy disconnects before the register was asked to add it. */
   stopJoining(host: string): boolean {
     this.#joining.delete(host);
     return this.#advance();
@@ -109,7 +109,7 @@ export class CommitPoint {
     this.#undecided.add(host);
   }
 
-  /** The register durably says this. */
+  /** Applies the set that is durable in the register. */
   inSyncRecorded(hosts: readonly string[]): boolean {
     assert(hosts.includes(this.#self), 'The active copy is in its own in-sync set');
     this.#inSync = new Set(hosts);
@@ -118,12 +118,12 @@ export class CommitPoint {
     return this.#advance();
   }
 
-  /** The list of copies has changed. */
+  /** Called when the list of copies has changed. */
   reconsider(): boolean {
     return this.#advance();
   }
 
-  /** A copy whose disk is not the one that acknowledged before (it was seeded, or came back older). */
+  /** Discards the acknowledgements of a copy that was reseeded or came back with an older disk. */
   forget(host: string): void {
     this.#durable.delete(host);
   }

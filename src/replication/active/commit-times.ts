@@ -1,11 +1,8 @@
-/**
- * How long changes wait from their append until they are committed, on every disk that counts. One of them is timed at
- * a time: enough for a mean, and the others cost a comparison.
- */
+/** Measures the time from append to commit. Only one change is timed at a time, which is enough for a mean. */
 import type { Clock } from '../../base/clock.ts';
 
 export interface CommitTimeFacts {
-  /** Of those that were timed since the copy began to lead. */
+  /** The number of changes timed since the activation. */
   readonly count: number;
   readonly sumMs: number;
 }

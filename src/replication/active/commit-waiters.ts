@@ -1,7 +1,6 @@
 /**
- * Answers that wait: for their record to be committed, and then for the lease. The lease is checked
- * last, at the very moment of answering (C1); one that ran out may still be renewed under the same
- * epoch, and then nobody else served meanwhile.
+ * Holds back responses until their record is committed and the lease is held. The lease is checked last, at the moment
+ * of responding (C1). An expired lease may still be renewed in the same epoch, which proves that no other copy served.
  */
 import type { Clock } from '../../base/clock.ts';
 import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
@@ -30,7 +29,6 @@ export class CommitWaiters {
     this.#options = options;
   }
 
-  /** Of those that wait for a commit. */
   get oldest(): { readonly lsn: number; readonly sinceMs: number } | undefined {
     return this.#forCommit[0];
   }
@@ -62,7 +60,7 @@ export class CommitWaiters {
     for (const waiter of waiters) this.#resolveIfLeased(waiter);
   }
 
-  /** Those that have waited for the lease for too long. */
+  /** Rejects the responses that have waited too long for the lease. */
   giveUpOld(nowMs: number): void {
     const kept: CommitWaiter[] = [];
     for (const waiter of this.#forLease) {
@@ -72,7 +70,7 @@ export class CommitWaiters {
     this.#forLease = kept;
   }
 
-  /** Whoever waits learns that the outcome is not known here. */
+  /** Rejects all waiting responses. Their records may or may not survive. */
   end(reason: string): void {
     const waiters = [...this.#forCommit, ...this.#forLease];
     this.#forCommit = [];

@@ -1,8 +1,8 @@
 /**
- * How far the active copy's database may be committed (C9). In the sync modes what is committed is held by every copy
- * that may take over, and may enter. In async it waits for a moment until the other copies have it too, and for longer
- * behind a limited number of log files: so that after a loss the old active cuts its log and not its database. For a
- * copy that is away it does not wait: all changes stand still meanwhile.
+ * Decides how far the active copy's database may be committed (C9). In the sync modes, every copy that may take over
+ * has all committed records, so they always pass. In async mode the gate waits briefly for the other copies, and
+ * otherwise holds the commit back for a limited number of log files. After a lossy failover, the old active copy then
+ * only has to cut its log. It never waits for a disconnected copy, because all changes are blocked during the wait.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
@@ -10,7 +10,6 @@ import { replicationLimits } from '../limits.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 import { notActive } from './journal-problems.ts';
 
-/** How often the other copies are looked at. */
 const POLL_INTERVAL_MS = 5;
 
 export interface DatabaseGateOptions {
@@ -19,17 +18,17 @@ export interface DatabaseGateOptions {
   readonly isConnected: (host: string) => boolean;
   readonly clock: Clock;
   readonly commit: CommitPoint;
-  /** Of the open log file. */
+  /** The generation of the open log file. */
   readonly generation: () => number;
-  /** Why this copy is no longer active. */
+  /** Why this copy is no longer active, if it has ended. */
   readonly ended: () => string | undefined;
 }
 
 export class DatabaseGate {
   readonly #options: DatabaseGateOptions;
   /**
-   * The open log file since which commits are held back. It is noted at the first refusal and not at the commit before:
-   * a copy may have followed until just now, and then it may still take over within the dial.
+   * The generation at which the gate first refused. Counting from the last commit would be too early: a copy may have
+   * followed until just now, and could then still take over within the dial.
    */
   #heldSince: number | undefined;
 
@@ -61,7 +60,7 @@ export class DatabaseGate {
     if (reason !== undefined) throw notActive(reason);
   }
 
-  /** To every copy that lacks it. */
+  /** Whether some copies lack the record, and all of them are connected. */
   #isOnItsWay(lsn: number): boolean {
     const lacking = this.#lacking(lsn);
     return lacking.length > 0 && lacking.every((copy) => this.#options.isConnected(copy));

@@ -8,7 +8,6 @@ import { POLL_INTERVAL_MS } from '../maintenance/adaptive-poller.ts';
 
 export interface DrainState {
   readonly endLsn: number;
-  /** On the active copy's own disk. */
   readonly durableLsn: number;
   /** Undefined while the target is not connected. */
   readonly targetLsn: number | undefined;

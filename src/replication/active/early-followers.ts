@@ -1,6 +1,6 @@
 /**
- * Copies that ask for the log while this one is about to lead. Sent away, each would come again after a pause, and no
- * commit is complete without those in sync: people would wait for that pause at every move.
+ * Parks followers that connect just before this copy becomes active. If they were refused, they would reconnect after a
+ * pause. Commits need the in-sync copies, so clients would wait for that pause at every move.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -22,7 +22,7 @@ export class EarlyFollowers {
     this.#clock = clock;
   }
 
-  /** `isActivating`: its log has nothing yet of the last epoch that it has seen, most likely of its own takeover. */
+  /** `isActivating`: the copy has seen an epoch that is not in its log yet, most likely that of its own activation. */
   accept(channel: Channel, hello: ReplicationHello, isActivating: boolean): void {
     if (!isActivating || this.#waiting.size >= replicationLimits.earlyFollowers) return channel.close(NOT_ACTIVE);
     const cancel = this.#clock().after(replicationLimits.earlyFollowerMs, () => channel.close(NOT_ACTIVE));
@@ -33,7 +33,6 @@ export class EarlyFollowers {
     });
   }
 
-  /** This copy leads now. */
   passOn(subscribe: (channel: Channel, hello: ReplicationHello) => void): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
@@ -43,7 +42,7 @@ export class EarlyFollowers {
     }
   }
 
-  /** It will not: another one may. */
+  /** Called when the activation has failed. Another copy may become active. */
   closeAll(): void {
     for (const channel of this.#waiting.keys()) channel.close(NOT_ACTIVE);
   }

@@ -1,6 +1,6 @@
 /**
- * The active copy tells the register how far its log has come: the hint. By it a disk that has forgotten is told from
- * one that never had more (cluster/decisions/mount.ts).
+ * Publishes the hint, the end of the active copy's log, in the register. The hint distinguishes a disk that has lost
+ * records from one that never had more (cluster/decisions/mount.ts).
  */
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { LogPosition } from '../../cluster/register/register-document.ts';
@@ -8,7 +8,7 @@ import type { CopyOptions } from '../copy-options.ts';
 
 export type Publisher = Pick<CopyOptions, 'requests' | 'storageGroup' | 'logger'>;
 
-/** Rides on the next renewal of the lease, which nobody waits for here. */
+/** The hint is sent with the next lease renewal. The caller does not wait for it. */
 export function publishHint({ requests, storageGroup, logger }: Publisher, epoch: number, hint: LogPosition): void {
   requests.publishHint(storageGroup, epoch, hint).catch((error: unknown) => {
     logger.warn({ reason: messageOf(error) }, 'the end of the log could not be published');
@@ -16,9 +16,9 @@ export function publishHint({ requests, storageGroup, logger }: Publisher, epoch
 }
 
 /**
- * Before anything is answered. Without a hint an empty disk looks like a new storage group, and its copy would begin
- * again with no loss recorded. Without one of this epoch, a new disk that a replaced active copy has filled looks
- * whole (C10). Problem('CannotActivate')
+ * Must succeed before the copy serves. Without any hint, an empty disk would look like a new storage group and start
+ * over with no loss recorded. Without a hint of this epoch, a new disk that a replaced active copy has filled would
+ * look complete (C10). Problem('CannotActivate')
  */
 export async function publishFirstHint(publisher: Publisher, epoch: number, hint: LogPosition): Promise<void> {
   const { requests, storageGroup } = publisher;

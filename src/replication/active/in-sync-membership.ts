@@ -1,7 +1,7 @@
 /**
- * How the in-sync set grows and shrinks (C3): the active copy's side. It knows how each of the other copies does, lets
- * grow.ts and shrink.ts decide, and asks the register, one change at a time. While the outcome of a change is not
- * known, the word of the copy that it concerns stays required for every commit, and the question is asked again.
+ * Grows and shrinks the in-sync set on the active copy (C3). It tracks the other copies, lets grow.ts and shrink.ts
+ * decide, and sends one change at a time to the register. While the outcome of a change is unknown, commits keep
+ * waiting for the copy concerned, and the request is repeated.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -25,14 +25,11 @@ export interface InSyncMembershipOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly commit: CommitPoint;
-  /** The copies that are connected. */
   readonly subscriptions: ReadonlyMap<string, Subscription>;
-  /** The last record of this copy's log. */
   readonly endLsn: () => number;
   readonly hasEnded: () => boolean;
-  /** The commit point has moved. */
   readonly onCommitted: () => void;
-  /** The set was decided on again: there is something to tell the other copies. */
+  /** The register has decided on a change, so the followers need a progress report. */
   readonly onDecided: () => void;
   readonly onLost: (reason: string) => void;
 }
@@ -42,20 +39,17 @@ const NOT_IN_SYNC = 'the register no longer names this copy as in sync';
 export class InSyncMembership {
   readonly #options: InSyncMembershipOptions;
   readonly #commit: CommitPoint;
-  /** When a copy's channel went; absent while it has one. Counted from the activation for those never seen. */
+  /** When each disconnected copy went away. For a copy that never connected, the time counts from the activation. */
   readonly #absentSinceMs = new Map<string, number>();
   /** Copies that have connected since this one became active. */
   readonly #seen = new Set<string>();
   #change: Promise<void> | undefined;
   #retryAtMs = 0;
-  /**
-   * Copies that the register would not take into the set, and when it is asked again.
-   * Each question costs every vote two syncs.
-   */
+  /** When to retry each copy that the register refused to add. Every request costs each vote two syncs. */
   readonly #refusedUntilMs = new Map<string, number>();
-  /** In sync by the register, and not any more by what they have: to be taken out. */
+  /** Copies that the register lists as in sync although they have lost records. They must be removed. */
   readonly #outdated = new Set<string>();
-  /** Told by the service since the last change of ours began, and to be kept to when that has its answer. */
+  /** A set that the service reported during our pending change. It takes precedence over that change's result. */
   #reportedMeanwhile: readonly string[] | undefined;
 
   constructor(options: InSyncMembershipOptions) {
@@ -63,7 +57,7 @@ export class InSyncMembership {
     this.#commit = options.commit;
   }
 
-  /** No copy is about to join the set or to be taken out. */
+  /** No copy is about to join or leave the set. */
   get isIdle(): boolean {
     if (this.#outdated.size > 0) return false;
     if (this.#options.mode === 'async') return true;
@@ -92,14 +86,13 @@ export class InSyncMembership {
     if (!this.#options.hasEnded() && this.#commit.stopJoining(host)) this.#options.onCommitted();
   }
 
-  /** Copies have come or gone. */
   copiesChanged(): void {
     const { copies, clock, subscriptions } = this.#options;
     const unknown = copies.others.filter((host) => !this.#absentSinceMs.has(host) && !subscriptions.has(host));
     for (const host of unknown) this.#absentSinceMs.set(host, clock.monotonicMs());
   }
 
-  /** First a copy's word is required for every commit, then, when it holds everything, the register is asked. */
+  /** A copy joins in two steps: commits start to wait for it, and once it has every record, the register adds it. */
   considerJoining(subscription: Subscription): void {
     const { host } = subscription;
     const { mode, requests, storageGroup, epoch } = this.#options;
@@ -111,7 +104,7 @@ export class InSyncMembership {
     );
   }
 
-  /** `oldest`: the commit that has waited longest. */
+  /** `oldest` is the commit that has waited longest. */
   considerLeaving(oldest: { readonly lsn: number; readonly sinceMs: number } | undefined, nowMs: number): void {
     for (const host of this.#outdated) if (!this.#commit.isInSync(host)) this.#outdated.delete(host);
     if (!this.#mayChange) return;
@@ -124,12 +117,11 @@ export class InSyncMembership {
     if (decision === undefined) return;
     const { kind, host, why } = decision;
     if (kind === 'shrink') this.#shrinkWithout(host, why);
-    // Otherwise it would begin to join at once, and commits would wait for it a second time. To connect again it needs
-    // its disk.
+    // Left connected, the copy would start joining at once and delay commits again. Reconnecting needs a working disk.
     if (!this.#outdated.has(host)) subscriptions.get(host)?.close(why);
   }
 
-  /** The register says so (it may have been changed by somebody else). */
+  /** Applies the set that the register holds, which another host may have changed. */
   recorded(inSync: readonly string[]): void {
     this.#reportedMeanwhile = inSync;
     if (this.#change !== undefined) return;
@@ -138,9 +130,8 @@ export class InSyncMembership {
   }
 
   /**
-   * C10: a copy in sync that no longer has what it acknowledged (another disk, an old one) must not
-   * be taken for one that could lead. It leaves the set at once, not only when a commit misses it,
-   * and joins again when it holds everything.
+   * An in-sync copy that no longer has what it acknowledged (its disk was replaced or reverted) must not be activated
+   * (C10). It leaves the set at once, without waiting for a commit to miss it, and rejoins when it has caught up.
    */
   #checkForLostRecords(hello: ReplicationHello, host: string): void {
     const endLsn = Math.max(hello.seededLsn, ...hello.ends.map(({ lastLsn }) => lastLsn));
@@ -151,7 +142,7 @@ export class InSyncMembership {
 
   #growStep({ host, caughtUp, durableLsn }: Subscription): GrowStep {
     return decideGrow({
-      // A shrink without an answer: the register may name it or not, and asking it to name it settles that.
+      // After a shrink with an unknown outcome, the register may or may not list the copy. A grow request settles that.
       isInSync: this.#commit.isInSync(host) && !this.#commit.isUndecided(host),
       isCaughtUp: caughtUp,
       isJoining: this.#commit.isJoining(host),
@@ -168,7 +159,7 @@ export class InSyncMembership {
     return this.#change === undefined && this.#options.clock.monotonicMs() >= this.#retryAtMs;
   }
 
-  /** Durable in the register first; only then is anything committed without the copy. */
+  /** Commits proceed without the copy only after the register has durably recorded the smaller set. */
   #shrinkWithout(host: string, why: string): void {
     const { requests, storageGroup, epoch, logger } = this.#options;
     const smaller = this.#commit.inSync.filter((copy) => copy !== host);

@@ -1,11 +1,10 @@
-/** What the journal of an active copy says instead of taking a change or answering for one. */
+/** The errors with which the journal of an active copy refuses a change or a commit. */
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
 
 export function notActive(reason: string): Problem {
   return temporaryProblem('NotActive', `Cannot serve this storage group here: ${reason}. Try the active copy.`);
 }
 
-/** Mode sync-strict. */
 export function notRedundant(missing: readonly string[]): Problem {
   return temporaryProblem(
     'NotRedundant',

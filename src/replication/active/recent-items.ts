@@ -1,7 +1,6 @@
 /**
- * The newest part of the log in memory: what copies that are caught up are sent (block mode), while the same bytes are
- * on their way to this disk. A copy that falls behind its end reads the log files instead (file mode), and comes back
- * here when it has caught up; nobody decides that by hand.
+ * Keeps the newest part of the log in memory, to feed followers that have caught up while the same bytes are written to
+ * this disk (block mode). A follower that falls behind is fed from the log files until it catches up (file mode).
  */
 import { discard } from '../../base/discard.ts';
 import type { LogItem } from '../../log/transaction-log.ts';

@@ -1,7 +1,7 @@
 /**
- * One copy that follows the active one: the source's end of a replication channel. It answers the hello with the last
- * common point, then streams the log from there, from the files while the copy is behind and from memory when it is
- * caught up, never more than a window ahead of what the copy has applied.
+ * The active copy's end of a replication channel, for one follower. It responds to the hello with the last common point
+ * and streams the log from there: from the files while the follower is behind, and from memory once it has caught up.
+ * It never sends more than one window ahead of what the follower has applied.
  */
 
 import { Signal } from '../../base/async/signal.ts';
@@ -27,33 +27,31 @@ import type { RecentItems } from './recent-items.ts';
 
 export interface LossyEpoch {
   readonly epoch: number;
-  /** An administrator went back to an earlier point: others keep what they have from later for themselves. */
+  /** An administrator went back to an earlier point, so mail in later records must not be returned automatically. */
   readonly isSetBack?: boolean;
 }
 
 export interface SubscriptionOptions {
   readonly channel: Channel;
-  /** At the other end. */
+  /** The name of the follower. */
   readonly copy: string;
   readonly hello: ReplicationHello;
   readonly epoch: number;
   readonly log: TransactionLog;
   readonly recent: RecentItems;
   readonly progress: (host: string) => SourceProgress;
-  /** The last takeover that may have lost records. */
+  /** The last failover that may have lost records. */
   readonly lossy: LossyEpoch | null;
-  /** Of the cluster, as of this epoch. */
   readonly formatLevel: number;
   readonly onAcknowledged: (subscription: Subscription) => void;
   readonly onReceipt?: (receipt: Receipt) => void;
-  /** The other side has seen a higher epoch than ours. */
   readonly onHigherEpoch: (epoch: number) => void;
   readonly onClosed: (subscription: Subscription, reason: string) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Of our own files: until they are mended, a seed is what brings the other copy on. */
+/** While the active copy cannot read its own log files, only a seed can bring the follower up to date. */
 const LOG_UNREADABLE = new Set(['LogDamaged', 'DiskFailed', 'FileMissing']);
 
 export class Subscription {
@@ -63,13 +61,13 @@ export class Subscription {
   #sentLsn = 0;
   #sentGeneration = 0;
   #sentBytes = 0;
-  /** For each batch under way: its last LSN and the stream position behind it. */
+  /** For each unapplied batch: its last LSN, and the total bytes sent up to its end. */
   readonly #inFlight: { lsn: number; position: number }[] = [];
   #appliedPosition = 0;
   #sentProgress: SourceProgress | undefined;
   readonly #progressThrottle: Throttle;
   #closed = false;
-  /** True while the copy is fed from memory: it has everything but what was appended just now. */
+  /** True while the follower is fed from memory, and so lacks only the newest records. */
   caughtUp = false;
   durableLsn = 0;
   appliedLsn = 0;
@@ -87,7 +85,7 @@ export class Subscription {
     return this.#closed;
   }
 
-  /** New records, a new commit point, a changed in-sync set: there may be something to send. */
+  /** Wakes the send loop after new records, a new commit point or a change of the in-sync set. */
   poke(): void {
     this.#more.raise();
   }
@@ -126,7 +124,7 @@ export class Subscription {
     const { hello, log, epoch, channel, lossy } = this.#options;
     const isFresh = hello.ends.length === 0;
     const common = isFresh ? hello.seededLsn : lastCommonLsn(log.epochEnds, hello.ends);
-    // The copy may have been quicker than this disk: what it has is not lost here, only not durable yet.
+    // The follower's disk may have been faster than ours. Its records exist here, but are not durable yet.
     if (common > log.durableLsn && common <= log.endLsn) await log.durable(common);
     const place = common === 0 ? undefined : await log.reader.find(common);
     const reason = this.#whyNotFromLog(common, place !== undefined);
@@ -154,8 +152,8 @@ export class Subscription {
   }
 
   /**
-   * Of a copy that has nothing, or has taken part in this history since the last takeover that may have lost records.
-   * One from before may hold what is missing here, and nobody has said yet that it is not wanted.
+   * Whether the follower may be reseeded automatically: it is empty, or has followed this history since the last lossy
+   * failover. An older copy may hold records that are missing here, so an administrator must decide.
    */
   #isUndisputed(): boolean {
     const { hello, log, lossy } = this.#options;
@@ -164,7 +162,7 @@ export class Subscription {
     return hello.logSignature === log.signature?.toString('hex') && epochOf(lastLsn) >= (lossy?.epoch ?? 0);
   }
 
-  /** A copy without a log begins with a whole file: its files are byte for byte the active copy's, or they are not. */
+  /** A copy without a log starts with a whole file, so that its files are byte for byte those of the active copy. */
   async #sendFirstFile(): Promise<void> {
     const items: LogItem[] = [];
     for await (const item of this.#options.log.reader.readFile(this.#sentGeneration)) {
@@ -190,7 +188,7 @@ export class Subscription {
   async #step(): Promise<void> {
     const { channel } = this.#options;
     if (this.#freeWindowBytes() <= 0) {
-      // The copy applies only what it knows to be committed: without this it would wait for us, and we for it.
+      // The follower applies only what it knows to be committed. Without this report, both sides would wait for ever.
       this.#sendProgress();
       return this.#more.wait();
     }
@@ -223,7 +221,7 @@ export class Subscription {
     if (items.length === 0) await this.#more.wait();
   }
 
-  /** Runs of records go out as one frame; a file header between them as its own. */
+  /** Sends consecutive records as one frame, and each file header as a frame of its own. */
   #send(items: readonly LogItem[]): void {
     let frames: Buffer[] = [];
     const flush = (): void => {
@@ -251,7 +249,7 @@ export class Subscription {
     channel.send([encodeRecordsHead({ epoch, committedLsn }), ...frames]);
   }
 
-  /** At once where it is more than another end of the log. */
+  /** A change of in-sync membership is sent at once. Other progress is throttled. */
   #sendProgressSoon(): void {
     const progress = this.#options.progress(this.host);
     if (progress.inSync !== this.#sentProgress?.inSync) this.#sendProgress();

@@ -1,4 +1,4 @@
-/** What a copy is told of the archive, and what it tells of it. */
+/** The archive settings that a copy receives, and the archive status that it reports. */
 import type { Archive } from './archive.ts';
 import type { ArchiveLimits } from './limits.ts';
 import type { SeedFromArchive } from './reading/seed-from-archive.ts';
@@ -12,7 +12,7 @@ export interface ArchiveSetup {
   /** As gatherFromArchive. Absent: this copy is not seeded from the archive. */
   readonly gather?: (seed: SeedFromArchive) => Promise<void>;
   readonly keepMs: number;
-  /** Of the cluster, as it is now. */
+  /** The cluster's current level. */
   readonly formatLevel: () => number;
   /**
    * Restores the storage group from the archive and compares it with this copy. Resolves with the record at which they

@@ -1,7 +1,6 @@
 /**
- * The long work on an archive: bases, drills and the removal of what has expired. Only the active copy does it, one
- * thing at a time, so nothing is removed that a base under way counts on. All that it goes by is in the archive itself:
- * the next active copy goes on from there.
+ * Takes bases, runs drills and removes expired objects. Only the active copy does this, one job at a time, so nothing
+ * is removed that an unfinished base needs. All state is in the archive, so the next active copy can continue.
  */
 
 import { present } from '../../base/assert.ts';
@@ -32,7 +31,7 @@ type KeeperFacts = Pick<ArchiveFacts, 'isSurveyed' | 'base' | 'earliestMs' | 'dr
 
 export const NOT_SURVEYED: KeeperFacts = { isSurveyed: false, base: null, earliestMs: null, drill: null, work: null };
 
-/** Of one activation. */
+/** Lives for one activation. */
 export class ArchiveMaintenance {
   readonly epoch: number;
   readonly #sending: Sending;

@@ -13,19 +13,19 @@ import { retryDuringOutage } from './outage-retry.ts';
 import type { Receipts } from './receipts.ts';
 
 export interface CopyRole {
-  /** Of an active copy; undefined on a passive one. */
+  /** Undefined on a passive copy. */
   readonly epoch: number | undefined;
   /** It sends what has waited for so many times `turnMs`. */
   readonly turn: number;
   /** What it may send: committed, and in its log. */
   readonly committedLsn: number;
-  /** How far the active copy has committed by now; undefined while this copy does not hear it. */
+  /** The active copy's commit point; undefined while this copy is not following it. */
   readonly activeLsn: number | undefined;
   /** The epoch of the active copy that reported `activeLsn`. */
   readonly activeEpoch?: number;
-  /** Of an active copy: the epoch of the last takeover that the register records as a loss. */
+  /** On an active copy: the epoch of the last failover that the register records as a loss. */
   readonly lossEpoch?: number | undefined;
-  /** Of an active copy: the register named it as the owner at this time or later. Monotonic. */
+  /** On an active copy: the register named it as the owner at this monotonic time or later. */
   readonly confirmedMs?: number | undefined;
   /** This copy is or was active but does not hold its lease, so another copy may have taken over. */
   readonly mayBeReplaced?: boolean;
@@ -37,7 +37,7 @@ export interface ArchivedCopy {
   readonly files: CopyFiles;
   /** Undefined while it sends nothing: a standby copy, or one that is suspended, seeded or failed. */
   readonly role: () => CopyRole | undefined;
-  /** Of the large messages in its packs. */
+  /** The piece size of the large messages in its packs. */
   readonly pieceBytes: number;
   readonly storage: Pick<CopyStorage, 'disk' | 'freeBytes'>;
   /** The storage group's time in service; null while it is not known. */
@@ -109,7 +109,7 @@ export function withLog<T>(sending: Sending, work: (log: TransactionLog) => T | 
   });
 }
 
-/** Of the log file that holds the record `lsn`. Problem('LogTruncated') */
+/** Locates the start of the log file that holds the record `lsn`. Problem('LogTruncated') */
 export function fileStartOf(log: TransactionLog, lsn: number): { generation: number; logFromLsn: number } {
   const header = log.reader.headerOfFileHolding(lsn);
   if (header !== undefined) return { generation: header.generation, logFromLsn: header.previousLsn };

@@ -1,7 +1,6 @@
 /**
- * The committed records that the archive does not have yet, by when they were seen: how long they have waited, and
- * after which time they were committed. Most records state no time of their own, such as the deletion that somebody
- * wants to go back before.
+ * Tracks when the committed records that the archive lacks were first seen. That gives their age, and a lower bound for
+ * their commit time. Most records carry no time, such as a deletion that an administrator wants to restore to before.
  */
 import type { Clock } from '../../base/clock.ts';
 import { epochOf } from '../../base/lsn.ts';
@@ -58,7 +57,7 @@ export class Backlog {
     if (forgotten.length > 0) this.#offsetMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Of the oldest record behind `lsn`; 0 without one. */
+  /** The age of the oldest record after `lsn`; 0 without one. */
   ageMs(lsn: number): number {
     const oldest = this.#marks[this.#countBelow(lsn + 1)];
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.firstSeenMs;

@@ -1,6 +1,4 @@
-/**
- * What a base says about itself: its files, each as the hashes of its chunks. It is written last, and makes the base.
- */
+/** The manifest of a base lists its files as chunk hashes. It is written last, and a base only exists with it. */
 import * as b from '../../base/binary.ts';
 import type { Archive } from './archive.ts';
 import { KEYED_HASH_BYTES } from './sealing.ts';

@@ -17,7 +17,7 @@ import { archiveLimits } from './limits.ts';
 import { listBases, listBatches, numbersIn, uniqueName } from './stream.ts';
 
 export interface Fork {
-  /** Of the branch that it began; 1 or more. */
+  /** The number of the branch that it started; 1 or more. */
   readonly number: number;
   /** The last record that both branches have. */
   readonly behindLsn: number;

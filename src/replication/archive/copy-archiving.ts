@@ -1,6 +1,6 @@
 /**
- * A copy's part in the archive. It runs beside everything else and nobody waits for it: a store that is down costs log
- * files, up to the bound for a copy that is away, and shows in the status. It never costs service.
+ * Runs a copy's archiving in the background. An unreachable store never affects service. It shows in the status, and
+ * makes the copy keep log files, up to the limit for an absent copy.
  */
 
 import { pollUntil } from '../../base/async/poll.ts';
@@ -68,12 +68,12 @@ interface Run {
   parts?: { readonly sending: Sending; readonly sender: LogSender };
   /** Monotonic. Undefined on a passive copy. */
   activeSinceMs?: number | undefined;
-  /** What it committed as the active copy, until that is in the archive or it hears of another one. */
+  /** What it committed as the active copy. Kept until that is archived or another active copy is known. */
   servedLsn?: number | undefined;
   active?: ActiveWork | undefined;
 }
 
-/** Of one activation, on one branch. */
+/** Lives for one activation on one branch. */
 interface ActiveWork {
   readonly keeper: ArchiveMaintenance;
   readonly job: Job;

@@ -1,4 +1,4 @@
-/** Whose turn it is to send the log: a passive copy's, which has the records and little else to do. */
+/** Ranks the copies for sending the log to the archive. A passive copy goes first, as it has little else to do. */
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
@@ -15,7 +15,7 @@ export interface CopyLife {
   readonly follower: Pick<Follower, 'state' | 'committedLsn' | 'sourceEpoch' | 'receipts'> | undefined;
 }
 
-/** Of a copy that is open and complete. */
+/** The copy must be open and complete. */
 export function roleOf({ files, copies, active, follower }: CopyLife): CopyRole | undefined {
   if (active?.hasEnded === false) {
     const isFollowed = active.logNeeds().copies.some(({ host, isAbsent }) => !isAbsent && !copies.isStandby(host));

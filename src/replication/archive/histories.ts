@@ -24,7 +24,6 @@ export interface History extends HistoryAbout {
 const ABOUT = 'about';
 const ID = /^[0-9a-f]{14}-[0-9a-f]{8}$/;
 
-/** Of a folder at the top of an archive. */
 export function isHistoryId(name: string): boolean {
   return ID.test(name);
 }
@@ -44,7 +43,7 @@ export async function hasHistory(top: Archive, id: string): Promise<boolean> {
   return (await top.below(id).find(ABOUT)) !== undefined;
 }
 
-/** Of one that nothing else was written to. Problems of the store. */
+/** Removes a history to which nothing else was written. Throws the store's Problems. */
 export function removeHistory(top: Archive, id: string): Promise<void> {
   return top.below(id).remove(ABOUT);
 }

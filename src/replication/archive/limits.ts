@@ -23,11 +23,11 @@ export const archiveLimits = {
   batchBytes: 4 * MIB,
   /** Times of commits that are kept in memory while the store is away: twelve hours of steady traffic. */
   keptTimes: 86_400,
-  /** Of the files of a base. Small enough that one mailbox is restored without the rest. */
+  /** The files of a base are cut into chunks that are small enough to restore one mailbox without the rest. */
   chunkBytes: MIB,
   /** Objects that are sent or fetched at the same time. */
   objectsAtOnce: 8,
-  /** Of an object before compression: a batch with the largest record, or the list of chunks of a base of 10 TiB. */
+  /** The largest object before compression: a batch with the largest record, or the chunk list of a 10 TiB base. */
   objectBytes: 170 * MIB,
   /**
    * A new base is taken after so long, or so many batches, or so much log if that is also half the size of the base.
@@ -63,7 +63,7 @@ export const archiveLimits = {
   restorePatienceMs: HOUR_MS,
   /** How long the active copy's work waits. A base holds a snapshot meanwhile. Its next attempt keeps the chunks. */
   upkeepPatienceMs: 10 * MINUTE_MS,
-  /** Of an object that fails its check with another length each time: the responses were cut short. */
+  /** For an object that fails its check with a different length each time, because the responses were cut short. */
   readAttempts: 5,
 };
 

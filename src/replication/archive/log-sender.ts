@@ -84,10 +84,10 @@ export class LogSender {
   }
 
   /**
-   * With every tick, also while a step is under way. A passive copy hears of a commit after the client does, so what it
-   * has not heard now only says what was not committed at the tick before. An active copy without its lease knows
-   * nothing new: a successor may have committed the rest of its log long ago. So may the predecessor of an active copy
-   * that has not yet committed in its own epoch.
+   * Called at every tick, also during a step. A passive copy learns of a commit after the client does, so a missing
+   * report only shows what was uncommitted at the previous tick. An active copy without its lease knows nothing new: a
+   * successor may have committed the rest of its log long ago. So may the predecessor of an active copy that has not
+   * yet committed in its own epoch.
    */
   note({ activeLsn, activeEpoch = 0, epoch, mayBeReplaced = false }: CopyRole): void {
     const before = this.#noted;
@@ -211,7 +211,7 @@ export class LogSender {
     if (this.#archivedLsn === undefined && this.#sending.role()?.epoch !== undefined) return this.#beginAgain();
     const role = this.#sending.role();
     if (!this.#isDue(role) || this.#archivedLsn === undefined) return false;
-    // After an outage it is everybody's turn, and one link to the store is shared by all.
+    // After an outage every copy is due to send, and all share one link to the store.
     const isBacklog = this.behindMs >= LAST_TURN * limits.turnMs;
     if (hasOtherSent && isBacklog && role.epoch === undefined) return false;
     return this.#advance(await this.#send(this.#archivedLsn, role.committedLsn));

@@ -31,7 +31,7 @@ export interface Batch {
 export interface SenderClock {
   /** A random number that stands for one process. */
   readonly sender: number;
-  /** Of that process, at `sentMs`. */
+  /** The sender's monotonic clock at `sentMs`. */
   readonly monotonicMs: number;
   /** The batch's last record was committed after this time; 0 if none is known. */
   readonly notBeforeMs: number;
@@ -43,7 +43,7 @@ export interface Base {
   readonly takenMs: number;
   /** Where the log file begins that holds `lsn`: a copy needs that file whole. */
   readonly logFromLsn: number;
-  /** Of its files. */
+  /** The total size of its files. */
   readonly sizeBytes: number;
   /** The storage group's time in service when it was taken. Written from format level 8 on. */
   readonly servedMs?: number;
@@ -52,7 +52,7 @@ export interface Base {
 export interface StreamAbout {
   /** The name that it was made with. */
   readonly storageGroup: string;
-  /** Of its log, hex. */
+  /** The log's signature, in hex. */
   readonly signature: string;
   readonly startedMs: number;
 }
@@ -65,7 +65,7 @@ export async function streamOf(history: Archive, signature: string): Promise<Arc
   return history.below(`${STREAMS}/${await history.hiddenName('stream', Buffer.from(signature))}`);
 }
 
-/** Of all streams of a history, the oldest first. Problem('ArchiveDamaged' | 'ArchiveKeyWrong'), or of the store */
+/** Lists the streams of a history, oldest first. Problem('ArchiveDamaged' | 'ArchiveKeyWrong'), or the store's */
 export async function streamsIn(history: Archive): Promise<StreamAbout[]> {
   const found: StreamAbout[] = [];
   for (const folder of await history.folders(`${STREAMS}/`)) {
@@ -152,7 +152,7 @@ export function uniqueName(archive: Archive, folder: string, ...numbers: readonl
   return `${folder}${numbers.map(digitsOf).join('-')}-${archive.uniqueSuffix()}`;
 }
 
-/** Of a `uniqueName`; none of a file that somebody else has put there. */
+/** Parses a `uniqueName`. The name of a foreign file gives no numbers. */
 export function numbersIn(name: string): number[] {
   const numbers = /\/((?:[0-9a-f]{14}-)+)[0-9a-f]{8}$/.exec(name)?.[1]?.split('-') ?? [];
   return numbers.slice(0, -1).map((digits) => Number.parseInt(digits, 16));

@@ -20,7 +20,7 @@ import {
 
 /** Where backups lie: perhaps on a share that other hosts write to. */
 export interface BackupDisk extends Disk {
-  /** Makes `folder`, durably, with its parents; false when there is one of that name, whoever made it. */
+  /** Creates `folder` and its parents durably. Returns false if it already exists. */
   makeNewFolder(folder: string): Promise<boolean>;
   /** With everything in it. */
   removeFolder(folder: string): Promise<void>;

@@ -34,7 +34,7 @@ const manifestSchema = v.object({
   id: matching(/^[0-9A-Za-z][0-9A-Za-z-]{0,99}$/),
   type: v.picklist(['Full', 'Incremental']),
   storageGroup: v.string(),
-  /** Of the log stream, hex. */
+  /** The log stream's signature, in hex. */
   signature: v.string(),
   /** Whose copy was read. */
   host: v.string(),

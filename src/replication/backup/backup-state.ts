@@ -1,7 +1,6 @@
 /**
- * What a copy remembers of backups, in a small file of its folder: when they were taken, and up to which record one
- * holds the log. With circular logging off, log files go only below that. Whoever took a backup tells every copy of the
- * storage group; a copy that was away keeps its log until the next one, which costs space and nothing else.
+ * A state file with the times of backups and the LSN that they reach. With circular logging off, only log files below
+ * that LSN are deleted. Every copy is notified of a backup. One that was away just keeps its log until the next backup.
  */
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Disk } from '../../log/disk.ts';

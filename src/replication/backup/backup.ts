@@ -22,7 +22,7 @@ import { PackCheck } from './pack-check.ts';
 
 /** A folder that keeps the backups of a storage group. */
 export interface BackupPlace {
-  /** Of all finished backups. */
+  /** Lists the finished backups. */
   manifests(): Promise<readonly BackupManifest[]>;
   /** Makes room for a new backup; its name is new. */
   begin(type: BackupType): Promise<string>;

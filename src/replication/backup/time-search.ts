@@ -28,7 +28,7 @@ export class TimeSearch {
     this.#latestMs = latestMs;
   }
 
-  /** Of the last record that may belong to the time asked for; 0 without one. */
+  /** The last record that may belong to the requested time; 0 without one. */
   get endLsn(): number {
     return this.#endLsn;
   }
@@ -39,7 +39,7 @@ export class TimeSearch {
     if (!this.#isLater) this.#endLsn = this.#lastLsn;
   }
 
-  /** Whoever watched the log knows that the records which follow came after `timeMs`, whatever they state. */
+  /** Declares that the following records came after `timeMs`, whatever time they carry. */
   notBefore(timeMs: number): void {
     this.#hasPassed ||= timeMs > this.#timeMs && timeMs <= this.#latestMs;
   }

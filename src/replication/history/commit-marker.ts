@@ -1,7 +1,7 @@
 /**
- * The last record that a copy knew to be committed, on its disk, about a second old. After a restart, only this lets it
- * prove a fork (C17): a power loss takes the database back to its last checkpoint, and a standby's is late on purpose.
- * Nothing waits for the note, and one that is missing or damaged only proves less.
+ * Stores the last LSN that a copy knew to be committed, about once a second. After a restart, only this can prove a
+ * fork (C17): a power loss takes the database back to its checkpoint, and a standby's database lags on purpose. Nothing
+ * waits for the write, and a missing or damaged file only proves less.
  */
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -27,8 +27,8 @@ export function forkPoint({ own, active, commonLsn }: ForkFacts): number {
 }
 
 /**
- * Where the logs have no record in common: the last record of this copy before the active copy began to serve
- * unverified, if this log goes on after it. The rest may have been acknowledged, although this copy had not heard so.
+ * For logs without a common record: this copy's last record before the active copy began to serve unverified, if this
+ * log continues after it. The rest may have been acknowledged without this copy knowing.
  */
 export function endBeforeUnverified({ own, active }: ForkFacts): number | undefined {
   const { unverified } = active;

@@ -18,9 +18,9 @@ import { replicationLimits } from '../limits.ts';
 export const HISTORY_SERVICE = 'history';
 
 const description = v.object({
-  /** Of the log stream, in hex; empty while the copy has none. */
+  /** The log stream's signature in hex; empty while the copy has none. */
   signature: v.string(),
-  /** Of the log files that are present, oldest first. */
+  /** The epochs in the log files that are present, oldest first. */
   epochs: v.pipe(
     v.array(v.object({ epoch: count, firstLsn: count, lastLsn: count })),
     v.maxLength(replicationLimits.epochsInLog),

@@ -1,10 +1,6 @@
-/**
- * Looks again and again: often while something is awaited, seldom while nothing is. A host has a copy of every storage
- * group, and most of the time nobody waits for most of them.
- */
+/** Polls often while work is waiting and rarely otherwise, because a host has many copies and most are idle. */
 import type { Cancel, Clock } from '../../base/clock.ts';
 
-/** How often it is looked while something is awaited. */
 export const POLL_INTERVAL_MS = 25;
 const IDLE_INTERVAL_MS = 500;
 
@@ -18,7 +14,7 @@ export class AdaptivePoller {
     this.#options = options;
   }
 
-  /** Something may be awaited now that was not. */
+  /** Switches to the short interval if the poller is no longer idle. */
   soon(): void {
     if (this.#wasIdle && !this.#options.isIdle()) this.start();
   }

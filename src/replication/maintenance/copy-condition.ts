@@ -1,6 +1,4 @@
-/**
- * What a copy needs before it is well again, and may get without an administrator: a damaged part mended, or a seed.
- */
+/** Decides from the state of a copy whether it needs an automatic repair or a reseed. */
 import type { Problem } from '../../base/problem.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import type { CopyFiles } from '../copy-files.ts';
@@ -11,13 +9,10 @@ import { type CopyDamage, REPAIRABLE } from './copy-repair.ts';
 export interface CopyCondition {
   readonly state: CopyView['state'];
   readonly isSuspended: boolean;
-  /** Why it cannot be opened. */
   readonly openProblem: Problem | undefined;
   readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'seedNeed'> | undefined;
-  /** What the scrub found. */
   readonly databaseDamage: string | undefined;
   readonly files: Pick<CopyFiles, 'lacksRecords' | 'isRestored' | 'isComplete' | 'generation'>;
-  /** The administrator's word. */
   readonly seedsItself: boolean;
 }
 
@@ -28,13 +23,13 @@ export function damageOf(condition: CopyCondition): CopyDamage | undefined {
     const what = REPAIRABLE[openProblem?.code ?? ''];
     return what === undefined ? undefined : { what, reason: openProblem?.message ?? '' };
   }
-  // Its log was damaged, and what it lacks is nowhere but in a seed.
+  // The log was damaged, and only a seed can supply the missing records.
   const seedReason = follower?.seedNeed !== undefined && files.lacksRecords ? follower.state.failure : null;
   const reason = follower?.applyFailure ?? databaseDamage ?? seedReason;
   return state === 'passive' && reason !== null ? { what: 'database', reason } : undefined;
 }
 
-/** A copy that comes from a backup is left alone: perhaps somebody is about to let it lead. */
+/** A restored copy is never reseeded automatically, because an administrator may be about to activate it. */
 export function seedNeedOf(condition: CopyCondition): SeedNeed | undefined {
   const { state, isSuspended, follower, files, seedsItself } = condition;
   if (state !== 'passive' || isSuspended || files.isRestored || !seedsItself) return undefined;

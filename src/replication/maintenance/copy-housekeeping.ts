@@ -1,6 +1,5 @@
 /**
- * What is done for a copy beside its replication: backups are taken of it, its log goes to the archive, its content
- * index is looked after, a seed and its disk are watched, and whoever defragments its database gets a turn.
+ * The work on a copy besides replication: backups, archiving, the content index, disk checks and short database tasks.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -27,11 +26,10 @@ import { type DiskSpaceFacts, DiskSpaceMonitor } from './disk-space-monitor.ts';
 
 export interface HousekeepingFacts {
   readonly backups: BackupTimes;
-  /** Null where there is no index. */
   readonly contentIndex: ContentIndexStatus | null;
-  /** Of the seed that this copy is receiving; null when there is none. */
+  /** The seed that this copy is receiving. */
   readonly seed: SeedReport | null;
-  /** Of an active copy (ActiveCopy.exposedChanges); null on a passive one. */
+  /** See ActiveCopy.exposedChanges. Null on a passive copy. */
   readonly exposedChanges: number | null;
   /** Null on a passive copy. */
   readonly commitTimes: CommitTimeFacts | null;
@@ -39,7 +37,6 @@ export interface HousekeepingFacts {
   readonly room: DiskSpaceFacts;
   /** For how long the storage group was in service (deleted-item-purge.ts). Null on a passive copy. */
   readonly servedMs: number | null;
-  /** Null without an archive. */
   readonly archive: ArchiveFacts | null;
 }
 
@@ -53,11 +50,10 @@ export interface CopyHousekeepingOptions extends Pick<CopyOptions, 'archive' | '
   readonly files: CopyFiles;
   /** Undefined on a passive copy. */
   readonly active: () => Pick<ActiveCopy, 'committedLsn' | 'exposedChanges' | 'commitTimes'> | undefined;
-  /** Its part in sending the log to the archive. */
+  /** The copy's role in sending the log to the archive. */
   readonly role: () => CopyRole | undefined;
-  /** Why nothing of the kind can be done now. */
+  /** Why no such work is possible now. */
   readonly obstacle: () => string | undefined;
-  /** Of the active copy; undefined on a passive one. */
   readonly mounted: () => StorageGroup | undefined;
   readonly seed: () => SeedReport | null;
   readonly quarantine: () => Pick<Quarantine, 'facts' | 'wake'>;
@@ -80,7 +76,7 @@ export class CopyHousekeeping {
     this.archiving = new CopyArchiving({ ...options, pieceBytes, role, servedMs, onPutAside }, archive);
   }
 
-  /** A backup to `place`, while everything goes on. Problem('BackupNotPossible' | 'BackupSourceDamaged' | …) */
+  /** Takes an online backup. Problem('BackupNotPossible' | 'BackupSourceDamaged' | …) */
   async backUp(place: BackupPlace, type: BackupType, onProgress: (line: string) => void): Promise<BackupManifest> {
     const { storageGroup, files } = this.#options;
     const obstacle = this.#isBackingUp ? 'a backup of it is running' : this.#options.obstacle();
@@ -116,8 +112,8 @@ export class CopyHousekeeping {
   }
 
   /**
-   * Mail that was answered for just before a backup is in the log of a passive copy, and replayed a moment later.
-   * Within a bound: a copy may be late on purpose, or never hear that its last records are committed.
+   * Waits until a passive copy has replayed the mail that was acknowledged just before the backup. The wait is bounded,
+   * because the copy may be a standby, or may never learn that its last records are committed.
    */
   async #replayed(lsn: number): Promise<void> {
     const { active, files, clock } = this.#options;
@@ -126,14 +122,14 @@ export class CopyHousekeeping {
       await sleep(clock, replicationLimits.progressPaceMs);
   }
 
-  /** Somebody took a backup of this storage group: the log may be cut below its end. */
+  /** Records a backup of any copy of this storage group, so that the log up to its end may be truncated. */
   async noteBackup(taken: BackupTaken): Promise<void> {
     await this.#options.files.backups.taken(taken);
   }
 
   /**
-   * Short work on the database that changes nothing of what it holds: in turn with the changes of an active copy, with
-   * the records of a passive one. Problem('NotActive' | 'NotPassive' | 'CopyNotOpen'), all temporary
+   * Runs a short task that leaves the database's content unchanged, between the changes of an active copy or the replay
+   * runs of a passive one. Problem('NotActive' | 'NotPassive' | 'CopyNotOpen'), all temporary
    */
   async inTurn<T>(work: (store: Store) => T): Promise<T> {
     const { files, mounted, obstacle, storageGroup } = this.#options;
@@ -145,10 +141,7 @@ export class CopyHousekeeping {
     return store === undefined ? files.inTurn(work) : store.inTurn(() => work(files.openStore));
   }
 
-  /**
-   * Resolves when the disk has done what a change would wait for now. Of a copy that has failed or is seeded
-   * nothing is asked. Problem('DiskFailed' | 'FileMissing')
-   */
+  /** Does the disk I/O of a change, unless the copy is failed or seeding. Problem('DiskFailed' | 'FileMissing') */
   async probe(): Promise<void> {
     const { files, storage, mounted, obstacle } = this.#options;
     if (!files.isOpen || obstacle() !== undefined) return;
@@ -174,7 +167,7 @@ export class CopyHousekeeping {
     };
   }
 
-  /** Right after a takeover the commit point is not known yet, but the database never holds more than it. */
+  /** Just after a failover the commit point is not known yet, but the database is never ahead of it. */
   #committedLsn(): number {
     const { files } = this.#options;
     const active = this.#options.active();

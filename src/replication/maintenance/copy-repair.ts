@@ -1,12 +1,10 @@
 /**
- * What another copy can mend without an administrator. A log that is damaged from its beginning is put aside and begun
- * again where the database stands; a damaged database is rebuilt from the active copy's, block by block where ours has
- * the same, with our packs and our log kept. Pages cannot be shipped one by one: two copies hold the same rows in
- * different pages.
+ * Repairs a copy automatically from the active copy. A log that is damaged from its start is quarantined and restarted
+ * at the database's position. A damaged database is rebuilt from the active copy's, reusing equal blocks and keeping
+ * the packs and the log. Single pages cannot be shipped, because two copies hold the same rows in different pages.
  *
- * Nothing is touched before an active copy answers, because what is damaged here may be the last that is left. Without
- * one, a database whose log reaches back to its first record is made from that. Either way only so often in a day: a
- * disk that goes on failing is for people.
+ * Nothing is changed before an active copy responds, since the damaged files may be the last ones left. The exception
+ * is a database that can be rebuilt from a complete local log. Repairs per day are limited: a bad disk needs a human.
  */
 
 import { encodeCheckedJson } from '../../base/checked-json.ts';
@@ -26,12 +24,12 @@ import { SEEDED_FILE } from '../seeding/seeded-marker.ts';
 import { markIncomplete } from './incomplete-marker.ts';
 
 export interface CopyDamage {
-  /** `opening`: nothing is known to be damaged, the disk only did not let the files be opened. */
+  /** `opening`: no damage is known, but a disk error prevented opening the files. */
   readonly what: 'log' | 'database' | 'opening';
   readonly reason: string;
 }
 
-/** What cannot be opened and another copy can mend, or a later attempt, by the code of the problem. */
+/** The problems at opening that a repair or a later attempt can resolve. */
 export const REPAIRABLE: Readonly<Record<string, CopyDamage['what']>> = {
   LogDamaged: 'log',
   LogCutImpossible: 'log',
@@ -51,16 +49,13 @@ export interface CopyRepairOptions {
   readonly logger: Logger;
   readonly storage: CopyStorage;
   readonly seeding: CopySeeding;
-  /** Undefined while nothing is wrong, or nothing may be done about it. */
+  /** Undefined while nothing is damaged, or no repair is allowed. */
   readonly damage: () => CopyDamage | undefined;
-  /** As of a copy without a log. */
+  /** The hello of a copy without a log. */
   readonly hello: () => ReplicationHello;
   /** Whether the database can be made from the log alone. */
   readonly logReachesBack: () => boolean;
-  /**
-   * Stops following, lets `work` close the files and change them (`isNew`: so that nothing is left of what was
-   * damaged), and opens them again. Problem when the copy is active.
-   */
+  /** Stops following, runs `work`, and reopens the files. `isNew`: nothing damaged remains. Rejects if active. */
   readonly replaceFiles: (work: () => Promise<void>, isNew: boolean) => Promise<void>;
   readonly closeFiles: () => Promise<void>;
   readonly onRepaired: (what: CopyDamage['what']) => void;
@@ -69,21 +64,21 @@ export interface CopyRepairOptions {
 export class CopyRepair {
   readonly #options: CopyRepairOptions;
   #nextMs = 0;
-  /** When repairs were begun, within the last period. */
+  /** The start times of the repairs in the last period. */
   #begunMs: number[] = [];
 
   constructor(options: CopyRepairOptions) {
     this.#options = options;
   }
 
-  /** False when there were so many lately that a further one would mend nothing. */
+  /** False after so many recent repairs that another one would not help. */
   get mayRepair(): boolean {
     const sinceMs = this.#options.clock.monotonicMs() - replicationLimits.repairPeriodMs;
     this.#begunMs = this.#begunMs.filter((atMs) => atMs > sinceMs);
     return this.#begunMs.length < replicationLimits.repairsInPeriod;
   }
 
-  /** Looks whether there is something to mend, and mends it. Never rejects for a reason of the world. */
+  /** Repairs the damage, if there is any. Problems are logged, not thrown. */
   async step(): Promise<void> {
     const { clock, damage, logger } = this.#options;
     const found = damage();
@@ -107,13 +102,12 @@ export class CopyRepair {
     }
   }
 
-  /** Nothing was wrong with the disk but that: it does not count. */
+  /** A full disk does not count against the repair limit. */
   #waitForRoom(): void {
     this.#begunMs.pop();
     this.#nextMs = this.#options.clock.monotonicMs() + replicationLimits.reopenMs;
   }
 
-  /** It heals by itself when there is room, or the disk answers again. */
   async #reopen(): Promise<void> {
     const { clock, replaceFiles, closeFiles, logger } = this.#options;
     this.#nextMs = clock.monotonicMs() + replicationLimits.reopenMs;
@@ -139,7 +133,6 @@ export class CopyRepair {
     }, true);
   }
 
-  /** The host whose copy answers as the active one. */
   async #findActive(): Promise<string | undefined> {
     for (const copy of this.#options.copies.others) {
       if (await this.#isActive(copy)) return copy;

@@ -1,8 +1,7 @@
 /**
- * When the write-ahead file of a copy's database is carried over: with every so-many-th commit, because only while no
- * transaction is open can it be carried over whole and start again. Most of it was carried over just before, beside the
- * serving. Only then can the log be cut. So it is done sooner while the log grows quickly, and with every commit on a
- * disk with little room.
+ * Schedules the checkpoints of a copy's database. They run with every nth commit, because the write-ahead file can only
+ * be fully checkpointed and restarted while no transaction is open. Most of the work is done just before, in the
+ * background. Truncating the log needs a checkpoint, so fast log growth or low disk space brings it forward.
  */
 import type { Checkpoint } from '../../store/commit.ts';
 import { replicationLimits } from '../limits.ts';

@@ -1,8 +1,6 @@
 /**
- * The active copy's care for deleted items, from its activation to its end. It counts the time for which it
- * serves, which alone makes them old (store/database/passed-time.ts), and looks for those that were kept long enough:
- * rarely while there are none, and at every commit of the database while there are, a bounded number at once.
- * What goes, goes by a record, on all copies.
+ * Purges expired deleted items on the active copy. Only time in service ages them (store/database/passed-time.ts). It
+ * checks rarely while none is due, and otherwise purges a bounded number at every database commit, by a log record.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

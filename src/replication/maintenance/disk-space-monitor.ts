@@ -1,9 +1,8 @@
 /**
- * How much room the disk of a copy has. What was acknowledged is still to go into the database and its packs, and
- * a commit that finds no room ends the copy's process. So there is a reserve: a passive copy takes no more
- * records into it, an active one hands over to a copy that has room, and one that nobody can relieve takes no
- * more changes and goes on being read. Copies hold the same, so their disks run full at the same time: without
- * the reserve none could be opened any more.
+ * Keeps a reserve on a copy's disk, because acknowledged records must still reach the database and the packs, and a
+ * commit on a full disk ends the process. At the reserve, a passive copy stops following. An active copy hands over to
+ * one with space, or else refuses changes and keeps serving reads. Copies hold the same data and fill up together, so
+ * without the reserve none of them could be opened.
  */
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';

@@ -1,7 +1,6 @@
 /**
- * Why is this log file still there? The rule of truncation (log-retention.ts), told backwards: a closed file goes when
- * the database has come beyond it even after a loss of power, and so has every copy, when a backup has it or circular
- * logging makes that unnecessary, and when enough newer files are kept for a copy that was away.
+ * Explains why each closed log file is still kept (log-retention.ts). A file is deleted once the database's checkpoint
+ * and every copy have passed it, a backup has it or circular logging is on, and enough newer files remain.
  */
 import { formatLsn } from '../../base/lsn.ts';
 import { closedName } from '../../log/log-file.ts';
@@ -32,7 +31,7 @@ export interface TruncationFacts {
   readonly copies: readonly { host: string; durableLsn: number }[];
   /** Seeds under way need what lies behind these. */
   readonly heldLsns: readonly number[];
-  /** Of a passive copy: the active one keeps its log from here on. */
+  /** On a passive copy: the active copy keeps its log from here on. */
   readonly keptByActiveLsn?: number | undefined;
   readonly circularLogging: boolean;
   /** The log up to here is in a backup. */
@@ -41,7 +40,7 @@ export interface TruncationFacts {
   readonly archivedLsn?: number | undefined;
 }
 
-/** Of a copy as it is; `active` while it serves. Nothing while its log is not open. */
+/** Returns nothing while the log is closed. */
 export function explainLogFiles(
   files: CopyFiles,
   active: ActiveCopy | undefined,

@@ -1,19 +1,19 @@
 /**
- * The note of a copy that lacks records: they were damaged here, or it comes from a backup. As long as it lies beside
- * the log the copy must not lead by itself, whatever the register says: that may still name it in sync, from the time
- * of another disk, and its last hint may lie before what the backup does not have (C10).
+ * The marker file of a copy that lacks records, because they were damaged or it comes from a backup. While it exists,
+ * the copy is not activated automatically, whatever the register says. The register may still list the copy as in sync
+ * from the time of another disk, and its last hint may predate the records that the backup lacks (C10).
  */
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Disk } from '../../log/disk.ts';
 
 export const INCOMPLETE_FILE = 'damaged.json';
 
-/** Durable, before anything is received: a part of the log must not pass for the whole. */
+/** Must be durable before any record is received, so that a partial log is never taken for a whole one. */
 export async function markIncomplete(disk: Disk, lsn: number, reason: string): Promise<void> {
   await disk.writeAtomically(INCOMPLETE_FILE, encodeCheckedJson({ lsn, reason }));
 }
 
-/** What is here is whole and ends at `lsn`; an administrator may let it lead all the same. */
+/** The copy is consistent and ends at `lsn`, so an administrator may activate it. */
 export async function markRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: number): Promise<void> {
   await disk.writeAtomically(
     INCOMPLETE_FILE,
@@ -37,7 +37,7 @@ export class IncompleteMarker {
     return this.#state === 'restored';
   }
 
-  /** A note that is damaged itself says the worse of the two. */
+  /** A damaged marker counts as `damaged`, the stricter state. */
   async load(): Promise<void> {
     const size = await this.#disk.size(INCOMPLETE_FILE);
     if (size === undefined) return;
@@ -50,13 +50,13 @@ export class IncompleteMarker {
     this.#state = 'damaged';
   }
 
-  /** Again, from memory: what was on the disk is damaged. A copy that comes from a backup goes on saying so. */
+  /** Restores a damaged marker from memory. */
   async rewrite(lsn: number): Promise<void> {
     if (this.isRestored) await markRestored(this.#disk, lsn);
     else await markIncomplete(this.#disk, lsn, 'what its records were is not known');
   }
 
-  /** Everything that was ever committed is here again, or an administrator accepted that it is not. */
+  /** Called when all committed records are back, or an administrator has accepted their loss. */
   async remove(): Promise<void> {
     await this.#disk.remove(INCOMPLETE_FILE);
     await this.#disk.syncFolder('');

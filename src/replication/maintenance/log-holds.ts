@@ -1,7 +1,6 @@
 /**
- * Places behind which the log must stay for a while: seeds that are under way begin there. When one is through, its
- * copy puts the files in place, opens them and connects; until it follows, or for a bounded time, the log stays as
- * well. Without that it would find the beginning of its log gone, and need the next seed.
+ * Keeps the log from the start of each running seed. After the seed, the hold lasts until the copy follows or a timeout
+ * passes. Otherwise the copy could find the start of its log deleted, and need another seed.
  */
 import type { Clock } from '../../base/clock.ts';
 import { replicationLimits } from '../limits.ts';
@@ -29,7 +28,7 @@ export class LogHolds {
 
   /** For the copy on `host`. Returns what to call when its seed has ended, however it did. */
   add(host: string, lsn: number): () => void {
-    // Of the seeds that have ended the latest counts: a copy has one database.
+    // Only the latest finished seed counts, since a copy has one database.
     this.following(host);
     const hold: Hold = { host, lsn };
     this.#held.push(hold);

@@ -1,4 +1,4 @@
-/** The ends of the pipeline that a log file goes through, as a copy reports them for its status. */
+/** The newest log file at each stage of replication, as a copy reports it for its status. */
 
 /** A log file by its generation, and when it was made. */
 export interface LogMark {

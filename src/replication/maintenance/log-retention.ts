@@ -1,13 +1,10 @@
 /**
- * Which closed log files of a copy stay. Whoever goes on from the record `lsn` needs that record too, not only what
- * lies behind it: by it two copies find out that their histories are the same. So the file that holds it stays, also
- * when the record is the last one in it.
+ * Decides which closed log files are kept. A reader that continues from the record `lsn` needs that record too, since
+ * copies compare it to verify their history. So its file stays, even if it is the last record there.
  *
- * A copy that is away must not fill the disk of the one that serves: it can be reseeded from it. What is kept for
- * others has two bounds, and beyond them the oldest files go. For copies that are away it is a size; a copy that is
- * catching up, or is being seeded, is not cut off for that. For everybody it is the room on the disk: what is kept for
- * others is no more than what is still free beyond a margin. What this copy itself needs, for its database and its
- * backups, has no bound.
+ * An absent copy must not fill the active copy's disk, as it can be reseeded. So the log kept for other copies has two
+ * limits. A size limit applies to absent copies, but not to those that are catching up or being seeded. For all copies,
+ * no more is kept than is still free beyond a margin. The log for this copy's database and backups has no limit.
  */
 import { replicationLimits } from '../limits.ts';
 
@@ -16,7 +13,7 @@ export interface ClosedFile {
   readonly sizeBytes: number;
 }
 
-/** Somebody who goes on from the record `lsn`; 0: nobody knows from where. */
+/** A reader that continues from the record `lsn`; 0 if its position is unknown. */
 export interface LogNeed {
   readonly lsn: number;
   /** Not connected, and not being seeded. */
@@ -48,7 +45,7 @@ export interface RetentionFacts {
   readonly freeBytes: number | null;
 }
 
-/** Whether somebody who goes on from the record `lsn` needs a file that ends with `lastLsn`. */
+/** Whether a reader that continues from the record `lsn` needs a file that ends with `lastLsn`. */
 export function isNeededFrom(lsn: number, lastLsn: number): boolean {
   return lastLsn >= lsn;
 }
@@ -73,7 +70,7 @@ export function countUnneeded(facts: RetentionFacts, bounds: LogBounds = logBoun
   return freeBytes === null ? unneeded : beyondRoom(files, { from: unneeded, to: own }, freeBytes - bounds.marginBytes);
 }
 
-/** Files that whoever goes on from the record `lsn` does not need. */
+/** Counts the files that a reader that continues from `lsn` does not need. */
 function before(files: readonly ClosedFile[], lsn: number): number {
   return countWhile(files, ({ lastLsn }) => !isNeededFrom(lsn, lastLsn));
 }

@@ -1,9 +1,8 @@
 /**
- * From where on others need a copy's log. The active copy knows what each of them has; one that it has not heard of
- * since it became active may need everything. A passive copy keeps what the active one keeps: when it takes over, a
- * third copy that was away, or the old active one, finds there what it would have found. Without an active copy it
- * deletes nothing: then its log does not grow either. The archive counts as a copy that is away: the log is kept for it
- * within the same bounds.
+ * Works out from where other copies need this copy's log. The active copy knows their positions, and one that has not
+ * connected since the activation may need everything. A passive copy keeps what the active one keeps, so that other
+ * copies find the same files after a failover. Without an active copy it deletes nothing, and its log does not grow.
+ * The archive counts as an absent copy, with the same limits.
  */
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';

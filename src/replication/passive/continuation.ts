@@ -1,38 +1,36 @@
 /**
- * How the log of a passive copy comes to end exactly where the active copy's goes on. The active copy names the last
- * record that both have, and its checksum; 0 when they have none in common.
+ * Decides what a passive copy must do so that its log ends exactly where the active copy continues. The active copy
+ * names the last common record and its checksum, or 0 if there is none.
  */
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { LogPlace } from '../../log/log-reader.ts';
 
-/** Where the logs of the active copy and of this one part. */
+/** The last record that this copy and the active copy have in common. */
 export interface SharedEnd {
   readonly commonLsn: number;
-  /** The crc of that record at the active copy. */
+  /** The checksum of that record on the active copy. */
   readonly chain: number;
-  /** An administrator has gone back to before what stands behind it here: that is not wanted any more. */
+  /** An administrator went back to an earlier point, so mail in the later records is not returned automatically. */
   readonly isSetBack: boolean;
 }
 
 export interface ContinuationFacts {
   readonly commonLsn: number;
-  /** The crc of that record at the active copy. */
   readonly chain: number;
   readonly generation: number;
-  /** A log that begins behind a seed has an end before it has a record: the one that its first file names. */
+  /** A log that starts after a seed has an end LSN, from its first file header, before it has any record. */
   readonly hasRecords: boolean;
   readonly endLsn: number;
   readonly appliedLsn: number;
-  /** Of the common record here, when it is here. */
+  /** Where the common record is in this log, if it is there. */
   readonly place: LogPlace | undefined;
 }
 
 /**
- * `new`: there is no log yet. `empty`: there is a file, and the process ended before its first record came: it
- * is nobody's history, and the active copy may have begun another one since. `as-it-is`: nothing stands behind
- * the common record. `cut`: something does. An open file without records counts: the active copy's file of
- * that generation may have another header.
+ * `new`: there is no log yet. `empty`: the process ended before the first record of its only file arrived, and the
+ * active copy may have started a different file since. `as-it-is`: nothing follows the common record. `cut`: something
+ * follows, if only an open file without records, whose header may differ from that on the active copy.
  */
 export type Continuation = 'new' | 'empty' | 'as-it-is' | 'cut';
 
@@ -47,7 +45,7 @@ export function decideContinuation(facts: ContinuationFacts): Continuation {
   return endLsn === commonLsn && generation === place.generation ? 'as-it-is' : 'cut';
 }
 
-/** No fault where the log ends there anyway: damage took the records, and they are fetched again. */
+/** Does not apply if the log already ends at that point: then damage removed the records, and they are refetched. */
 export function databaseIsAhead(commonLsn: number): Problem {
   return diverged(`the database holds records behind ${formatLsn(commonLsn)} that it does not have`);
 }

@@ -1,4 +1,4 @@
-/** What a follower may do to the files of its copy, and what they are when it says hello. */
+/** Adapts the files of a copy to the interface that its follower needs, and builds its hello. */
 import type { FormatRange } from '../../cluster/register/format-level.ts';
 import type { EpochEnd } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
@@ -6,7 +6,7 @@ import type { CopyHosts } from '../copy-hosts.ts';
 import { introductionOf, type ReplicationHello } from '../protocol.ts';
 import type { FollowedCopy } from './follower.ts';
 
-/** `replayLimit`: the last record that may be replayed now. */
+/** `replayLimit` returns the last LSN that may be replayed now. */
 export function followedCopy(files: CopyFiles, hello: () => ReplicationHello, replayLimit: () => number): FollowedCopy {
   const epochFloor = (): number => files.epochSeen;
   return {
@@ -47,7 +47,7 @@ interface HelloOptions {
   readonly formats: FormatRange;
 }
 
-/** `ends`: of the epochs in its log, none while it has no log; then its database says from where it wants records. */
+/** `ends` lists the epochs in the log. If it is empty, the hello asks for the records after the database's position. */
 export function helloOf(
   { copies, storageGroup, incarnation, formats }: HelloOptions,
   files: CopyFiles,

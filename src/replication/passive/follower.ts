@@ -1,12 +1,12 @@
 /**
- * A passive copy: it finds the active one, asks for the log from the last common point, writes byte-identical log
- * files, makes them durable, acknowledges, and applies what the active copy says is committed (C8).
+ * The replication loop of a passive copy. It finds the active copy, requests the log from the last common point, writes
+ * byte-identical log files, acknowledges them once durable, and applies what the active copy reports as committed (C8).
  *
  *   channel -> check chain -> log (durable) -> acknowledge
  *                          └> waiting to be applied -> (committed?) -> database
  *
- * Its database therefore never holds a record that could be withdrawn: whoever wins the next epoch, only the log's
- * tail may have to be cut, and the cut part is kept in quarantine.
+ * The database therefore never holds a record that could be withdrawn. Whichever copy wins the next epoch, at most the
+ * tail of the log has to be cut, and that tail is kept in quarantine.
  */
 
 import { Signal } from '../../base/async/signal.ts';
@@ -29,22 +29,19 @@ import {
 import type { SeedNeed } from '../seeding/auto-reseed.ts';
 import type { SharedEnd } from './continuation.ts';
 
-/** What a follower may do to the copy that it is part of. */
+/** The operations that a follower needs from its own copy. */
 export interface FollowedCopy {
   hello(): ReplicationHello;
   /** The epoch below which nothing is accepted. */
   epochFloor(): number;
-  /** C2: durably, before anything of this epoch is written. */
+  /** Makes the epoch durable. It must precede every write of that epoch (C2). */
   storeEpoch(epoch: number): Promise<void>;
-  /**
-   * Makes the log end exactly at `commonLsn`; the rest goes to quarantine.
-   * Problem('Diverged') when the database is beyond.
-   */
+  /** Ends the log at `commonLsn` and quarantines the rest. Problem('Diverged') if the database is beyond that point. */
   continueFrom(end: SharedEnd): Promise<void>;
   startFile(header: Buffer): void;
   /**
-   * Checks and queues whole record frames; returns the last LSN. `onApplied`: nobody looks at their bytes any more. It
-   * need not be called. Problem('LogMismatch')
+   * Checks and queues whole record frames, and returns the last LSN. `onApplied` may be called once the buffer is no
+   * longer needed. Problem('LogMismatch')
    */
   appendFrames(frames: Buffer, onApplied: () => void): number;
   durable(lsn: number): Promise<void>;
@@ -52,55 +49,52 @@ export interface FollowedCopy {
   applyUpTo(committedLsn: number): Promise<void>;
   readonly endLsn: number;
   readonly appliedLsn: number;
-  /** It replays late on purpose. */
+  /** True for a standby copy, which delays its replay. */
   readonly isLate: boolean;
   readonly generation: number;
   readonly hasLogFailed: boolean;
-  /** It may not lead, because it is new or was damaged, until it holds everything that the active copy has. */
+  /** The copy is new or was damaged, and must not be activated until it has caught up with the active copy. */
   readonly lacksRecords: boolean;
   markComplete(): Promise<void>;
 }
 
 export interface FollowerOptions {
   readonly storageGroup: string;
-  /** Any of the others may be the active one. */
   readonly copies: CopyHosts;
   readonly copy: FollowedCopy;
   readonly history: Pick<CopyHistory, 'isDoubtful' | 'examine' | 'continuing' | 'noteProgress' | 'noteCommitted'>;
   readonly network: Network;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Of its disk (disk-space-monitor.ts): it takes no records then. */
+  /** While the disk is nearly full (disk-space-monitor.ts), the follower accepts no records. */
   readonly isLowOnSpace: () => boolean;
-  /** The log device failed: this copy's process cannot go on. */
   readonly onFatal: (error: unknown) => void;
 }
 
 export interface FollowerState {
-  /** Name of the active copy's host while connected to it. */
+  /** The active copy's host, while connected to it. */
   readonly source: string | null;
-  /** The log has been compared and continues; set after the first word on the source's progress. */
+  /** The logs were compared and replication runs. Set by the first progress frame. */
   readonly following: boolean;
   readonly progress: SourceProgress | null;
-  /** Why this copy cannot follow; it stays until it does. */
+  /** Why this copy cannot follow. It is cleared when following resumes. */
   readonly failure: string | null;
-  /** Comparing logs, cutting a divergent tail. */
+  /** The copy is comparing logs or cutting a divergent tail. */
   readonly resynchronizing: boolean;
 }
 
 export interface FollowerSeedNeed extends SeedNeed {
-  /** Nobody has to decide first whether what this copy has is wanted. */
+  /** The copy may be reseeded without an administrator deciding whether its records are still wanted. */
   readonly isUndisputed: boolean;
 }
 
 const IDLE: FollowerState = { source: null, following: false, progress: null, failure: null, resynchronizing: false };
 
-/** Neither the record's doing nor the database's: the process ends, and begins again where the disk lets it. */
+/** These are caused by the disk, not by the record or the database. The process ends and is restarted. */
 const DISK_PROBLEMS = new Set(['DiskFull', 'DiskFailed', 'TooManyFiles']);
 
-/** How often the same failure may repeat before the copy counts as failed (it is still retried). */
+/** After this many failures in a row the copy counts as failed. It still retries. */
 const FAILURES_BEFORE_FAILED = 3;
-/** What no further attempt mends. */
 const PERMANENT_PROBLEMS: ReadonlySet<string> = new Set(['SeedNeeded', 'Diverged', 'UnknownRecordKind']);
 
 const DISK_NEARLY_FULL = 'Cannot follow the active copy: the disk is nearly full. Make room on it.';
@@ -109,10 +103,10 @@ export class Follower {
   readonly #options: FollowerOptions;
   #state: FollowerState = IDLE;
   #channel: Channel | undefined;
-  /** Of the active copy at the other end of it. */
+  /** The epoch of the active copy at the other end of the channel. */
   #channelEpoch = 0;
   #stopped = false;
-  /** The last connection that it followed on ended with a timeout, and not by the peer's close. */
+  /** The last connection on which it followed ended with a timeout, and was not closed by the peer. */
   #isSourceSilent = false;
   #committedLsn = 0;
   #sourceEpoch = 0;
@@ -121,10 +115,10 @@ export class Follower {
   #seedNeed: FollowerSeedNeed | undefined;
   readonly #applyWanted = new Signal();
   readonly #applyThrottle: Throttle;
-  /** Of records that have come since replay last began. */
+  /** Bytes received since the last replay run started. */
   #gatheredBytes = 0;
   #applying: Promise<void> | undefined;
-  /** The log is being compared, perhaps cut. */
+  /** Pending while the log is being compared or cut. */
   #beginning: Promise<void> = Promise.resolve();
   readonly receipts = new Receipts((receipt) => {
     if (!this.#state.following || this.#stopped) return;
@@ -142,7 +136,7 @@ export class Follower {
     return this.#state;
   }
 
-  /** Why this copy does not follow although it could. No failure: with what it has it may lead. */
+  /** Why following is paused. This is no failure: the copy may still be activated. */
   get hold(): string | null {
     return this.#options.isLowOnSpace() ? DISK_NEARLY_FULL : null;
   }
@@ -151,17 +145,17 @@ export class Follower {
     return this.#state.following || this.#isSourceSilent;
   }
 
-  /** Why the database of this copy takes no further record. */
+  /** Why the database accepts no more records. */
   get applyFailure(): string | null {
     return this.#applyFailure;
   }
 
-  /** The active copy says that its log does not go on from where this copy stands. */
+  /** Set when the active copy's log cannot continue from this copy's position. */
   get seedNeed(): FollowerSeedNeed | undefined {
     return this.#seedNeed;
   }
 
-  /** The highest LSN that the active copy has said to be committed. */
+  /** The highest LSN that the active copy has reported as committed. */
   get committedLsn(): number {
     return this.#committedLsn;
   }
@@ -176,7 +170,7 @@ export class Follower {
     void this.#connectLoop();
   }
 
-  /** Lets go of the active copy when there is no room for what it sends. */
+  /** Called every second. It disconnects if the disk is nearly full, and triggers the replay of a standby copy. */
   poll(): void {
     if (this.#options.isLowOnSpace()) this.#channel?.close(DISK_NEARLY_FULL);
     if (this.#options.copy.isLate) this.#applyWanted.raise();
@@ -233,8 +227,8 @@ export class Follower {
   }
 
   /**
-   * The first word on a channel, and no other, says from where the log continues. TLS keeps frames in their order; if
-   * ever it did not, records would be appended and acknowledged that a late word on the beginning cuts off again.
+   * The `start` frame must be the first on a channel, and only the first. TLS keeps the order, but if it ever did not,
+   * a late `start` would cut off records that were already acknowledged.
    */
   async #receive(channel: Channel, frames: FrameQueue, host: string): Promise<void> {
     let isFirst = true;
@@ -295,7 +289,7 @@ export class Follower {
     }
   }
 
-  /** Whoever stops this follower waits for the end of it: until then the log may be closed. */
+  /** `stop` waits for `run`, because the log may be closed until it ends. */
   async #whileBeginning(run: Promise<void>): Promise<void> {
     this.#beginning = run.catch(() => undefined);
     await run;
@@ -310,7 +304,7 @@ export class Follower {
     await copy.continueFrom(end);
   }
 
-  /** Returns if following can go on as the active copy has proposed. */
+  /** Compares the logs, and throws unless following can continue as the active copy has proposed. */
   async #examine(source: string, epoch: number, proposedLsn?: number): Promise<void> {
     const outcome = await this.#options.history.examine(source, epoch, proposedLsn);
     if (outcome === 'needs-seed') {
@@ -338,8 +332,8 @@ export class Follower {
   }
 
   /**
-   * A copy that lacks records says that it has them all only after it has noted so itself: who is recorded in sync must
-   * be able to lead, whatever happens next. Until it knows where the active copy's log ends it says nothing.
+   * An incomplete copy removes its marker file before it acknowledges the end of the log, because a copy that is
+   * recorded as in sync must be able to take over. It acknowledges nothing until it knows where that end is.
    */
   async #mayAcknowledgeIncomplete(lsn: number): Promise<boolean> {
     const { progress } = this.#state;
@@ -349,16 +343,16 @@ export class Follower {
   }
 
   /**
-   * C2 again, at the last moment: a copy that has promised a higher epoch acknowledges nothing of a lower one. The
-   * active copy may be waiting for this very word, with nothing more to send that could be refused; so the channel
-   * ends, and the next one says what has become of the promise: it may have been withdrawn meanwhile.
+   * Checks C2 again at the last moment: a copy that has promised a higher epoch acknowledges nothing of a lower one.
+   * The active copy may be waiting for this acknowledgement and send nothing more that could be refused. So the channel
+   * is closed, and the next hello shows whether the promise still holds.
    */
   #acknowledge(channel: Channel, epoch: number, durableLsn: number): void {
     const { copy } = this.#options;
     if (this.#stopped) return;
     if (epoch < copy.epochFloor()) return channel.close('a higher epoch has been promised');
     const { generation } = copy;
-    // By what is replayed the source tells how much it may send ahead. What waits for its time is on the disk.
+    // The source moves its send window by `appliedLsn`. A standby keeps its backlog on disk, so it reports that LSN.
     const appliedLsn = copy.isLate ? durableLsn : copy.appliedLsn;
     channel.send(encodeTargetFrame({ type: 'acknowledge', epoch, durableLsn, appliedLsn, generation }));
   }
@@ -387,9 +381,7 @@ export class Follower {
     }
   }
 
-  /**
-   * Nobody waits for this word: under a promise that may yet be withdrawn it is left unsaid, and the channel goes on.
-   */
+  /** No commit waits for this report. Under a promise, which may yet be withdrawn, it is skipped without closing. */
   #acknowledgeApplied(): void {
     const { copy } = this.#options;
     const channel = this.#channel;
@@ -398,8 +390,8 @@ export class Follower {
   }
 
   /**
-   * S23: a record that this database cannot take must not bring the process down again and again. The log goes on, so
-   * nothing is less safe; the copy says why it failed, and does not lead.
+   * A record that the database cannot apply must not crash the process again and again (S23). Log shipping continues,
+   * so no safety is lost. The copy reports the failure and cannot be activated.
    */
   #onApplyFailure(error: unknown): void {
     if (!isProblem(error)) return this.#options.onFatal(error);
@@ -411,7 +403,7 @@ export class Follower {
   #onFailure(host: string, error: unknown): void {
     const { copy, logger, onFatal } = this.#options;
     if (this.#stopped) return;
-    // A log that has failed stays so, even if what it failed of has a name: only opening it again helps.
+    // A failed log stays failed until it is reopened, even if the error is an ordinary Problem.
     if (!isProblem(error) || copy.hasLogFailed) return onFatal(error);
     this.#failures += 1;
     if (error.code !== 'SeedNeeded') this.#seedNeed = undefined;
@@ -424,7 +416,7 @@ export class Follower {
   }
 }
 
-/** Turns a channel's frames into something to await; its bound is the source's window. */
+/** Makes the frames of a channel awaitable. The source's send window bounds the queue. */
 class FrameQueue {
   readonly #frames: Buffer[] = [];
   closeReason: string | undefined;
@@ -441,7 +433,7 @@ class FrameQueue {
     });
   }
 
-  /** undefined when the channel has closed: what came before and was not taken is dropped, nobody waits for it. */
+  /** Returns undefined once the channel has closed. Frames still queued are dropped: they were never acknowledged. */
   async next(): Promise<Buffer | undefined> {
     for (;;) {
       if (this.closeReason !== undefined) return undefined;

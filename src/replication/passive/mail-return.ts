@@ -7,11 +7,11 @@ import type { Fact } from '../../store/facts.ts';
 import type { Delivery, DeliveryResult, ReturnedMessage } from '../../store/mail-store.ts';
 import type { MergedMessage } from '../../store/messages/message-facts.ts';
 
-/** The mail service of the copy on one host, until it is closed. */
+/** A connection to the mail service of the active copy. */
 export interface MailReturn {
-  /** Problems: nobody knows. */
+  /** After a Problem, the outcome is unknown. */
   deliver(delivery: Delivery): Promise<readonly DeliveryResult[]>;
-  /** To a folder. Problem('MailboxNotFound' | 'MailboxFull' | …) */
+  /** Adds the message to a folder. Problem('MailboxNotFound' | 'MailboxFull' | …) */
   put(place: MailPlace, message: Omit<ReturnedMessage, 'structure'>): Promise<void>;
   /** Gives the folder a new UIDVALIDITY, if it exists. */
   renewUidValidity(place: MailPlace): Promise<void>;
@@ -29,13 +29,13 @@ export function keyOf({ lsn, index }: Pick<TailMessage, 'lsn' | 'index'>): strin
 
 type TailPart = Extract<Fact, { type: 'MessageDelivered' }> | AppendedMessage | MergedMessage;
 
-/** The messages of a record, in the order that their index counts. */
+/** The messages of a record, in the order of their `index`. */
 export function partsOf(fact: Fact | undefined): readonly TailPart[] {
   if (fact?.type === 'MessageDelivered') return [fact];
   return fact?.type === 'MessagesAppended' || fact?.type === 'MessagesMerged' ? fact.messages : [];
 }
 
-/** Undefined when it was taken; otherwise why not. Problem when nobody knows. */
+/** Returns the reason for a refusal, or undefined if the message was accepted. Throws if the outcome is unknown. */
 export async function sendOne(mail: MailReturn, message: Missing, part: TailPart): Promise<string | undefined> {
   const { place, recipients, marks, deliveryId: returnId } = message;
   try {
@@ -54,7 +54,7 @@ export async function sendOne(mail: MailReturn, message: Missing, part: TailPart
   }
 }
 
-/** The copy may have taken it, or another one is active by now: the next attempt asks again. */
+/** The copy may have accepted the message, or another copy may be active by now. The next pass checks again. */
 function isUnknown(error: Problem): boolean {
   return ['NotActive', 'OutcomeUnknown', 'TimedOut', 'ChannelClosed', 'Unreachable'].includes(error.code);
 }

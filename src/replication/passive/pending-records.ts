@@ -1,14 +1,11 @@
-/**
- * Records that came in and are in the log, kept until they are applied so that they need not be read again. What goes
- * beyond the bound is dropped, and read from the log when its turn comes.
- */
+/** Caches received records until they are applied. If it exceeds its limit it is emptied, and replay reads the log. */
 import { replicationLimits } from '../limits.ts';
 
 export interface PendingRecord {
   readonly lsn: number;
   readonly generation: number;
   readonly frame: Buffer;
-  /** Of the last one of a batch. */
+  /** Set on the last record of a batch. */
   onTaken?: (() => void) | undefined;
 }
 
@@ -25,7 +22,7 @@ export class PendingRecords {
     this.#bytes += record.frame.length;
   }
 
-  /** Once a batch is in. `onTaken` is told when `take` has handed over all of it. */
+  /** `onTaken` is called when `take` has handed over the whole batch. */
   endBatch(onTaken?: () => void): void {
     const last = this.#records.at(-1);
     if (last !== undefined) last.onTaken ??= onTaken;
@@ -49,8 +46,8 @@ export class PendingRecords {
   }
 
   /**
-   * A seed's database may hold all that came with the first log file. Left here, those records would stand for what
-   * follows them in the log and never came through here: the record that begins an epoch of this copy's own.
+   * A seeded database may already contain the records of the first log file. Left here, they would hide later records
+   * that never pass through this cache, such as the one that starts an epoch of this copy.
    */
   dropUpTo(appliedLsn: number): void {
     const next = this.#records.findIndex(({ lsn }) => lsn > appliedLsn);

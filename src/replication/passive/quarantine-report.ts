@@ -6,7 +6,6 @@ import { listTails, type Tail } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import { keyOf } from './mail-return.ts';
 
-/** A record of a tail, for people. */
 export interface QuarantinedChange {
   readonly folder: string;
   readonly lsn: number;
@@ -21,14 +20,10 @@ interface TailSource {
   readonly disk: Disk;
   readonly survey: (tail: Tail) => Promise<DivergentTail>;
   readonly query: <T>(read: (queries: Queries) => T) => Promise<T>;
-  /** By the folder of the tail. */
   readonly progress: ReadonlyMap<string, { seen: ReadonlySet<string>; refusals: ReadonlyMap<string, string> }>;
 }
 
-/**
- * What is in all tails, by record; of each at most
- * `replicationLimits.listedChanges`, and of all. Problem('CopyNotOpen' | …)
- */
+/** Returns at most `replicationLimits.listedChanges` rows. Problem('CopyNotOpen' | …) */
 export async function listQuarantinedChanges(source: TailSource): Promise<readonly QuarantinedChange[]> {
   const rows: QuarantinedChange[] = [];
   for (const tail of await listTails(source.disk)) {
@@ -82,7 +77,7 @@ function changeRow(
   return { lsn, type, mailbox: address ?? null, mailFolder: place?.folderName ?? null, what, state: 'Lost' };
 }
 
-/** A database that has not replayed the log up to the tail lacks folders that nobody has removed. */
+/** Until the database has replayed up to the tail, a missing folder does not mean that the folder was deleted. */
 export function isPremature({ state }: TailMessageState, { behindLsn }: Tail, { tally }: Queries): boolean {
   return state === 'placeless' && tally.appliedLsn < behindLsn;
 }

@@ -1,12 +1,11 @@
 /**
- * What a copy does with the tail of its log that the active copy does not have (S20). The files stay for ever.
- * Mail in them goes back, once, to where it was sent or put, through the copy that is active now: deliveries
- * with their own ids, so that what came by another way (the transport dumpster, a second attempt of the
- * sender) is not doubled, what sessions added under an id that follows from its record (plan-return.ts).
- * Everything else is listed for people to decide.
+ * Recovers mail from divergent tails: log records that the active copy does not have (S20). The files are kept for
+ * ever. Each message is returned once, through the active copy. Deliveries keep their ids, so a message that also
+ * arrived from the transport dumpster or a sender's retry is not duplicated. Messages that sessions added get an id
+ * derived from their record (plan-return.ts). All other changes are only listed (quarantine-report.ts).
  *
- * Nothing notes how far it came. Whether a message is back is asked of this copy's own database, which follows the
- * active one: when it has them all, they are also in the log of this copy, and the folder is settled.
+ * Progress is not stored. This copy's own database, which follows the active copy, shows whether a message is back.
+ * When it has all of them, they are in this copy's log too, and the tail is marked as settled.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -28,11 +27,11 @@ export interface QuarantineOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly returnMail: ReturnMail;
-  /** Of the copy that takes mail now; undefined while this one knows of none. */
+  /** Undefined while this copy knows of no active copy. */
   readonly activeHost: () => string | undefined;
-  /** Short work on the database. Problem('CopyNotOpen' | 'NotPassive' | …), all temporary */
+  /** Runs a short task on the database. Problem('CopyNotOpen' | 'NotPassive' | …), all temporary */
   readonly inTurn: <T>(work: (store: Store) => T) => Promise<T>;
-  /** How late this copy's database is: only then it shows what was brought back. */
+  /** Returned mail appears in this copy's database only after this delay. */
   readonly replayLagMs: () => number;
   /** Called for each tail of a fork that is not settled. */
   readonly onFork: (fork: ForkFinding) => void;
@@ -40,19 +39,19 @@ export interface QuarantineOptions {
 }
 
 export interface QuarantineFacts extends TailCounts {
-  /** Messages that are still to be brought back. */
+  /** Messages that have yet to be returned. */
   readonly waiting: number;
-  /** Messages of tails that only an administrator's order brings back. */
+  /** Messages that are only returned on an administrator's command. */
   readonly aside: number;
 }
 
 const NOTHING: Required<QuarantineFacts> = { messages: 0, tooOld: 0, placeless: 0, changes: 0, waiting: 0, aside: 0 };
 
-/** What this process knows of a tail that is not settled; one that begins again finds it out again. */
+/** The state of an unsettled tail. It is kept in memory, and rebuilt after a restart. */
 interface Progress {
-  /** Messages that were seen in the new history once: whoever removed one since then meant it. */
+  /** Messages that were seen in the new history. If one was deleted since, it must not be returned again. */
   readonly seen: Set<string>;
-  /** Why the active copy did not take one. */
+  /** Why the active copy refused a message. */
   readonly refusals: Map<string, string>;
   broughtBack: number;
   tooOld: number;
@@ -69,19 +68,18 @@ export class Quarantine {
   readonly #options: QuarantineOptions;
   #mayHaveWork = true;
   #nextMs = 0;
-  /** How long the last pass read. */
+  /** The time that the last pass spent reading tails. */
   #readMs = 0;
-  /** Of the pass that is under way. */
   #mail: MailReturn | undefined;
   #queries: { readonly database: Store['database']; readonly queries: Queries } | undefined;
   #running: Promise<void> | undefined;
   #isStopped = false;
   #facts: QuarantineFacts = NOTHING;
-  /** Why a pass did not get through; it is told once. */
+  /** The last failure, so that it is logged only once. */
   #failure = '';
-  /** Of tails that do not return, by folder: they are read once. */
+  /** Counts of the tails that are not returned, by folder, so that each is read only once. */
   readonly #asideCounts = new Map<string, Partial<QuarantineFacts>>();
-  /** By folder, of tails that are not settled. */
+  /** By the folder of the tail. */
   readonly #progress = new Map<string, Progress>();
 
   constructor(options: QuarantineOptions) {
@@ -92,13 +90,13 @@ export class Quarantine {
     return this.#facts;
   }
 
-  /** Something was put aside just now, or may have been. */
+  /** Schedules a pass, because a new tail may have been quarantined. */
   wake(): void {
     this.#mayHaveWork = true;
     this.#nextMs = 0;
   }
 
-  /** Begins what is to be done, if there is something and somebody to do it for. It goes on beside everything else. */
+  /** Starts a pass in the background if one is due and an active copy is known. */
   step(): void {
     const { clock, activeHost, onFatal } = this.#options;
     const host = activeHost();
@@ -142,7 +140,6 @@ export class Quarantine {
     this.#nextMs = clock.monotonicMs() + Math.max(returnRetryMs, this.#readMs * returnRestFactor, replayLagMs());
   }
 
-  /** Throws what is no Problem. */
   #noteFailure(error: unknown): void {
     if (!isProblem(error)) throw error;
     const { code, message: reason } = error;
@@ -162,7 +159,7 @@ export class Quarantine {
     return counts;
   }
 
-  /** One part of its messages after the other: what nobody takes of the first must not keep the rest waiting. */
+  /** Works through the tail in windows, so that refused messages in one window do not hold up the later ones. */
   async #settle(tail: Tail, host: string): Promise<Partial<QuarantineFacts>> {
     const { logger, storage } = this.#options;
     const { folder } = tail;
@@ -191,7 +188,9 @@ export class Quarantine {
     }
   }
 
-  /** Before any mail returns: a client must not confuse a message with one that it cached from the other branch. */
+  /**
+   * Runs before any mail returns, so that no client confuses a message with one that it cached from the other branch.
+   */
   async #renewFolders(tail: Tail, found: DivergentTail, host: string): Promise<void> {
     const places = await this.#query((queries) => {
       if (queries.tally.appliedLsn >= tail.behindLsn) return found.changedPlaces(queries);
@@ -218,7 +217,7 @@ export class Quarantine {
     return progress;
   }
 
-  /** What the tail did, without the messages' bytes. What is in the new history all the same is left out. */
+  /** Reads the changes of a tail, without message bodies. Records that the new history also has are left out. */
   async #survey(tail: Tail, first = 0, maxMessages = replicationLimits.listedChanges): Promise<DivergentTail> {
     const { files, clock, storage } = this.#options;
     const startMs = clock.monotonicMs();
@@ -258,7 +257,7 @@ export class Quarantine {
     return missing;
   }
 
-  /** Undefined: nobody can say yet. */
+  /** Undefined while this copy's database is too far behind to tell. */
   #stateOf(tail: Tail, found: DivergentTail, message: TailMessage): Promise<TailMessageState | undefined> {
     return this.#query((queries) => {
       const state = found.stateOf(message, queries);
@@ -273,7 +272,7 @@ export class Quarantine {
     });
   }
 
-  /** Those that are in the database of this copy then count as seen. */
+  /** Sends the missing messages, and waits for a limited time until this copy's database shows them. */
   async #bringBack(part: Part, host: string): Promise<void> {
     const { clock } = this.#options;
     const { found, progress } = part;
@@ -323,7 +322,7 @@ export class Quarantine {
     progress.refusals.set(key, refusal);
   }
 
-  /** By an administrator's order: mail in tails that a seed put aside goes back too. Resolves with how many tails. */
+  /** On an administrator's command, also returns the mail of tails that were only kept. Resolves with their number. */
   async returnAll(): Promise<number> {
     const { disk } = this.#options.storage;
     const tails = (await listTails(disk)).filter(({ returns }) => !returns);

@@ -32,7 +32,6 @@ export interface ReplayLagOptions {
   readonly lag: () => StandbyLag | undefined;
 }
 
-/** Of one copy. */
 export class ReplayLag {
   readonly #options: ReplayLagOptions;
   readonly #ages: AgeLedger;

@@ -1,7 +1,6 @@
 /**
- * A standby copy goes back to an earlier point before an administrator lets it lead: its log ends there, and what came
- * later is put aside. That is possible as long as its database has not come so far, and so within its lag. Mail among
- * what is put aside comes back only when somebody asks for it: perhaps it is what people wanted to be rid of.
+ * Takes a standby copy back to an earlier point before a manual activation, by quarantining the later records. That is
+ * possible while its database has not passed the point. Their mail is only returned on request: it may be unwanted.
  */
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';

@@ -1,10 +1,9 @@
 /**
- * A copy that was away for longer than log files are kept for it is reseeded by itself, from the active copy that told
- * it so. Everything it holds is in that one's history; the old files stay until the new ones are here and verified. Not
- * when an administrator has forbidden it, and not when somebody has to decide first which history is wanted.
+ * Reseeds a copy automatically when the active copy no longer has the log that it needs. The old files stay until the
+ * new ones are verified. It does not run if an administrator has turned it off, or must first choose a history.
  *
- * The seed is slower than one that somebody waits for. Each further attempt comes later than the one before it, until
- * the copy follows again: a disk without room, or a log that is cut again meanwhile, must not be a seed without end.
+ * The seed is throttled, and attempts back off until the copy follows again. Otherwise a full disk, or a log that is
+ * truncated again meanwhile, would cause endless seeding.
  */
 import { backoffMs } from '../../base/async/retry.ts';
 import type { Clock } from '../../base/clock.ts';

@@ -1,7 +1,7 @@
 /**
- * A copy's part in seeding, both ways: an active one gives snapshots out, with the log behind them held; a passive one
- * is reseeded from another copy. What its old log holds and the other copy has not is put aside and never deleted:
- * after an activation by force that may be the only place where a message still is.
+ * Both sides of seeding in a copy: an active copy provides snapshots and holds the log after them, and a passive copy
+ * is reseeded. Records that only its old log has are quarantined: after a forced activation they may exist nowhere
+ * else.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -89,7 +89,7 @@ export class CopySeeding {
     });
   }
 
-  /** Of the seed that is being received; null when there is none. */
+  /** The seed that is being received, or null. */
   get report(): SeedReport | null {
     return this.#fetch?.report ?? null;
   }

@@ -52,7 +52,7 @@ export interface SeedOptions {
   /** Where the connection is made: an administrator's choice of a network is a `Network` of its own. */
   readonly network: Network;
   readonly clock: Clock;
-  /** Of the copy to be reseeded; the copy is closed. */
+  /** The disk of the copy to be reseeded, which must be closed. */
   readonly disk: Disk;
   /** Room on the disk; undefined where it does not tell. */
   readonly freeBytes?: () => Promise<number> | undefined;

@@ -1,7 +1,4 @@
-/**
- * What a seed consists of, in words that both ends share. Its files are compared in blocks: a block whose checksum the
- * target finds at its place already, in what an earlier attempt left or in its own old file, is not sent again.
- */
+/** The seed protocol. Files are compared in blocks, and a block that the target already has is not sent. */
 
 import * as v from 'valibot';
 import { sha256 } from '../../base/checksum.ts';
@@ -17,7 +14,6 @@ const fileSchema = v.object({ name: matching(/^(database\.sqlite|packs\/\d{8,16}
 const manifestSchema = v.object({
   /** From where the log goes on. */
   lsn: count,
-  /** Of the log stream. */
   signature: matching(/^[0-9a-f]{32}$/),
   files: list(fileSchema, MAX_FILES),
   /** For each epoch in the source's log its last record. */

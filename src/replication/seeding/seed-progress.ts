@@ -1,4 +1,4 @@
-/** How far a seed or a backup is: numbers for the status, and lines for whoever waits for the command. */
+/** The progress of a seed or a backup: numbers for the status, and lines for the command's output. */
 import { present } from '../../base/assert.ts';
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -9,11 +9,11 @@ export interface SeedReport {
   readonly doneBytes: number;
   /** Came over the network. */
   readonly fetchedBytes: number;
-  /** Of what came over the network. */
+  /** Counts only data that came over the network. */
   readonly bytesPerSecond: number;
   /** Null before the first piece. */
   readonly secondsLeft: number | null;
-  /** Why it runs although nobody ordered it; null: somebody did. */
+  /** Why the seed started automatically; null if an administrator started it. */
   readonly reason: string | null;
 }
 
@@ -35,7 +35,7 @@ export class SeedProgress {
     return this.#report;
   }
 
-  /** Of one attempt; what was fetched counts on. */
+  /** Starts an attempt. The count of fetched bytes carries over. */
   begin(totalBytes: number): void {
     this.#report = { ...this.#nothing, totalBytes, fetchedBytes: this.#report.fetchedBytes };
     this.#attempt = new ByteProgress(this.#clock, totalBytes, this.#tell);

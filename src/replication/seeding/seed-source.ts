@@ -1,8 +1,7 @@
 /**
- * The giving end of a seed: a consistent snapshot (the database as of one commit, and how much of each pack
- * belongs to it), taken when it is asked for and held for the life of the channel, while the copy serves
- * on. Only so many are given at once, because each one is another full read of the disk that the mail
- * needs; who comes later is told that it waits.
+ * The source of a seed. It holds a consistent snapshot (the database at one commit, and the length of each pack) for
+ * the life of the channel, while the copy serves. Each seed reads the whole disk, so only a few run at once and others
+ * wait.
  */
 
 import { ByteReader } from '../../base/bytes.ts';
@@ -56,7 +55,7 @@ export class SeedSource {
     });
   }
 
-  /** Problem('ChannelClosed') when whoever waits has gone. */
+  /** Problem('ChannelClosed') if the waiting target has disconnected. */
   async #inTurn(rpc: Rpc, host: string, isClosed: () => boolean): Promise<OfferedSeed> {
     while (this.#given >= replicationLimits.seedsAtOnce && !isClosed()) {
       rpc.notify(WAITING, Buffer.from(`${this.#given} other seeds are in progress`));

@@ -1,13 +1,12 @@
 /**
- * Where a seed is gathered, `seeding/` in the copy's folder, and how it takes the place of the old files.
+ * Stages a seed in the copy's `seeding/` folder, and swaps it with the old files.
  *
- * Nothing notes how far an attempt came. What lies in `seeding/` is believed block by block, when it has the
- * checksum that the source names; so a cut at any byte, a kill or a loss of power costs what was not on the disk
- * yet, and the next attempt may come from another source with a newer snapshot. Blocks of the copy's old files serve
- * as well: packs are the same on every copy.
+ * Progress is not stored. A staged block is reused if it has the source's checksum, so an interruption costs only what
+ * was not on disk, and the next attempt may use another source or a newer snapshot. Blocks of the copy's old files are
+ * reused too, since packs are the same on every copy.
  *
- * The exchange is written down first (`seeding/complete`): each file to be moved or removed by its name. From then on
- * it is finished by whoever opens the copy next, and every step may be repeated. A file that is not on the list stays.
+ * The swap is first recorded in `seeding/complete`, which names each file to move or remove. Other files stay. Every
+ * step is repeatable, and the next opening of the copy finishes an interrupted swap.
  */
 
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
@@ -118,7 +117,7 @@ export class SeedStaging {
     return ranges;
   }
 
-  /** Of the copy's own file; none where the disk does not give them, which may be why the copy is reseeded. */
+  /** Reads the copy's old file. Unreadable blocks, which may be why it is reseeded, count as absent. */
   async #oldBlocks(name: string, position: number, length: number): Promise<{ bytes: Buffer; sums: Buffer }> {
     try {
       return await this.#blocks(name, position, length);
@@ -277,7 +276,7 @@ async function packNames(disk: Disk, folder: string): Promise<string[]> {
   return (await disk.list(folder)).filter((name) => /^\d{8,16}\.pack$/.test(name));
 }
 
-/** What a log consists of; whatever else somebody put there is not ours. */
+/** Lists the files that belong to the log, and ignores foreign ones. */
 export async function logFileNames(disk: Disk): Promise<string[]> {
   return (await disk.list(LOG_FOLDER)).filter((name) => /^E00.*\.(log|jrs|note)$/.test(name));
 }

@@ -1,11 +1,11 @@
-/** The note of a copy that was just seeded: it has a database, and a log that has still to begin. */
+/** The marker file of a copy that was just seeded: it has a database, but no log yet. */
 import { decodeCheckedJson } from '../../base/checked-json.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 
 export const SEEDED_FILE = 'seeded.json';
 
-/** Of the log that goes on behind the database; undefined without the note. Problem('SeedDamaged') */
+/** The signature of the database's log stream; undefined without the marker. Problem('SeedDamaged') */
 export async function seededSignature(disk: Disk): Promise<Buffer | undefined> {
   const size = await disk.size(SEEDED_FILE);
   if (size === undefined) return undefined;

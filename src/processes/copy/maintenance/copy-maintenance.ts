@@ -1,6 +1,6 @@
 /**
- * The maintenance of a running copy: scrub and defragmentation once a day, the mending of what is damaged, and the
- * comparison of the copies while nothing changes. Everything long runs in a thread that lives as long as its job.
+ * The maintenance of a running copy: the daily scrub and defragmentation, repairs, and the comparison of idle copies.
+ * Each long job runs in a thread of its own.
  */
 import type { CopyComparison, CopyMaintenanceReport } from '../../../admin/context.ts';
 import type { Cancel } from '../../../base/clock.ts';
@@ -145,7 +145,7 @@ export class CopyMaintenance {
 
   // ── comparison ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Of the last commit. Made once for an LSN: while nothing changes it costs nothing. */
+  /** The digest of the last commit. It is computed once for each LSN. */
   async digest(): Promise<CopyDigest> {
     const { endLsn } = this.#options.state();
     if (this.#digest === undefined || this.#digestLsn !== endLsn) {

@@ -1,7 +1,6 @@
 /**
- * Mends the parts of a running copy that are damaged, each from where it can be had whole: bodies and closed log files
- * from another copy, which has the same bytes, notes from this copy's memory. What the disk does not take back, even
- * rewritten, is a matter for the whole copy.
+ * Repairs damaged parts of a running copy: bodies and closed log files from another copy, and state files from memory.
+ * If a rewritten part still reads back damaged, the whole copy needs attention.
  */
 import { crc32 } from '../../../base/checksum.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -115,7 +114,7 @@ export class PartRepair {
     return true;
   }
 
-  /** Of the first other copy that has it. */
+  /** Fetches from the first other copy that has the data. */
   async #ask(
     what: string,
     ask: (host: string) => Promise<Buffer | undefined>,

@@ -1,6 +1,5 @@
 /**
- * What was found damaged in a running copy and can be mended from another one, each until it is: tried one after the
- * other, again after a while. Whoever finds damage adds it and goes on.
+ * Queues the damage found in a running copy. Repairs run one at a time in the background, and are retried until done.
  */
 
 import { Signal } from '../../../base/async/signal.ts';

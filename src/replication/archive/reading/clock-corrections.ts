@@ -17,7 +17,7 @@ const { clockToleranceMs: TOLERANCE_MS } = archiveLimits;
 export type Reading = Pick<Batch, 'sentMs' | 'clock'>;
 
 interface Jump {
-  /** Of the first reading after it. */
+  /** The index of the first reading after it. */
   readonly index: number;
   /** Negative: back. */
   readonly ms: number;

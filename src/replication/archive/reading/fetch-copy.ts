@@ -23,7 +23,7 @@ import { fetchLog } from './fetch-log.ts';
 import { lsnAtTime } from './find-time.ts';
 import { StreamReader } from './stream-reader.ts';
 
-/** Of the damaged objects, in a message. */
+/** How many damaged objects an error message lists. */
 const NAMED_OBJECTS = 5;
 
 export interface CopyFetch {
@@ -176,7 +176,7 @@ async function fetchBase(
   return files;
 }
 
-/** Of what an attempt that met damage has written. */
+/** Removes the files of an attempt that met damage. */
 async function emptyFolders(disk: Disk): Promise<void> {
   await disk.remove(DATABASE_FILE);
   for (const folder of [LOG_FOLDER, PACK_FOLDER]) {

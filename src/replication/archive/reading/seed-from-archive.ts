@@ -1,7 +1,6 @@
 /**
- * A seed that spares the link to the active copy. The newest base is put where a seed is gathered. The seed that
- * follows believes each block there that has the active copy's checksum, and fetches only the others
- * (seeding/seed-staging.ts).
+ * Stages the newest base for a seed, to spare the link to the active copy. The seed then reuses each block that has the
+ * active copy's checksum, and fetches only the others (seeding/seed-staging.ts).
  */
 import { ByteProgress } from '../../../base/byte-progress.ts';
 import type { Clock } from '../../../base/clock.ts';
