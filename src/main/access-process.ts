@@ -18,11 +18,11 @@ import { selfServiceParts } from '../processes/access/self-service-parts.ts';
 import { switchedFronts } from '../processes/access/switched-fronts.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endWithService } from '../processes/common/lifeline.ts';
-import { localSettings, notedAdministrators } from '../processes/common/local-settings.ts';
+import { cachedAdministrators, localSettings } from '../processes/common/local-settings.ts';
 import { HistoryRecorder } from '../service/monitoring/history-recorder.ts';
 import { startAlerts } from '../service/monitoring/host-alerts.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
-import { answerTimeoutMs } from '../tools/shell/admin-client.ts';
+import { responseTimeoutMs } from '../tools/shell/admin-client.ts';
 import { type AdminApi, startAdminApi } from '../web/server/admin-api.ts';
 import { AdministratorLogins, type AdministratorLoginsOptions } from '../web/server/administrator-logins.ts';
 import type { AdminApiOptions } from '../web/server/http.ts';
@@ -144,7 +144,7 @@ function startHttp(
     history: () => history.history,
     console: readPage('console'),
     administrators: new AdministratorLogins({
-      administrators: () => notedAdministrators(dataFolder),
+      administrators: () => cachedAdministrators(dataFolder),
       keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
       keepKey,
       ...machine,
@@ -191,7 +191,7 @@ function serviceClient(
   Pick<PublicSite, 'isServing'> {
   return {
     execute: async (command, parameters, caller, onProgress) => {
-      const limitMs = answerTimeoutMs({ command, parameters });
+      const limitMs = responseTimeoutMs({ command, parameters });
       const order = encodeBody({ command, parameters, caller });
       const response =
         onProgress === undefined

@@ -61,7 +61,7 @@ import { FastPathListener } from '../tools/shell/fast-path-listener.ts';
 import { fastPathSocket, ownBuild } from '../tools/shell/fast-path-protocol.ts';
 import { MailboxMoves } from '../transfer/mailbox-moves.ts';
 
-const EVICTED_ANSWER_MS = 500;
+const EVICTED_STOP_DELAY_MS = 500;
 const FORGET_TIMEOUT_MS = 3_000;
 /** A machine that is switched off by its own controller may take this long. */
 const FENCE_LIMIT_MS = 60_000;
@@ -126,12 +126,12 @@ function peekListener(onChange: () => void, tasks: () => BackgroundTasks) {
 
 /** After the answer to whoever gave the order. */
 function stopEvicted(): void {
-  machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
+  machineClock.after(EVICTED_STOP_DELAY_MS, () => process.kill(process.pid, 'SIGTERM'));
 }
 
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
-  const onNews = (): void => frontEnds.clusterNews();
+  const onNews = (): void => frontEnds.clusterChanged();
   const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews, () => cluster.timing);
   const { local, register, keptRegister } = votes;
   const onPeeked = peekListener(onNews, () => tasks);
@@ -158,7 +158,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
     for (const part of [frontEnds, settings, votes, tasks.internet]) part.seen(document);
-    void copyMoves.look(document);
+    void copyMoves.seen(document);
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
@@ -180,7 +180,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       }
       frontEnds.start();
       const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
-      watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onLooked())));
+      watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onRegisterPolled())));
       watches.push(watchForForcedQuorum(watched));
       if (takesCommands(config)) watches.push(edited.watch(), tasks.audit.start(), pruneTrackingLog(watched));
     },

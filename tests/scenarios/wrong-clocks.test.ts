@@ -67,7 +67,7 @@ const auditLog: Open = (clock, folder) => {
   return {
     write: async (id) => {
       const record = { id, atMs: Math.floor(clock.wallMs()), command: 'Set-Cluster', ...origin } as AuditRecord;
-      await log.answers[0]?.carryOut([record], { caller: 'b' });
+      await log.handlers[0]?.carryOut([record], { caller: 'b' });
     },
     expire: () => log.catchUpOthers(),
     has: (id) => isInFiles(folder, id),

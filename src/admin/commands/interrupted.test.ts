@@ -119,7 +119,7 @@ class MortalCluster extends FakeCluster {
     return {};
   }
 
-  /** As service/supervision/copy-move.ts, which has a test of its own. */
+  /** As service/supervision/move-copy-files.ts, which has a test of its own. */
   #move({ step, to = null, from = this.#cameFrom[String(to)] }: Order): object {
     if (step === 'finish') {
       this.#files.add(String(to));

@@ -1,7 +1,7 @@
 /**
- * The files of a copy go to another folder of their host (service/supervision/copy-move.ts). The register says first
- * that they are on their way, so that nobody starts the copy, and then where they are. If the command is killed in
- * between, the host ends the move by itself (service/supervision/copy-moves.ts), unless the command is given again
+ * The files of a copy go to another folder of their host (service/supervision/move-copy-files.ts). The register says
+ * first that they are on their way, so that nobody starts the copy, and then where they are. If the command is killed
+ * in between, the host ends the move by itself (service/supervision/copy-moves.ts), unless the command is given again
  * first.
  */
 import { neededLevel } from '../../base/format-levels.ts';

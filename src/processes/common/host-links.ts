@@ -13,9 +13,9 @@ import { Rpc } from '../../base/wire/rpc.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
 /** The other host ends a handshake after this time. */
-const LONGEST_CONNECT_MS = 5_000;
+const MAX_CONNECT_MS = 5_000;
 /** After a failed attempt, questions to that host fail at once for this long. */
-const REST_MS = 100;
+const RECONNECT_PAUSE_MS = 100;
 const POLL_MS = 200;
 
 /** By this notice a host tells how far it is; its body is one line of UTF-8. */
@@ -26,7 +26,7 @@ export function progressNoticeOf(method: Method): string {
 interface Link {
   rpc: Rpc | undefined;
   connecting: Promise<Rpc> | undefined;
-  restUntilMs: number;
+  pausedUntilMs: number;
 }
 
 export class HostLinks {
@@ -117,10 +117,10 @@ export class HostLinks {
   }
 
   async #rpc(host: string): Promise<Rpc> {
-    const link = this.#links.get(host) ?? { rpc: undefined, connecting: undefined, restUntilMs: 0 };
+    const link = this.#links.get(host) ?? { rpc: undefined, connecting: undefined, pausedUntilMs: 0 };
     this.#links.set(host, link);
     if (link.rpc !== undefined && !link.rpc.isClosed) return link.rpc;
-    if (link.connecting === undefined && this.#clock.monotonicMs() < link.restUntilMs) {
+    if (link.connecting === undefined && this.#clock.monotonicMs() < link.pausedUntilMs) {
       throw temporaryProblem('Unreachable', `Cannot reach ${host}: it did not answer a moment ago`);
     }
     link.connecting ??= this.#connect(host, link);
@@ -135,12 +135,12 @@ export class HostLinks {
 
   async #connect(host: string, link: Link): Promise<Rpc> {
     try {
-      const timeoutMs = Math.min(CONNECT_TIMEOUT_MS * this.timeoutScale(), LONGEST_CONNECT_MS);
+      const timeoutMs = Math.min(CONNECT_TIMEOUT_MS * this.timeoutScale(), MAX_CONNECT_MS);
       const channel = await this.#network.connect(`${host}/cluster`, timeoutMs);
       link.rpc = new Rpc(channel, { clock: this.#clock });
       return link.rpc;
     } catch (error) {
-      link.restUntilMs = this.#clock.monotonicMs() + REST_MS;
+      link.pausedUntilMs = this.#clock.monotonicMs() + RECONNECT_PAUSE_MS;
       throw error;
     } finally {
       link.connecting = undefined;

@@ -81,7 +81,7 @@ export interface RoleHandlers
 /** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */
 export function endWithService(logger: Logger, duties: RoleHandlers): void {
   let isStopping = false;
-  answerService(duties);
+  serveRequests(duties);
   const end = (why: string, code: number): void => {
     if (isStopping) return;
     isStopping = true;
@@ -102,7 +102,7 @@ export function endWithService(logger: Logger, duties: RoleHandlers): void {
   });
 }
 
-function answerService(duties: RoleHandlers): void {
+function serveRequests(duties: RoleHandlers): void {
   const { report, read, lastLogins, recentLogins, probe, onHostsChanged, onAddresses, onClusterNews } = duties;
   const turns = new TurnWatch();
   new Rpc(new IpcChannel(process, 'service'), {

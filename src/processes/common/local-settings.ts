@@ -21,7 +21,7 @@ import type { Administrators } from '../../web/server/sessions.ts';
 
 const FRESH_MS = 1_000;
 /** A look at the register ends within this time. One that began before a change may end after it. */
-const LOOK_MS = 2_500;
+const MAX_POLL_MS = 2_500;
 
 /** The service's end. It syncs on libuv's pool: a slow disk must not cost a lease. */
 export class LocalSettingsWriter {
@@ -49,7 +49,8 @@ export class LocalSettingsWriter {
   seen(document: RegisterDocument): void {
     const { clock } = this.#options;
     const [latest, seenMs] = [this.#latest, clock.monotonicMs()];
-    if (latest !== undefined && document.version < latest.document.version && seenMs - latest.seenMs < LOOK_MS) return;
+    if (latest !== undefined && document.version < latest.document.version && seenMs - latest.seenMs < MAX_POLL_MS)
+      return;
     this.#latest = { document, seenMs };
     void this.#writer.run();
   }
@@ -83,7 +84,7 @@ export function readPostmaster(path: string): PostmasterSetting | undefined {
 }
 
 /** They are small, and read with each request of somebody who came by name. */
-export function notedAdministrators(dataFolder: string): Administrators {
+export function cachedAdministrators(dataFolder: string): Administrators {
   const read = (path: string) => JSON.parse(readText(path)) as Administrators;
   return administratorsOf({
     administrators: read(hostFiles.administrators(dataFolder)),

@@ -23,7 +23,7 @@ export class RoleTraffic {
   }
 
   answered(verdict: Verdict, elapsedMs: number): void {
-    this.#messages[heard(verdict)] += 1;
+    this.#messages[outcomeOf(verdict)] += 1;
     const seconds = elapsedMs / 1000;
     this.#sumSeconds += seconds;
     for (const [index, bound] of REPLY_SECONDS.entries()) if (seconds <= bound) this.#replies[index]! += 1;
@@ -50,7 +50,7 @@ export class RoleTraffic {
 }
 
 /** LMTP has a reply for each recipient: one that took the message is enough. */
-function heard(verdict: Verdict): keyof FrontEndTraffic['messages'] {
+function outcomeOf(verdict: Verdict): keyof FrontEndTraffic['messages'] {
   if (verdict.kind === 'no-answer') return 'unanswered';
   const codes = verdict.replies.map(({ code }) => code);
   if (codes.some((code) => code < 400)) return 'accepted';

@@ -37,7 +37,7 @@ interface OpenDay {
 
 export class AuditFiles {
   readonly #folder: string;
-  readonly #turns = new BoundedMutex('the audit log', MAX_WAITING);
+  readonly #mutex = new BoundedMutex('the audit log', MAX_WAITING);
   readonly #digests = new Map<string, string>();
   /** The one that was used last. */
   #open: OpenDay | undefined;
@@ -53,7 +53,7 @@ export class AuditFiles {
 
   /** Synced when it resolves. */
   add(records: readonly AuditRecord[]): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       for (const [day, own] of Map.groupBy(records, ({ atMs }) => dayOf(atMs))) await this.#append(day, own);
     });
   }
@@ -114,7 +114,7 @@ export class AuditFiles {
       return digest;
     };
     const digests: Record<string, string> = {};
-    for (const day of await this.days()) digests[day] = await this.#turns.run(() => digestOf(day));
+    for (const day of await this.days()) digests[day] = await this.#mutex.run(() => digestOf(day));
     return digests;
   }
 
@@ -138,7 +138,7 @@ export class AuditFiles {
   }
 
   remove(day: string): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       await rm(this.#path(day), { force: true });
       this.#digests.delete(day);
       if (this.#open?.day === day) this.#open = undefined;

@@ -19,7 +19,7 @@ function twoHosts(t: TestContext) {
   const start = (host: string): AuditLog => {
     const ask: AuditLogOptions['ask'] = async (other, method, request) => {
       if (away.has(other)) throw new Problem('Unreachable', `${other} is away`);
-      const { carryOut } = logs[other]?.answers.find((each) => each.method.name === method.name) ?? assert.fail();
+      const { carryOut } = logs[other]?.handlers.find((each) => each.method.name === method.name) ?? assert.fail();
       return (await carryOut(request, { caller: host })) as never;
     };
     logs[host] = new AuditLog({

@@ -57,7 +57,7 @@ export class AuditLog {
     this.#ages = new AgeLedger({ ...options, file: ageFileOf(options.folder) });
   }
 
-  get answers(): readonly MethodHandler<{ readonly caller: string }>[] {
+  get handlers(): readonly MethodHandler<{ readonly caller: string }>[] {
     return [
       handler(auditMethods.keep, (records) => orProblem(this.#files.add(records))),
       handler(auditMethods.search, (query) => orProblem(this.#files.search(query))),

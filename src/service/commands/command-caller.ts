@@ -23,9 +23,9 @@ interface IdentifiedCommand {
  * The HTTP interface says beside the command who gives it; it has checked his token or his session. Whoever shows the
  * certificate for administrators may give every command.
  */
-export function identifyCaller(body: unknown, way: CommandSource): IdentifiedCommand {
+export function identifyCaller(body: unknown, sender: CommandSource): IdentifiedCommand {
   if (typeof body !== 'object' || body === null || !('caller' in body)) {
-    const origin = { caller: way.user ?? way.from, source: way.source, address: way.address ?? null };
+    const origin = { caller: sender.user ?? sender.from, source: sender.source, address: sender.address ?? null };
     return { request: body, caller: { name: null, permission: 'Server Administrator' }, origin };
   }
   const { caller, ...request } = body;

@@ -65,7 +65,7 @@ export class DescriptionArchiver {
   readonly #hosts: DescriptionArchiverOptions['hosts'];
   readonly #ages: AgeLedger;
   #document: RegisterDocument | undefined;
-  #standing: HistoryStatus | undefined;
+  #status: HistoryStatus | undefined;
   #opened: { readonly settings: string; readonly top: Archive } | undefined;
   /** By job, why it failed last. */
   readonly #failures = new Map<string, string>();
@@ -91,9 +91,9 @@ export class DescriptionArchiver {
 
   /** Undefined: there is no archive, or this host is no node. */
   get report(): DescriptionReport | undefined {
-    if (this.#standing === undefined) return undefined;
-    const { history, describedMs = null, successor = null } = this.#standing;
-    const behindSeconds = Math.floor(this.#behindMs(this.#standing) / 1000);
+    if (this.#status === undefined) return undefined;
+    const { history, describedMs = null, successor = null } = this.#status;
+    const behindSeconds = Math.floor(this.#behindMs(this.#status) / 1000);
     return { history, describedMs, behindSeconds, failure: [...this.#failures.values()][0] ?? null, successor };
   }
 
@@ -106,19 +106,18 @@ export class DescriptionArchiver {
     const before = document?.restored?.archive;
     if (before !== undefined) void this.#run('beginning', limits.retryMs, () => this.#beginHistory(before));
     else this.#failures.delete('beginning');
-    if (document?.archive === undefined) this.#standing = undefined;
+    if (document?.archive === undefined) this.#status = undefined;
     else this.#follow(document, document.archive);
   }
 
   #follow(document: RegisterDocument, record: ArchiveRecord): void {
     const nowMs = this.#options.clock.monotonicMs();
-    if (this.#standing?.history !== record.history) this.#standing = { history: record.history, lookDueMs: 0 };
-    const standing = this.#standing;
+    if (this.#status?.history !== record.history) this.#status = { history: record.history, lookDueMs: 0 };
+    const status = this.#status;
     void this.#run('hosts', limits.hostsMs, () => this.#hosts.gather());
-    standing.changedMs = this.#stateOf(document) === standing.state ? undefined : (standing.changedMs ?? nowMs);
-    const isDue =
-      standing.changedMs === undefined ? nowMs >= standing.lookDueMs : this.#behindMs(standing) >= this.#turnMs;
-    if (isDue && this.#hosts.state !== '') void this.#run('store', 0, () => this.#look(document, record, standing));
+    status.changedMs = this.#stateOf(document) === status.state ? undefined : (status.changedMs ?? nowMs);
+    const isDue = status.changedMs === undefined ? nowMs >= status.lookDueMs : this.#behindMs(status) >= this.#turnMs;
+    if (isDue && this.#hosts.state !== '') void this.#run('store', 0, () => this.#check(document, record, status));
   }
 
   /** Never twice at a time, and `pauseMs` after the last time. Never rejects. */
@@ -164,25 +163,25 @@ export class DescriptionArchiver {
     return this.#opened.top;
   }
 
-  async #look(document: RegisterDocument, record: ArchiveRecord, standing: HistoryStatus): Promise<void> {
+  async #check(document: RegisterDocument, record: ArchiveRecord, status: HistoryStatus): Promise<void> {
     const { clock } = this.#options;
     const top = this.#top(record);
     const history = top.below(record.history);
-    const isUpkeepDue = clock.monotonicMs() >= standing.lookDueMs;
-    if (isUpkeepDue) await this.#lookAtHistories(top, document, record, standing);
-    let listed = await this.#listedAtRest(history, standing);
+    const isUpkeepDue = clock.monotonicMs() >= status.lookDueMs;
+    if (isUpkeepDue) await this.#checkHistories(top, document, record, status);
+    let listed = await this.#listedAtRest(history, status);
     if (listed === undefined) {
       listed = await listDescriptions(history);
-      standing.listed = { all: listed, atMs: clock.monotonicMs() };
-      await this.#bringUpToDate(history, listed, standing);
+      status.listed = { all: listed, atMs: clock.monotonicMs() };
+      await this.#bringUpToDate(history, listed, status);
     }
     if (!isUpkeepDue) return;
     await this.#ages.update(listed.map(({ name }) => name));
     const isOld = ({ name }: ListedDescription): boolean => this.#ages.ageMs(name) >= record.keepMs;
     const expired = expiredDescriptions(listed, isOld, limits.alwaysKept);
-    if (expired.length > 0) standing.listed = undefined;
+    if (expired.length > 0) status.listed = undefined;
     for (const { name } of expired.slice(0, limits.removedPerLook)) await history.remove(name);
-    standing.lookDueMs = clock.monotonicMs() + limits.lookMs;
+    status.lookDueMs = clock.monotonicMs() + limits.lookMs;
   }
 
   /** The last list, if it is recent, nothing has changed, and its newest description is still intact. */
@@ -194,34 +193,34 @@ export class DescriptionArchiver {
     return description && listed.all;
   }
 
-  async #lookAtHistories(top: Archive, document: RegisterDocument, record: ArchiveRecord, standing: HistoryStatus) {
+  async #checkHistories(top: Archive, document: RegisterDocument, record: ArchiveRecord, status: HistoryStatus) {
     const { config, logger } = this.#options;
     const { history: id, parent, sinceMs: startedMs } = record;
     const family = familyOf(document);
-    const checksOwn = parent !== undefined && (standing.successor === undefined || standing.listed === undefined);
+    const checksOwn = parent !== undefined && (status.successor === undefined || status.listed === undefined);
     const { histories } = await historiesIn(top, (each) => each > id || (checksOwn && each === id));
     if (checksOwn && !histories.some((each) => each.id === id))
       await putHistory(top, { id, cluster: config.cluster.name, family, startedMs, parent });
     const later = histories.findLast((each) => each.family === family && each.id > id);
     const successor = later && { history: later.id, startedMs: later.startedMs };
-    if (successor !== undefined && successor.history !== standing.successor?.history)
+    if (successor !== undefined && successor.history !== status.successor?.history)
       logger.error({ reason: successorWarning(successor) }, 'this cluster was restored elsewhere');
-    standing.successor = successor ?? null;
+    status.successor = successor ?? null;
   }
 
   /** The register is read after the list, so what is written is never older than what it follows. */
-  async #bringUpToDate(history: Archive, listed: readonly ListedDescription[], standing: HistoryStatus): Promise<void> {
-    const { written } = standing;
+  async #bringUpToDate(history: Archive, listed: readonly ListedDescription[], status: HistoryStatus): Promise<void> {
+    const { written } = status;
     const all = written !== undefined && written.name > (listed.at(-1)?.name ?? '') ? [...listed, written] : listed;
     const { description: last, damage } = await lastDescription(history, all);
     const document = await this.#peek();
-    if (document.archive?.history !== standing.history) return;
+    if (document.archive?.history !== status.history) return;
     const [state, wanted] = [this.#stateOf(document), this.#describe(document, last)];
     const isSame =
       damage.length === 0 && isDeepStrictEqual([last?.register, last?.hosts], [wanted.register, wanted.hosts]);
     const order = { number: (all.at(-1)?.number ?? 0) + 1, version: document.version };
-    if (!isSame) standing.written = await putDescription(history, wanted, order);
-    Object.assign(standing, { state, changedMs: undefined, describedMs: (isSame ? last : wanted)?.takenMs });
+    if (!isSame) status.written = await putDescription(history, wanted, order);
+    Object.assign(status, { state, changedMs: undefined, describedMs: (isSame ? last : wanted)?.takenMs });
   }
 
   async #peek(): Promise<RegisterDocument> {

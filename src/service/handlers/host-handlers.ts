@@ -59,8 +59,8 @@ export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
     ...forcedQuorumHandlers(parts),
     ...trackingHandlers(parts.dataFolder),
     ...parts.addresses.handlers(),
-    ...parts.tasks.internet.answers,
-    ...parts.tasks.audit.answers,
+    ...parts.tasks.internet.handlers,
+    ...parts.tasks.audit.handlers,
   ];
 }
 
@@ -116,7 +116,7 @@ function configHandlers(parts: HandlerParts): readonly RequestHandler[] {
       parts.onChanged(await contexts.peekRegister());
       await Promise.all([parts.settings.written, tasks.internet.filesWritten()]);
       await Promise.all([parts.frontEnds.rereadSettings(), parts.copies.rereadSettings()]);
-      parts.conditions.forget();
+      parts.conditions.invalidate();
     }),
     handler(descriptionMethods.mailScope, () => learnMailScope(parts)),
     handler(hostMethods.settleOrganisation, async () => tasks.organisation.settle(await contexts.readRegister())),

@@ -46,18 +46,18 @@ export class MailboxImports {
   }
 
   /** Problem('ImportBusy' | 'SourceMissing' | 'SourceRefused' | 'MailboxFull' | …) */
-  run(order: ImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
-    return this.#turns.take(order.target.address, () => this.#import(order, onProgress), onProgress);
+  run(request: ImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
+    return this.#turns.take(request.target.address, () => this.#import(request, onProgress), onProgress);
   }
 
-  async #import(order: ImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
-    const copy = new ActiveCopy(this.#parts, order.storageGroup);
-    const places = this.#placesOf(order);
+  async #import(request: ImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
+    const copy = new ActiveCopy(this.#parts, request.storageGroup);
+    const places = this.#placesOf(request);
     const thread = new URL('../../transfer/import/import-thread.ts', import.meta.url);
-    const run = async () => (await runMergeThread(thread, { ...order, places }, copy, onProgress)) as ImportResult;
-    const owner = { storageGroup: order.storageGroup, mailbox: nameInRequests(order.target) };
+    const run = async () => (await runMergeThread(thread, { ...request, places }, copy, onProgress)) as ImportResult;
+    const owner = { storageGroup: request.storageGroup, mailbox: nameInRequests(request.target) };
     try {
-      return await ('path' in order.from ? run() : this.#leftovers.use(places.fetched, owner, run));
+      return await ('path' in request.from ? run() : this.#leftovers.use(places.fetched, owner, run));
     } finally {
       copy.close();
       this.#planSweep();
@@ -108,11 +108,11 @@ export class MailboxImports {
   }
 
   /** Problem('FolderNotEmpty' | 'MailboxNotFound' | …) */
-  async export(order: ExportOrder, onProgress: (line: string) => void): Promise<ExportResult> {
-    const copy = new ActiveCopy(this.#parts, order.storageGroup);
+  async export(request: ExportOrder, onProgress: (line: string) => void): Promise<ExportResult> {
+    const copy = new ActiveCopy(this.#parts, request.storageGroup);
     try {
       const thread = new URL('../../transfer/export/export-thread.ts', import.meta.url);
-      return (await runMergeThread(thread, order, copy, onProgress)) as ExportResult;
+      return (await runMergeThread(thread, request, copy, onProgress)) as ExportResult;
     } finally {
       copy.close();
     }

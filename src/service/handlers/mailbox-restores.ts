@@ -31,7 +31,10 @@ export class MailboxRestores {
   }
 
   /** Problem('RestoreBusy' | 'BackupMissing' | 'BackupDamaged' | 'MailboxNotFound' | 'MailboxFull' | …) */
-  async run(order: MailboxRestoreRequest, onProgress: (line: string) => void): Promise<MergeResult & { lsn: number }> {
+  async run(
+    request: MailboxRestoreRequest,
+    onProgress: (line: string) => void,
+  ): Promise<MergeResult & { lsn: number }> {
     if (this.#isBusy) {
       throw temporaryProblem(
         'RestoreBusy',
@@ -40,12 +43,12 @@ export class MailboxRestores {
     }
     this.#isBusy = true;
     const folder = join(this.#parts.dataFolder, FOLDER);
-    const copy = new ActiveCopy(this.#parts, order.storageGroup);
+    const copy = new ActiveCopy(this.#parts, request.storageGroup);
     try {
       // What a restore left whose host was stopped.
       rmSync(folder, { recursive: true, force: true });
       mkdirSync(folder, { mode: 0o700 });
-      const workerData: RecoveryOrder = { ...order, from: await this.#sourceOf(order), to: join(folder, 'copy') };
+      const workerData: RecoveryOrder = { ...request, from: await this.#sourceOf(request), to: join(folder, 'copy') };
       const thread = new URL('../../transfer/restore/recovery-thread.ts', import.meta.url);
       return (await runMergeThread(thread, workerData, copy, onProgress)) as MergeResult & { lsn: number };
     } finally {

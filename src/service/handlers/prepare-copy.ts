@@ -28,10 +28,10 @@ interface Parts {
 /** For the copy of a storage group that was removed a moment ago. */
 const END_OF_COPY = { limitMs: 5_000, pauseMs: 100 };
 
-export async function prepareCopy(parts: Parts, order: CopyLocationRequest): Promise<CopyLocation> {
+export async function prepareCopy(parts: Parts, request: CopyLocationRequest): Promise<CopyLocation> {
   const document = await parts.readRegister();
-  if (member(document.storageGroups, order.storageGroup) === undefined) await setAside(parts, order.storageGroup);
-  return await prepareCopyLocation(parts.config, parts.dataFolder, order, formatLevelOf(document));
+  if (member(document.storageGroups, request.storageGroup) === undefined) await setAside(parts, request.storageGroup);
+  return await prepareCopyLocation(parts.config, parts.dataFolder, request, formatLevelOf(document));
 }
 
 /** A removed storage group leaves its files. A new one of the same name would open them, with their old mailboxes. */

@@ -64,7 +64,7 @@ async function started(responses: Readonly<Record<string, Problem>> = {}) {
 test('edited configuration: the first start with an old file takes it as it is, and later ones do nothing', async () => {
   for (let start = 0; start < 2; start++) {
     const { edited, commands } = await started();
-    await edited.takeOver();
+    await edited.applyEdits();
     assert.deepEqual([commands, edited.faults()], [[], []]);
   }
 });
@@ -73,11 +73,11 @@ test('edited configuration: a new domain: waits for the others, is taken over on
   edit('  - example.test', '  - example.test\n  - example.org');
   const silent = new Problem('HostsSilent', 'Cannot tell every host.', { temporary: true });
   const waiting = await started({ 'example.org': silent });
-  for (let time = 0; time < 2; time++) await waiting.edited.takeOver();
+  for (let time = 0; time < 2; time++) await waiting.edited.applyEdits();
   assert.deepEqual(loadAgreedConfig(dataFolder).acceptedDomains, ['example.test']);
   assert.match(waiting.edited.faults().join(), /Add-AcceptedDomain example.org.*Cannot tell every host/);
   const { edited, commands, config } = await started();
-  for (let time = 0; time < 2; time++) await edited.takeOver();
+  for (let time = 0; time < 2; time++) await edited.applyEdits();
   assert.deepEqual([commands, edited.faults()], [['Add-AcceptedDomain example.org'], []]);
   assert.deepEqual(config.acceptedDomains, ['example.test', 'example.org']);
   assert.deepEqual(loadAgreedConfig(dataFolder).acceptedDomains, config.acceptedDomains);
@@ -87,7 +87,7 @@ test('edited configuration: a command is given afterwards: it wins, also at the 
   const running = await started();
   await running.hostList.changeDomains({ what: 'remove', domain: 'example.org' });
   const { edited, commands } = await started();
-  await edited.takeOver();
+  await edited.applyEdits();
   assert.deepEqual(commands, []);
 });
 
@@ -95,25 +95,25 @@ test('edited configuration: an edit is refused: said until the file is corrected
   edit('  - example.test', '  - example.net');
   const used = new Problem('DomainRefused', 'Cannot remove example.test: anna@example.test would get no more mail.');
   const first = await started({ 'example.test': used });
-  await first.edited.takeOver();
+  await first.edited.applyEdits();
   assert.deepEqual(first.commands, ['Add-AcceptedDomain example.net', 'Remove-AcceptedDomain example.test']);
   assert.deepEqual(first.config.acceptedDomains, ['example.net', 'example.test'], 'the first one is the main one');
   const second = await started();
-  await second.edited.takeOver();
+  await second.edited.applyEdits();
   assert.deepEqual(second.commands, []);
   assert.match(second.edited.faults().join(), /anna@example.test would get no more mail/);
   edit('  - example.net', '  - example.test\n  - example.net');
   assert.deepEqual((await started()).edited.faults(), []);
   edit('  - example.test\n', '');
   const third = await started();
-  await third.edited.takeOver();
+  await third.edited.applyEdits();
   assert.deepEqual(third.commands, ['Remove-AcceptedDomain example.test'], 'asked for again');
 });
 
 test('edited configuration: what is edited while the host runs waits for its next start', async () => {
   const { edited, commands } = await started();
   edit('  - example.net', '  - example.net\n  - example.com');
-  await edited.takeOver();
+  await edited.applyEdits();
   assert.deepEqual([commands, edited.faults()], [[], []]);
   edit('  - example.com\n', '');
 });
@@ -125,7 +125,7 @@ test('edited configuration: this host has another address: it tells the cluster;
   const moved = await started();
   assert.equal(moved.hostList.hasMoved, true);
   const again = await started();
-  await again.edited.takeOver();
+  await again.edited.applyEdits();
   const place = again.places()?.[again.config.host];
   assert.deepEqual([place?.address, place?.isOwn], ['127.0.0.77', true]);
   assert.equal(again.hostList.hasMoved, false);
@@ -138,7 +138,7 @@ test('edited configuration: this host has another address: it tells the cluster;
 test('edited configuration: its networks are unfit: the keys of hosts are learned all the same', async () => {
   edit('prefixLength: 24', 'prefixLength: 32');
   const { config, hostList } = await started();
-  await hostList.noteKeys(new Map([['hub1', 'a1']]));
+  await hostList.saveKeys(new Map([['hub1', 'a1']]));
   assert.equal(hostEntry(config, 'hub1').key, 'a1');
 });
 
@@ -151,7 +151,7 @@ test('edited configuration: a storage group that file and register have, and the
   const [name = ''] = Object.keys(documentOf().storageGroups);
   edit('    - First Storage Group', `    - First Storage Group\n    - ${name}`);
   const { edited } = await started({ [name]: new Problem('StorageGroupRefused', 'Cannot make it: it is there.') });
-  await edited.takeOver();
+  await edited.applyEdits();
   assert.deepEqual(loadAgreedConfig(dataFolder).clusteredMailboxServer.storageGroups, ['First Storage Group', name]);
 });
 

@@ -16,7 +16,7 @@ import { type Agreed, readAgreed, writeAgreed } from './agreed-config.ts';
 import { addressesOf, type ConfigEdit, editsOf, movedHosts, ownPlace, type Start, startOf } from './config-edits.ts';
 import type { HostList } from './host-list.ts';
 
-const LOOK_INTERVAL_MS = 3_000;
+const RETRY_INTERVAL_MS = 3_000;
 
 /** The folder is ours already. Problem('NetworksUnfit') when the file has nothing before it to go by. */
 export async function startConfig(
@@ -71,7 +71,7 @@ export interface EditedConfigOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly refused: Start['refused'];
-  readonly hostList: Pick<HostList, 'agree' | 'note' | 'hasMoved'>;
+  readonly hostList: Pick<HostList, 'agree' | 'saveState' | 'hasMoved'>;
   /** As by an administrator. */
   readonly run: (request: AdminRequest) => Promise<unknown>;
   /** Problem('NoQuorum') */
@@ -95,8 +95,8 @@ export class EditedConfig {
 
   watch(): PeriodicTask {
     const { clock, logger } = this.#options;
-    return runPeriodically({ clock, logger, name: 'edited holdfast.yaml', intervalMs: LOOK_INTERVAL_MS }, () =>
-      this.takeOver(),
+    return runPeriodically({ clock, logger, name: 'edited holdfast.yaml', intervalMs: RETRY_INTERVAL_MS }, () =>
+      this.applyEdits(),
     );
   }
 
@@ -111,23 +111,23 @@ export class EditedConfig {
   }
 
   /** As far as it goes now. */
-  async takeOver(): Promise<void> {
-    await this.#tellPlace();
+  async applyEdits(): Promise<void> {
+    await this.#publishLocation();
     for (const edit of this.#edits()) {
-      if (this.#agreed()?.refused[edit.line] === undefined) await this.#take(edit);
+      if (this.#agreed()?.refused[edit.line] === undefined) await this.#apply(edit);
     }
   }
 
-  async #tellPlace(): Promise<void> {
+  async #publishLocation(): Promise<void> {
     const { config, changeRegister, hostList, logger } = this.#options;
     if (!hostList.hasMoved) return;
     const place = ownPlace(config);
     await changeRegister((document) => placeNode(document, config.host, place));
-    await hostList.note({ hasMoved: false });
+    await hostList.saveState({ hasMoved: false });
     logger.warn({ address: place.address }, 'the cluster knows where this host is now');
   }
 
-  async #take(edit: ConfigEdit): Promise<void> {
+  async #apply(edit: ConfigEdit): Promise<void> {
     const { readRegister, run, hostList, logger } = this.#options;
     const { line, request, isDone, agree } = edit;
     try {
@@ -147,7 +147,7 @@ export class EditedConfig {
     this.#waiting.set(line, reason);
     if (isNew) logger.warn({ command: line, reason, isTemporary }, 'an edit of holdfast.yaml is not taken over');
     if (isTemporary) return;
-    await hostList.note({ refused: { ...this.#agreed()?.refused, [line]: reason } });
+    await hostList.saveState({ refused: { ...this.#agreed()?.refused, [line]: reason } });
   }
 
   #agreed(): Agreed | undefined {

@@ -84,7 +84,7 @@ test('list of hosts: a line was edited, and the register agrees: a later key of 
   const { name: other, ...where } = config.hosts[0] ?? assert.fail();
   const options = { config, dataFolder, logger: silentLogger, onChanged: () => undefined };
   const hostList = new HostList({ ...options, moved: [other], onEvicted: () => assert.fail('nobody is') });
-  await hostList.noteKeys(new Map([[other, 'a1']]));
+  await hostList.saveKeys(new Map([[other, 'a1']]));
   for (const key of ['a1', 'a2']) {
     const document = placeNode(empty, other, { ...where, addresses: {}, key });
     const register = { peek: async () => document && { document, ballot: NO_BALLOT } };

@@ -24,7 +24,7 @@ import { addressesOf } from './config-edits.ts';
 import { without } from './config-updates.ts';
 import type { HostList } from './host-list.ts';
 
-const LOOK_INTERVAL_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 const PEEK_TIMEOUT_MS = 2_000;
 const READ_TIMEOUT_MS = 3_000;
 
@@ -39,17 +39,17 @@ export interface HostListWatchOptions {
   readonly logger: Logger;
 }
 
-type Learner = Pick<HostListWatchOptions, 'config' | 'hostList'> & { readonly register: Register };
+type SyncParts = Pick<HostListWatchOptions, 'config' | 'hostList'> & { readonly register: Register };
 
 /** Looks from now on. `onLooked`: after each look, whatever came of it. */
-export function watchHostList(options: HostListWatchOptions & Learner, onLooked: () => void): PeriodicTask {
+export function watchHostList(options: HostListWatchOptions & SyncParts, onLooked: () => void): PeriodicTask {
   const { clock, logger } = options;
-  const period = { clock, logger, name: 'list of hosts', intervalMs: LOOK_INTERVAL_MS };
+  const period = { clock, logger, name: 'list of hosts', intervalMs: POLL_INTERVAL_MS };
   return runPeriodically(period, () => look(options).finally(onLooked));
 }
 
 /** Problem('NoQuorum'), or of HostList. */
-export async function look(options: HostListWatchOptions & Learner): Promise<void> {
+export async function look(options: HostListWatchOptions & SyncParts): Promise<void> {
   let isBehind = false;
   const onSeen = (document: RegisterDocument): void => {
     isBehind = options.hostList.hasToLearn(document);
@@ -63,7 +63,7 @@ export async function look(options: HostListWatchOptions & Learner): Promise<voi
 }
 
 /** Also on a command's word, which says no more than that, and so is never stale. Problem('NoQuorum') */
-export async function learnDescription({ config, register, hostList }: Learner): Promise<DescriptionSync> {
+export async function learnDescription({ config, register, hostList }: SyncParts): Promise<DescriptionSync> {
   const within = { timeoutMs: READ_TIMEOUT_MS };
   // A mere witness may only look. It has no mail, and its next look mends what was never decided.
   const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
@@ -79,7 +79,7 @@ export type MailScope = ResponseOf<typeof descriptionMethods.mailScope>;
  * What the cluster has now; this host knows it afterwards, if it can. Strangers make a front end ask for it, so it
  * takes no ballot unless there is something to learn. Problem('NoQuorum')
  */
-export async function learnMailScope(learner: Learner): Promise<MailScope> {
+export async function learnMailScope(learner: SyncParts): Promise<MailScope> {
   const { config, register } = learner;
   const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
   if (peeked === undefined) throw noQuorum(config);
@@ -126,7 +126,7 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
     const entry = key === undefined ? where : { ...where, key };
     changes.push(hostList.add({ entry, addresses, version: peeked.document.version, ...witness }));
   }
-  if (keys.length > 0) changes.push(hostList.noteKeys(new Map(keys.map(({ name, key }) => [name, key]))));
+  if (keys.length > 0) changes.push(hostList.saveKeys(new Map(keys.map(({ name, key }) => [name, key]))));
   await Promise.all(changes);
   await ownKeys?.look(peeked.document);
 }

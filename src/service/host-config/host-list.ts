@@ -80,7 +80,7 @@ export function refuseEvicted(dataFolder: string, host: string): void {
 export class HostList {
   readonly #options: HostListOptions;
   /** The files are synced on libuv's pool: a slow disk must not cost a lease. */
-  readonly #turns = new BoundedMutex('holdfast.yaml', MAX_WAITING_CHANGES);
+  readonly #mutex = new BoundedMutex('holdfast.yaml', MAX_WAITING_CHANGES);
   readonly #addedOver = new Map<string, number>();
   readonly #pastPlaces = new Map<string, string>();
   /** Perhaps: the note knows it, and is looked at until it says no. */
@@ -93,13 +93,13 @@ export class HostList {
   }
 
   /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'ConfigNotWritten') */
-  add(order: AddHostRequest): Promise<void> {
-    this.#addedOver.set(order.entry.name, order.version);
-    return this.#change(order.entry.name, (text, path) => textWithHost(text, path, order, order.witness));
+  add(request: AddHostRequest): Promise<void> {
+    this.#addedOver.set(request.entry.name, request.version);
+    return this.#change(request.entry.name, (text, path) => textWithHost(text, path, request, request.witness));
   }
 
   /** By host: of its certificate. Problem('ConfigInvalid' | 'ConfigNotWritten') */
-  noteKeys(keys: ReadonlyMap<string, string>): Promise<void> {
+  saveKeys(keys: ReadonlyMap<string, string>): Promise<void> {
     return this.#change(`keys of ${[...keys.keys()].join(', ')}`, (text, path) => textWithKeys(text, path, keys));
   }
 
@@ -155,7 +155,7 @@ export class HostList {
   /** An older document than the last one is past. A part that cannot be taken over keeps no other from it. */
   learn(document: RegisterDocument): Promise<void> {
     const { config, moved = [] } = this.#options;
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       if (document.version < this.#learnedVersion) return;
       this.#learnedVersion = document.version;
       const unlearned: string[] = [];
@@ -199,7 +199,7 @@ export class HostList {
   }
 
   #change(what: string, change: (text: string, path: string) => string): Promise<void> {
-    return this.#turns.run(() => this.#write(what, change));
+    return this.#mutex.run(() => this.#write(what, change));
   }
 
   async #write(what: string, change: (text: string, path: string) => string): Promise<void> {
@@ -214,13 +214,13 @@ export class HostList {
 
   /** What `next` makes of the configuration holds from now on. The file says it already. Problem('ConfigNotWritten') */
   agree(what: string, next: (config: HostConfig) => HostConfig): Promise<void> {
-    return this.#turns.run(() => this.#agree(what, next(this.#options.config)));
+    return this.#mutex.run(() => this.#agree(what, next(this.#options.config)));
   }
 
   /** Beside the configuration that holds. */
-  note(change: Partial<Omit<Agreed, 'config'>>): Promise<void> {
+  saveState(change: Partial<Omit<Agreed, 'config'>>): Promise<void> {
     const { config, dataFolder } = this.#options;
-    return this.#turns.run(() => changeAgreed(dataFolder, { ...change, config }));
+    return this.#mutex.run(() => changeAgreed(dataFolder, { ...change, config }));
   }
 
   async #agree(what: string, next: HostConfig): Promise<void> {

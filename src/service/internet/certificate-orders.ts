@@ -21,7 +21,14 @@ import {
   timesOf,
   type WantedCertificate,
 } from './certificate-plan.ts';
-import { currentNote, type RenewalNote, RenewalNotes, type Setback, setbacksOf, waitLeftMs } from './renewal-notes.ts';
+import {
+  currentState,
+  type RenewalState,
+  RenewalStateFile,
+  type Setback,
+  setbacksOf,
+  waitLeftMs,
+} from './renewal-state.ts';
 
 /** Until a stored certificate is read back. */
 const READ_BACK_MS = 5_000;
@@ -48,7 +55,7 @@ interface Task {
   readonly round: Round;
   readonly wanted: WantedCertificate;
   readonly stored: StoredCertificate | undefined;
-  readonly note: RenewalNote;
+  readonly note: RenewalState;
 }
 
 interface Cause {
@@ -62,15 +69,15 @@ interface Cause {
 export class CertificateOrders {
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #file: RenewalNotes;
+  readonly #file: RenewalStateFile;
   /** By the certificate's id. */
-  #notes: Map<string, RenewalNote> | undefined;
+  #notes: Map<string, RenewalState> | undefined;
   #tasks: readonly Task[] = [];
 
   constructor(options: { readonly dataFolder: string; readonly clock: Clock; readonly logger: Logger }) {
     this.#clock = options.clock;
     this.#logger = options.logger;
-    this.#file = new RenewalNotes(options.dataFolder, options.logger);
+    this.#file = new RenewalStateFile(options.dataFolder, options.logger);
   }
 
   /** For the check AcmeRenewal. The web names of a domain are optional until it has a certificate. */
@@ -92,7 +99,7 @@ export class CertificateOrders {
     const known = this.#notes ?? (await this.#file.read());
     this.#tasks = round.wanted.map((wanted) => {
       const stored = round.stored.get(wanted.id);
-      return { round, wanted, stored, note: currentNote(known.get(wanted.id), round.directory, wanted, stored) };
+      return { round, wanted, stored, note: currentState(known.get(wanted.id), round.directory, wanted, stored) };
     });
     this.#notes = new Map(this.#tasks.map(({ wanted, note }) => [wanted.id, note]));
     if (round.demand !== undefined) for (const each of this.#setbacks()) each.delayMs = 0;

@@ -38,7 +38,7 @@ export interface InternetTasksOptions {
 export class InternetTasks {
   readonly #options: InternetTasksOptions;
   readonly #renewal: CertificateRenewal;
-  readonly #duties: Readonly<Record<'files' | 'certificates' | 'domains', Task>>;
+  readonly #tasks: Readonly<Record<'files' | 'certificates' | 'domains', Task>>;
   /** By domain; '': nothing fails. */
   #domainFaults: Readonly<Record<string, string>> = {};
   #retestMs = FIRST_RETEST_MS;
@@ -47,7 +47,7 @@ export class InternetTasks {
     this.#options = options;
     this.#renewal = new CertificateRenewal(options);
     const context = (): AdminContext => options.context(() => undefined);
-    this.#duties = {
+    this.#tasks = {
       files: new Task(options, 'copying certificates', async (document) =>
         (await copyCertificates(context(), document, options.dataFolder)) ? Infinity : RETRY_MS,
       ),
@@ -56,7 +56,7 @@ export class InternetTasks {
     };
   }
 
-  get answers(): readonly MethodHandler<{ readonly onProgress: (line: string) => void }>[] {
+  get handlers(): readonly MethodHandler<{ readonly onProgress: (line: string) => void }>[] {
     const { context, config } = this.#options;
     return [
       handler(internetMethods.sourceAddresses, () => {
@@ -75,7 +75,7 @@ export class InternetTasks {
   }
 
   get report(): InternetReport {
-    const { files, certificates, domains } = this.#duties;
+    const { files, certificates, domains } = this.#tasks;
     const accepted = this.#options.config.acceptedDomains.map(asciiDomain);
     const failing = accepted.filter((domain) => this.#domainFaults[domain]);
     const acmeFaults = [...(certificates.isOn ? this.#renewal.faults : []), ...certificates.faults, ...files.faults];
@@ -94,14 +94,14 @@ export class InternetTasks {
     const isOurs = fqdn !== '' && internetHost(document) === config.host;
     const stamp = document.organisation?.stamp ?? '';
     const state = isOurs ? JSON.stringify([document.internet, config.acceptedDomains, stamp]) : undefined;
-    this.#duties.files.look(acme && config.clients !== undefined ? stamp : undefined, document);
-    this.#duties.certificates.look(acme ? state : undefined, document);
-    this.#duties.domains.look(checksDomains ? state : undefined, document);
+    this.#tasks.files.update(acme && config.clients !== undefined ? stamp : undefined, document);
+    this.#tasks.certificates.update(acme ? state : undefined, document);
+    this.#tasks.domains.update(checksDomains ? state : undefined, document);
   }
 
   /** Resolves when the files are as the register was last seen, or the log says why not. */
   filesWritten(): Promise<void> {
-    return this.#duties.files.idle;
+    return this.#tasks.files.idle;
   }
 
   async #testDomains(context: AdminContext): Promise<number> {
@@ -146,7 +146,7 @@ class Task {
   }
 
   /** `state` undefined: it is not this host's duty now. */
-  look(state: string | undefined, document: RegisterDocument): void {
+  update(state: string | undefined, document: RegisterDocument): void {
     this.#wanted = state === undefined ? undefined : { state, document };
     if (state === undefined) this.#doneState = undefined;
     else if (state !== this.#doneState || this.#options.clock.monotonicMs() >= this.#dueMs)

@@ -22,7 +22,7 @@ import { loadConfig } from '../../platform/config/config.ts';
 import { formClusterIn } from '../formation/form-cluster.ts';
 import { JoinListener } from './join-listener.ts';
 import { certifiedSchema, type JoinRequest, joinLimits, planSchema } from './join-protocol.ts';
-import { greetAt } from './reach-newcomer.ts';
+import { greetAt } from './reachability-check.ts';
 
 const NEW = 'mbx01-node3';
 const SECRET = Buffer.from('0123456789abcdef');

@@ -33,7 +33,7 @@ import {
   joinLimits,
   joinRequestSchema,
 } from './join-protocol.ts';
-import { mustReach } from './reach-newcomer.ts';
+import { mustReach } from './reachability-check.ts';
 
 export interface JoinListenerOptions {
   readonly config: HostConfig;

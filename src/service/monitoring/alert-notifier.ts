@@ -29,11 +29,11 @@ import type { AlertChannel } from './alert-channels.ts';
 const TRIES = 3;
 const RETRY_MS = 20_000;
 
-const noteSchema = z.object({
+const stateSchema = z.object({
   ways: z.string(),
   told: z.array(z.object({ title: z.string(), sinceMs: z.number() })),
 });
-type Note = z.infer<typeof noteSchema>;
+type SavedState = z.infer<typeof stateSchema>;
 
 export interface AlertNotifierOptions {
   readonly host: string;
@@ -50,7 +50,7 @@ export interface AlertNotifierOptions {
 
 export class AlertNotifier {
   readonly #options: AlertNotifierOptions;
-  readonly #ways: string;
+  readonly #fileDigest: string;
   #known: readonly KnownIssue[];
   #written: string;
   readonly #file: WriteBehind;
@@ -63,17 +63,17 @@ export class AlertNotifier {
       logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts could not be written');
     });
     this.#options = options;
-    this.#ways = file === undefined ? '' : createHash('sha256').update(JSON.stringify(file)).digest('hex');
-    const note = readNote(options);
+    this.#fileDigest = file === undefined ? '' : createHash('sha256').update(JSON.stringify(file)).digest('hex');
+    const note = readState(options);
     this.#known = note.told.map((each) => knownBefore(each, clock.monotonicMs()));
     this.#written = JSON.stringify(note);
-    if (note.ways !== this.#ways) {
+    if (note.ways !== this.#fileDigest) {
       const text = `${host} sends its alerts here from now on. There is nothing to do.\n`;
       this.#send({ subject: `Holdfast ${host}: alerts come here`, text }, fromFile(options.ways()));
     }
     this.#write();
     const name = 'alerts';
-    this.#work = runPeriodically({ clock, logger, name, intervalMs: alertLimits.intervalMs }, () => this.#look());
+    this.#work = runPeriodically({ clock, logger, name, intervalMs: alertLimits.intervalMs }, () => this.#check());
   }
 
   async stop(): Promise<void> {
@@ -93,14 +93,14 @@ export class AlertNotifier {
       subject: `Holdfast ${host}: test alert`,
       text: `${host} can send alerts here. There is nothing to do.\n`,
     };
-    const attempt = async (way: AlertChannel) => {
-      const sent = withDeadline(clock, clock.monotonicMs() + TEST_ALERT_MS, 'send an alert', way.send(text));
-      return { destination: way.name, error: await sent.then(() => null, messageOf) };
+    const attempt = async (channel: AlertChannel) => {
+      const sent = withDeadline(clock, clock.monotonicMs() + TEST_ALERT_MS, 'send an alert', channel.send(text));
+      return { destination: channel.name, error: await sent.then(() => null, messageOf) };
     };
     return Promise.all(ways().map(attempt));
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { ways, picture, clock } = this.#options;
     // Without a destination nothing counts as told, so that a new one hears of the problems that exist already.
     if (ways().length === 0) this.#known = [];
@@ -108,35 +108,35 @@ export class AlertNotifier {
       const seen = await picture();
       const { known, alerts } = decideAlerts(this.#known, seen, clock.monotonicMs());
       this.#known = known;
-      for (const alert of alerts) this.#send(alertText(alert, seen), this.#ownWays(seen));
+      for (const alert of alerts) this.#send(alertText(alert, seen), this.#ownChannels(seen));
     }
     this.#write();
   }
 
   /** With the cluster's destinations every host can send, and the first one may lack those of this host's file. */
-  #ownWays({ hosts }: ClusterOverview): readonly AlertChannel[] {
+  #ownChannels({ hosts }: ClusterOverview): readonly AlertChannel[] {
     const { host } = this.#options;
-    const ways = this.#options.ways();
-    if (isSender(host, { hosts })) return ways;
-    const hasClusterWays = ways.some(({ isFromFile }) => !isFromFile);
+    const channels = this.#options.ways();
+    if (isSender(host, { hosts })) return channels;
+    const hasClusterWays = channels.some(({ isFromFile }) => !isFromFile);
     const withFiles = hosts.filter(({ hasAlertFile }) => hasAlertFile);
-    return hasClusterWays && isSender(host, { hosts: withFiles }) ? fromFile(ways) : [];
+    return hasClusterWays && isSender(host, { hosts: withFiles }) ? fromFile(channels) : [];
   }
 
   /** By every way at once; one that fails is tried again, and the others are not held up by it. */
-  #send(text: AlertText, ways: readonly AlertChannel[]): void {
-    for (const way of ways) void this.#sendBy(way, text);
+  #send(text: AlertText, channels: readonly AlertChannel[]): void {
+    for (const channel of channels) void this.#sendBy(channel, text);
   }
 
-  async #sendBy(way: AlertChannel, text: AlertText): Promise<void> {
+  async #sendBy(channel: AlertChannel, text: AlertText): Promise<void> {
     const { clock, logger } = this.#options;
     const { subject } = text;
     for (let attempt = 1; attempt <= TRIES; attempt++) {
       try {
-        await way.send(text);
-        return logger.info({ way: way.name, subject }, 'an alert was sent');
+        await channel.send(text);
+        return logger.info({ way: channel.name, subject }, 'an alert was sent');
       } catch (error) {
-        logger.error({ way: way.name, subject, attempt, reason: messageOf(error) }, 'an alert could not be sent');
+        logger.error({ way: channel.name, subject, attempt, reason: messageOf(error) }, 'an alert could not be sent');
       }
       if (attempt < TRIES) await sleep(clock, RETRY_MS);
     }
@@ -144,7 +144,10 @@ export class AlertNotifier {
 
   #write(): void {
     const told = this.#known.filter(({ isTold }) => isTold);
-    const note: Note = { ways: this.#ways, told: told.map(({ trouble: { title }, sinceMs }) => ({ title, sinceMs })) };
+    const note: SavedState = {
+      ways: this.#fileDigest,
+      told: told.map(({ trouble: { title }, sinceMs }) => ({ title, sinceMs })),
+    };
     const text = JSON.stringify(note);
     if (text === this.#written) return;
     this.#file.write(text);
@@ -152,14 +155,14 @@ export class AlertNotifier {
   }
 }
 
-function fromFile(ways: readonly AlertChannel[]): readonly AlertChannel[] {
-  return ways.filter(({ isFromFile }) => isFromFile);
+function fromFile(channels: readonly AlertChannel[]): readonly AlertChannel[] {
+  return channels.filter(({ isFromFile }) => isFromFile);
 }
 
 /** Nothing that cannot be read is worth a process: then somebody is told twice. */
-function readNote({ path, logger }: AlertNotifierOptions): Note {
+function readState({ path, logger }: AlertNotifierOptions): SavedState {
   try {
-    if (existsSync(path)) return noteSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    if (existsSync(path)) return stateSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
     logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts cannot be read');
   }
@@ -167,7 +170,7 @@ function readNote({ path, logger }: AlertNotifierOptions): Note {
 }
 
 /** Of the last run: if it is there no more, its end is told. */
-function knownBefore({ title, sinceMs }: Note['told'][number], nowMs: number): KnownIssue {
+function knownBefore({ title, sinceMs }: SavedState['told'][number], nowMs: number): KnownIssue {
   const trouble = { title, next: '', page: '', details: [], places: [] };
   return { trouble, sinceMs, firstMs: nowMs, lastMs: nowMs, isTold: true };
 }

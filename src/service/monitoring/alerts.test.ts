@@ -75,15 +75,15 @@ test('alerts: by a webhook and by a command: the text arrives, and a refusal is 
   t.after(() => server.close());
   const { port } = server.address() as AddressInfo;
   const path = join(folder, 'said');
-  const ways = waysOf({
+  const channels = waysOf({
     webhook: `http://127.0.0.1:${port}/hook`,
     command: `(echo "$HOLDFAST_SUBJECT"; cat) > '${path}'`,
   });
-  for (const way of ways) await way.send(alert);
+  for (const channel of channels) await channel.send(alert);
   assert.deepEqual(JSON.parse(heard.join('')), { subject: alert.subject, text: `${alert.subject}\n\n${alert.text}` });
   assert.equal(readFileSync(path, 'utf8'), `${alert.subject}\n${alert.text}`);
   status = 500;
-  await assert.rejects(ways[0]?.send(alert) ?? Promise.resolve(), /the webhook answered 500/);
+  await assert.rejects(channels[0]?.send(alert) ?? Promise.resolve(), /the webhook answered 500/);
   await assert.rejects(waysOf({ command: 'exit 3' })[0]?.send(alert) ?? Promise.resolve(), /ended with 3/);
 });
 
@@ -92,13 +92,13 @@ test('alerts: a host that tells: new ways first, then each trouble once, also ov
   cluster.conditions['hub1'] = { doors: [{ role: 'access', faults: [], lost: [], sendsAlerts: true }] };
   const clock = new ManualClock();
   const said: string[] = [];
-  const way = {
+  const channel = {
     name: 'test',
     isFromFile: true,
     send: async ({ subject }: { subject: string }) => void said.push(subject),
   };
   const open = () => {
-    const common = { host: 'hub1', path: join(folder, 'alerts.json'), ways: () => [way], file: { command: 'x' } };
+    const common = { host: 'hub1', path: join(folder, 'alerts.json'), ways: () => [channel], file: { command: 'x' } };
     return new AlertNotifier({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   };
   const first = open();
@@ -144,7 +144,7 @@ test('alerts: many at once, and a relay that allows three connections as Microso
   const relay = `127.0.0.1:${await sink.start()}`;
   t.after(() => sink.stop());
   const mail = ['a@outside.test', 'b@outside.test'];
-  const sendToAll = () => waysOf({}, { mail, relay }).map((way) => way.send(alert));
+  const sendToAll = () => waysOf({}, { mail, relay }).map((channel) => channel.send(alert));
   await Promise.all([...sendToAll(), ...sendToAll(), ...sendToAll()]);
   assert.equal(sink.accepted.length, 6);
 });
@@ -226,12 +226,12 @@ test('alerts: only a later host has destinations in its file: it still sends to 
   const said: string[] = [];
   const tellers = order.map((host, index) => {
     cluster.conditions[host] = { doors: [{ ...access, ...(index > 0 && { alertFile: { command: 'x' } }) }] };
-    const way = (name: string) => ({
+    const channel = (name: string) => ({
       name,
       isFromFile: name === 'file',
       send: async () => void said.push(`${name} ${index}`),
     });
-    const ways = () => (index === 0 ? ['cluster'] : ['cluster', 'file']).map(way);
+    const ways = () => (index === 0 ? ['cluster'] : ['cluster', 'file']).map(channel);
     const common = { host, path: join(folder, `${host}-turns.json`), ways, file: undefined };
     return new AlertNotifier({ ...common, picture: () => overviewOf(cluster), clock, logger: silentLogger });
   });

@@ -19,9 +19,9 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { WriteBehind } from '../../platform/disk/write-behind.ts';
 
-const LOOK_INTERVAL_MS = 60_000;
+const SAMPLE_INTERVAL_MS = 60_000;
 /** A host that dies loses the plots of so many looks. */
-const LOOKS_PER_WRITE = 10;
+const SAMPLES_PER_WRITE = 10;
 
 export interface HistoryRecorderOptions {
   readonly path: string;
@@ -38,7 +38,7 @@ export class HistoryRecorder {
   #history: History;
   #unwritten = 0;
   /** The date of the last reading. */
-  #lookedMs = Number.POSITIVE_INFINITY;
+  #sampledMs = Number.POSITIVE_INFINITY;
 
   constructor(options: HistoryRecorderOptions) {
     const { path, clock, logger } = options;
@@ -47,11 +47,13 @@ export class HistoryRecorder {
     );
     this.#options = options;
     this.#history = readHistory(options);
-    this.#work = runPeriodically({ clock, logger, name: 'history', intervalMs: LOOK_INTERVAL_MS }, () => this.#look());
+    this.#work = runPeriodically({ clock, logger, name: 'history', intervalMs: SAMPLE_INTERVAL_MS }, () =>
+      this.#sample(),
+    );
   }
 
   get history(): History {
-    return historyUntil(this.#history, this.#lookedMs);
+    return historyUntil(this.#history, this.#sampledMs);
   }
 
   /**
@@ -75,12 +77,12 @@ export class HistoryRecorder {
     await this.#file.written();
   }
 
-  async #look(): Promise<void> {
+  async #sample(): Promise<void> {
     const picture = await this.picture();
-    this.#lookedMs = picture.atMs;
+    this.#sampledMs = picture.atMs;
     this.#history = withReading(this.#history, picture.atMs, this.#reader.read(picture));
     this.#unwritten += 1;
-    if (this.#unwritten >= LOOKS_PER_WRITE) this.#write();
+    if (this.#unwritten >= SAMPLES_PER_WRITE) this.#write();
   }
 
   #write(): void {

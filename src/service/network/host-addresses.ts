@@ -20,7 +20,7 @@ import type { HostLinks } from '../../processes/common/host-links.ts';
 import type { HostFrontEnds } from '../supervision/host-front-ends.ts';
 import type { HostNetworks } from './host-networks.ts';
 
-const LOOK_INTERVAL_MS = 300;
+const POLL_INTERVAL_MS = 300;
 /** A process that is busy says nothing for a while, and is no less alive. */
 const REPORT_LIMIT_MS = 3_000;
 
@@ -66,9 +66,9 @@ export class HostAddresses implements AddressPort {
   start(): void {
     const { frontEnds, clock, logger } = this.#options;
     if (frontEnds.processes.length === 0) return;
-    const period = { clock, logger, intervalMs: LOOK_INTERVAL_MS };
+    const period = { clock, logger, intervalMs: POLL_INTERVAL_MS };
     this.#loops = [
-      runPeriodically({ ...period, name: 'front ends' }, () => this.#look()),
+      runPeriodically({ ...period, name: 'front ends' }, () => this.#poll()),
       runPeriodically({ ...period, name: 'addresses in an outage' }, () => this.#checkOutage()),
     ];
   }
@@ -132,9 +132,9 @@ export class HostAddresses implements AddressPort {
     await this.#held.stop();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { config, frontEnds, clock } = this.#options;
-    const answers = await frontEnds.answer(REPORT_LIMIT_MS);
+    const answers = await frontEnds.areResponsive(REPORT_LIMIT_MS);
     const connected = config.clients === undefined || isConnected(config.clients.address);
     this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, clock.monotonicMs());
   }

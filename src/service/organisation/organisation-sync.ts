@@ -53,10 +53,10 @@ type Versions = ReadonlyMap<string, SettingsVersion>;
 export class OrganisationSync {
   readonly #options: OrganisationSyncOptions;
   /** What the register said at the last look that is begun. */
-  #lookedAt = '';
+  #checkedState = '';
   #dueMs = 0;
   #retryMs = RETRY_MS;
-  #isLooking = false;
+  #isChecking = false;
 
   constructor(options: OrganisationSyncOptions) {
     this.#options = options;
@@ -65,27 +65,27 @@ export class OrganisationSync {
   /** For each look at the register. Never rejects. */
   async seen(document: RegisterDocument): Promise<void> {
     const { host, clock, logger } = this.#options;
-    if (this.#isLooking || formatLevelOf(document) < neededLevel.organisation) return;
+    if (this.#isChecking || formatLevelOf(document) < neededLevel.organisation) return;
     const own = servedFromHome(document).filter((name) => isOn(document.storageGroups[name]?.active, host));
     const state = JSON.stringify([
       document.organisation?.stamp,
       own.map((name) => [name, document.storageGroups[name]?.epoch]),
     ]);
-    if (state === this.#lookedAt && clock.monotonicMs() < this.#dueMs) return;
-    if (state !== this.#lookedAt) this.#retryMs = RETRY_MS;
-    this.#lookedAt = state;
-    this.#isLooking = true;
-    const isDone = await this.#look(document, own).catch((error: unknown) => {
+    if (state === this.#checkedState && clock.monotonicMs() < this.#dueMs) return;
+    if (state !== this.#checkedState) this.#retryMs = RETRY_MS;
+    this.#checkedState = state;
+    this.#isChecking = true;
+    const isDone = await this.#check(document, own).catch((error: unknown) => {
       if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'organisation: internal error');
       return false;
     });
-    this.#isLooking = false;
+    this.#isChecking = false;
     this.#dueMs = clock.monotonicMs() + (isDone ? CHECK_INTERVAL_MS : this.#retryMs);
     this.#retryMs = isDone ? RETRY_MS : Math.min(2 * this.#retryMs, MAX_RETRY_MS);
   }
 
   /** True when all of `own` have the version that counts. */
-  async #look(document: RegisterDocument, own: readonly string[]): Promise<boolean> {
+  async #check(document: RegisterDocument, own: readonly string[]): Promise<boolean> {
     const versions = await this.#versions(own);
     const { stamp } = organisationOf(document);
     if ([...versions.values()].every((each) => each.stamp === stamp)) return versions.size === own.length;

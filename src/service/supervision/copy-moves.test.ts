@@ -11,8 +11,8 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
-import type { CopyMoveRequest } from './copy-move.ts';
 import { ABANDONED_AFTER_MS, CopyMoves } from './copy-moves.ts';
+import type { CopyMoveRequest } from './move-copy-files.ts';
 
 const NODE = 'mbx01-node2';
 const DIED = 'it died';
@@ -79,9 +79,9 @@ class Story extends FakeCluster {
   }
 
   async pass(ms = ABANDONED_AFTER_MS): Promise<void> {
-    await this.moves.look(this.document());
+    await this.moves.seen(this.document());
     await this.clock.advance(ms);
-    await this.moves.look(this.document());
+    await this.moves.seen(this.document());
   }
 
   /** The copy may run, its mail is where the register says, and nothing is anywhere else. */

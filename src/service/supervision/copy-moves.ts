@@ -1,7 +1,7 @@
 /**
- * The moves of this host's copies to other folders, one step at a time (copy-move.ts). The command that gives the steps
- * may die, and so may this host. A move of which nothing has been heard for a while is ended here: finished if the
- * register has it on the way and the files can be brought, taken back otherwise. The copy then runs again.
+ * The moves of this host's copies to other folders, one step at a time (move-copy-files.ts). The command that gives the
+ * steps may die, and so may this host. A move of which nothing has been heard for a while is ended here: finished if
+ * the register has it on the way and the files can be brought, taken back otherwise. The copy then runs again.
  *
  * The register does not know of a move before its packs are copied, nor when only the old files are left. A note in the
  * data folder does. Without that note files stay behind, and nothing worse happens.
@@ -23,7 +23,7 @@ import { isOn } from '../../cluster/copy-name.ts';
 import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
-import { type CopyMoveParts, type CopyMoveRequest, canResume, moveCopy } from './copy-move.ts';
+import { type CopyMoveParts, type CopyMoveRequest, canResume, moveCopy } from './move-copy-files.ts';
 
 /** Between two steps a command changes the register twice. One that is slower does no harm: it finds the move ended. */
 export const ABANDONED_AFTER_MS = 10_000;
@@ -45,7 +45,7 @@ interface Watched extends OwnCopy {
 }
 
 const folder = z.string().nullable();
-const noteSchema = z.strictObject({
+const stateSchema = z.strictObject({
   format: z.literal(1),
   moves: z.array(z.strictObject({ storageGroup: z.string(), copy: z.string(), from: folder, to: folder })),
 });
@@ -57,24 +57,24 @@ export class CopyMoves {
   constructor(options: CopyMovesOptions) {
     this.#options = options;
     const path = hostFiles.moving(options.dataFolder);
-    const note = noteSchema.safeParse(existsSync(path) ? decodeCheckedJson(readFileSync(path)) : undefined);
+    const note = stateSchema.safeParse(existsSync(path) ? decodeCheckedJson(readFileSync(path)) : undefined);
     for (const move of note.data?.moves ?? []) this.#watch(move).noted = move;
   }
 
   /** A command's step. Problems as of moveCopy. */
-  run(order: CopyMoveRequest, onProgress: (line: string) => void): Promise<object> {
-    const { storageGroup, copy, from = null, to, step } = order;
-    const watched = this.#watch(order);
-    return this.#inTurn(watched, async () => {
-      if (step === 'begin') this.#note(watched, { storageGroup, copy, from, to });
-      const response = await moveCopy(this.#options, order, onProgress);
-      if (step === 'tidy') this.#note(watched, undefined);
+  run(request: CopyMoveRequest, onProgress: (line: string) => void): Promise<object> {
+    const { storageGroup, copy, from = null, to, step } = request;
+    const watched = this.#watch(request);
+    return this.#exclusively(watched, async () => {
+      if (step === 'begin') this.#save(watched, { storageGroup, copy, from, to });
+      const response = await moveCopy(this.#options, request, onProgress);
+      if (step === 'tidy') this.#save(watched, undefined);
       return response;
     });
   }
 
   /** At every look at the register. Resolves when what it has begun is over; never rejects. */
-  async look(document: RegisterDocument): Promise<void> {
+  async seen(document: RegisterDocument): Promise<void> {
     const nowMs = this.#options.clock.monotonicMs();
     const unfinished = unfinishedIn(document, this.#options.host).map((own) => this.#watch(own));
     const abandoned = [...this.#watched.values()].filter((watched) => {
@@ -82,7 +82,7 @@ export class CopyMoves {
       watched.idleSinceMs = isIdle ? (watched.idleSinceMs ?? nowMs) : undefined;
       return nowMs - (watched.idleSinceMs ?? nowMs) >= ABANDONED_AFTER_MS;
     });
-    await Promise.all(abandoned.map((watched) => this.#inTurn(watched, () => this.#tryToEnd(watched))));
+    await Promise.all(abandoned.map((watched) => this.#exclusively(watched, () => this.#tryToEnd(watched))));
   }
 
   async #tryToEnd(watched: Watched): Promise<void> {
@@ -101,8 +101,8 @@ export class CopyMoves {
     const { storageGroup, copy } = watched;
     const onTheWay = moveIn(await readRegister(), watched);
     if (onTheWay !== undefined) {
-      this.#note(watched, onTheWay);
-      await this.#finishOrTakeBack(onTheWay);
+      this.#save(watched, onTheWay);
+      await this.#finishOrRollBack(onTheWay);
     }
     const document = await readRegister();
     if (isSuspendedForMove(document, watched)) await resume(storageGroup, copy);
@@ -118,10 +118,10 @@ export class CopyMoves {
       if (isProblem(error) && error.temporary) throw error;
       logger.warn({ ...noted, reason: messageOf(error) }, 'files of a move stay behind');
     }
-    this.#note(watched, undefined);
+    this.#save(watched, undefined);
   }
 
-  async #finishOrTakeBack(move: CopyMove): Promise<void> {
+  async #finishOrRollBack(move: CopyMove): Promise<void> {
     const { changeRegister, dataFolder, logger } = this.#options;
     let isThere = canResume(dataFolder, move);
     try {
@@ -133,11 +133,11 @@ export class CopyMoves {
     await changeRegister((document) => advanceMove(document, move, isThere ? 'at-end' : 'at-start'));
   }
 
-  #step(order: CopyMoveRequest): Promise<object> {
-    return moveCopy(this.#options, order, () => undefined);
+  #step(request: CopyMoveRequest): Promise<object> {
+    return moveCopy(this.#options, request, () => undefined);
   }
 
-  async #inTurn<T>(watched: Watched, work: () => Promise<T>): Promise<T> {
+  async #exclusively<T>(watched: Watched, work: () => Promise<T>): Promise<T> {
     watched.steps += 1;
     try {
       return await watched.semaphore.run(work);
@@ -156,7 +156,7 @@ export class CopyMoves {
     return watched;
   }
 
-  #note(watched: Watched, move: CopyMove | undefined): void {
+  #save(watched: Watched, move: CopyMove | undefined): void {
     const { dataFolder, logger } = this.#options;
     watched.noted = move;
     const moves = [...this.#watched.values()].flatMap(({ noted }) => noted ?? []);

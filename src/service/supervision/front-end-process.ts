@@ -20,7 +20,7 @@ import type { ReadRequest, RoleNotices, RoleReport, RoleRequests } from '../../p
 import { RoleProcess } from './role-process.ts';
 
 /** Beyond the limit of a read: for the process to say why it has not ended. */
-const ANSWER_MS = 250;
+const RESPONSE_MARGIN_MS = 250;
 
 type FrontEndCalls = ReturnType<typeof callsOver<RoleRequests & RoleNotices>>;
 
@@ -73,7 +73,7 @@ export class FrontEndProcess {
   }
 
   /** Within `limitMs`. It is asked several times a second, so it has nothing to gather. */
-  async answers(limitMs: number): Promise<boolean> {
+  async isResponsive(limitMs: number): Promise<boolean> {
     return (await this.#ask((calls) => calls.question('isThere', limitMs)())) === true;
   }
 
@@ -83,7 +83,7 @@ export class FrontEndProcess {
   }
 
   /** One that is not running learns it when it starts. */
-  tell<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleRequests & RoleNotices)[Name]>): void {
+  notify<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleRequests & RoleNotices)[Name]>): void {
     this.#running?.calls.notice(name)(...args);
   }
 
@@ -112,7 +112,7 @@ export class FrontEndProcess {
   async read(request: ReadRequest, needsDisk: boolean): Promise<FrontEndProbe> {
     const { storageGroup, limitMs } = request;
     const [response, diskFault] = await Promise.all([
-      this.#ask(async (calls) => (await calls.question('read', limitMs + ANSWER_MS)(request)) ?? null),
+      this.#ask(async (calls) => (await calls.question('read', limitMs + RESPONSE_MARGIN_MS)(request)) ?? null),
       needsDisk ? this.#diskFault(limitMs) : null,
     ]);
     const fault = response === undefined ? (this.fault ?? 'its process does not answer') : (response ?? diskFault);

@@ -56,12 +56,12 @@ export class HostConditions {
   own(): Promise<HostCondition> {
     const nowMs = this.#options.clock.monotonicMs();
     if (this.#latest === undefined || nowMs > this.#latest.untilMs)
-      this.#latest = { condition: this.#look(), untilMs: nowMs + FRESH_MS };
+      this.#latest = { condition: this.#gather(), untilMs: nowMs + FRESH_MS };
     return this.#latest.condition;
   }
 
   /** Something has changed that the next one who asks is to see. */
-  forget(): void {
+  invalidate(): void {
     this.#latest = undefined;
   }
 
@@ -80,12 +80,12 @@ export class HostConditions {
     return (await Promise.all(conditions)).flat();
   }
 
-  async #look(): Promise<HostCondition> {
+  async #gather(): Promise<HostCondition> {
     const { config, dataFolder, roles, clock } = this.#options;
     const [freeBytes, etcdFault, ...frontEnds] = await Promise.all([
       freeBytesIn(dataFolder).catch(() => null),
       this.#options.etcdFault(),
-      ...roles.map((role) => lookAtFrontEnd(role, config.clients)),
+      ...roles.map((role) => checkFrontEnd(role, config.clients)),
     ]);
     const wallMs = clock.wallMs();
     const certificates = certificatesOf(config, dataFolder, wallMs);
@@ -111,7 +111,7 @@ export class HostConditions {
   }
 }
 
-async function lookAtFrontEnd(process: FrontEndProcess, clients: ClientPorts | undefined): Promise<FrontEndReport> {
+async function checkFrontEnd(process: FrontEndProcess, clients: ClientPorts | undefined): Promise<FrontEndReport> {
   const { role } = process;
   const frontEnds = clients === undefined ? [] : mailPorts(role, clients);
   const [report, ...faults] = await Promise.all([

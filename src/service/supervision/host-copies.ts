@@ -32,7 +32,7 @@ import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { copiesIn, serverNameOf } from '../../platform/network/endpoints.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
 import type { Arrival } from '../../platform/network/socket-pipe.ts';
-import { takeFolder } from '../../processes/common/sole-process.ts';
+import { takeFolder } from '../../processes/common/exclusive-folder.ts';
 import { runStorageStep } from '../../processes/copy/attach-storage.ts';
 import type { CopyArguments } from '../../processes/copy/copy-arguments.ts';
 import { type CopyStatusUpdate, NO_STATUS, RemoteCopy, type RemoteCopyOptions } from '../../processes/copy/copy-ipc.ts';
@@ -104,7 +104,7 @@ export class HostCopies {
 
   /** Starts every copy as soon as the register can be read: its process must know who else has one. */
   start(): void {
-    this.#look(0);
+    this.#reconcileAll(0);
   }
 
   /**
@@ -113,19 +113,19 @@ export class HostCopies {
    * started or stopped for that is stopped or started again. Nothing is begun while the cluster writes what no copy of
    * this version could read: then the cluster service ends this host.
    */
-  #look(attempt: number): void {
+  #reconcileAll(attempt: number): void {
     if (this.#isStopping) return;
     const { cluster, clock, logger } = this.#options;
     const document = cluster.status().document;
     const all = this.all.map(keyOf);
     for (const entry of this.#entries.values()) if (!all.includes(keyOf(entry))) this.#endCopy(entry);
-    if (document !== undefined) for (const own of this.all) this.#lookAt(document, own);
+    if (document !== undefined) for (const own of this.all) this.#reconcile(document, own);
     else if (attempt === 10) logger.warn({}, 'no majority of the register answers: the copies wait for it');
     const pauseMs = document === undefined ? REGISTER_RETRY_MS : SETTINGS_INTERVAL_MS;
-    clock.after(pauseMs, () => this.#look(attempt + 1));
+    clock.after(pauseMs, () => this.#reconcileAll(attempt + 1));
   }
 
-  #lookAt(document: RegisterDocument, own: OwnCopy): void {
+  #reconcile(document: RegisterDocument, own: OwnCopy): void {
     if (!reads(formatRange, formatLevelOf(document))) return;
     const group = member(document.storageGroups, own.storageGroup);
     const entry = this.#entries.get(keyOf(own));
@@ -142,7 +142,7 @@ export class HostCopies {
    */
   async openWithoutQuorum(document: RegisterDocument): Promise<readonly SurvivingCopy[]> {
     const unopened = this.all.filter((own) => !this.#entries.has(keyOf(own)));
-    for (const own of unopened) this.#lookAt(document, own);
+    for (const own of unopened) this.#reconcile(document, own);
     const local = [...this.#entries.values()].filter(({ shared }) => shared === undefined);
     const isSettled = (entry: Entry): boolean => hasOpened(entry.remote) || this.failureOf(entry) !== undefined;
     await pollUntil(this.#options.clock, OPEN_WAIT, () => local.every(isSettled));

@@ -42,7 +42,7 @@ export class HostFrontEnds {
   readonly processes: readonly FrontEndProcess[];
   readonly #options: HostFrontEndsOptions;
   #cancel: Cancel | undefined;
-  #hasLooked = false;
+  #hasPolledRegister = false;
   #wanted: readonly string[] = [];
   /** All their mail passes the queue of a hub. */
   #async: readonly string[] = [];
@@ -67,27 +67,27 @@ export class HostFrontEnds {
 
   #startWithin(deadlineMs: number): void {
     const { clock, areCopiesOpen } = this.#options;
-    if ((this.#hasLooked && areCopiesOpen()) || clock.monotonicMs() >= deadlineMs) {
+    if ((this.#hasPolledRegister && areCopiesOpen()) || clock.monotonicMs() >= deadlineMs) {
       for (const { process } of this.processes) process.start();
     } else this.#cancel = clock.after(COPIES_POLL_MS, () => this.#startWithin(deadlineMs));
   }
 
-  onLooked(): void {
-    this.#hasLooked = true;
+  onRegisterPolled(): void {
+    this.#hasPolledRegister = true;
   }
 
   hostsChanged(): void {
-    for (const frontEnd of this.processes) frontEnd.tell('onHostsChanged');
+    for (const frontEnd of this.processes) frontEnd.notify('onHostsChanged');
   }
 
   /** For whoever watches the cluster at a front end of this host. */
-  clusterNews(): void {
-    for (const frontEnd of this.processes) frontEnd.tell('onClusterNews');
+  clusterChanged(): void {
+    for (const frontEnd of this.processes) frontEnd.notify('onClusterNews');
   }
 
   /** At these addresses, too, and at no further ones. To be said again and again: a process may have just begun. */
   listenAt(addresses: readonly string[]): void {
-    for (const frontEnd of this.processes) frontEnd.tell('onAddresses', addresses);
+    for (const frontEnd of this.processes) frontEnd.notify('onAddresses', addresses);
   }
 
   async rereadSettings(): Promise<void> {
@@ -128,8 +128,8 @@ export class HostFrontEnds {
   }
 
   /** Whether each of them runs and says something within `limitMs`. */
-  async answer(limitMs: number): Promise<boolean> {
-    const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.answers(limitMs)));
+  async areResponsive(limitMs: number): Promise<boolean> {
+    const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.isResponsive(limitMs)));
     return !responses.includes(false);
   }
 

@@ -29,7 +29,7 @@ const KILLED_LIMIT_MS = 1_000;
  * One that was ended while it computed may only have had long work, and may meet the same again. So the next one gets
  * twice the time, up to this factor, until one has run for `defaultTiming.restartPeriodMs`.
  */
-const MAX_LIMITS_TO_END = 64;
+const MAX_HANG_FACTOR = 64;
 
 export interface RoleProcessOptions {
   readonly name: string;
@@ -107,7 +107,7 @@ export class RoleProcess {
       effort: () => (child.pid === undefined ? undefined : effortOf(child.pid)),
       onDead: (wasComputing) => {
         logger.error({ role: name, processId: child.pid, wasComputing }, 'a role process hangs: it is ended');
-        if (wasComputing) this.#limitsToEnd = Math.min(2 * this.#limitsToEnd, MAX_LIMITS_TO_END);
+        if (wasComputing) this.#limitsToEnd = Math.min(2 * this.#limitsToEnd, MAX_HANG_FACTOR);
         onHung();
         child.kill('SIGKILL');
       },

@@ -26,7 +26,7 @@ import {
   joinLimits,
   planSchema,
 } from '../../service/join/join-protocol.ts';
-import { greetAt } from '../../service/join/reach-newcomer.ts';
+import { greetAt } from '../../service/join/reachability-check.ts';
 import { askCluster, ownAddress } from './ask-cluster.ts';
 import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, noteKeys } from './join-folder.ts';
 import { obstaclesTo, refuseObstacles } from './obstacles.ts';

@@ -35,7 +35,7 @@ const LONG_COMMANDS =
 const LISTS = ['FromCsv', 'FromPasswdFile'];
 const SEED_TIMEOUT_MS = DAY_MS;
 
-export function answerTimeoutMs({ command, parameters }: AdminRequest): number {
+export function responseTimeoutMs({ command, parameters }: AdminRequest): number {
   return LONG_COMMANDS.test(command) || LISTS.some((name) => name in parameters)
     ? SEED_TIMEOUT_MS
     : RESPONSE_TIMEOUT_MS;
@@ -87,7 +87,7 @@ function anyConfig(folder: string, hosts: readonly string[]): readonly HostEntry
   throw faults[0] ?? new Problem('ClusterNotFound', `Cannot find a cluster in ${folder}: it names no host`);
 }
 
-const answerSchema = z.object({
+const responseSchema = z.object({
   rows: z.array(z.record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(z.string())]))),
   whatIf: z.string().optional(),
 });
@@ -115,14 +115,14 @@ export class AdminClient {
   async run(request: AdminRequest): Promise<AdminResponse> {
     const connection = await this.#connect();
     try {
-      return await ask(connection, request);
+      return await sendCommand(connection, request);
     } catch (error) {
       // That host alone may be cut off from the votes, or from etcd. What only reads can be asked again.
       if (!isProblem(error, 'NoQuorum') || !/^get-/i.test(request.command)) throw error;
       const asked = connection.channel.remoteHost;
       const others = this.#access.hosts.filter((host) => host.name !== asked && !onlyVotes(host));
       const other = await this.#connect(others).catch(() => Promise.reject(error));
-      return await ask(other, request);
+      return await sendCommand(other, request);
     }
   }
 
@@ -156,13 +156,13 @@ export class AdminClient {
   }
 }
 
-async function ask(connection: Rpc, request: AdminRequest): Promise<AdminResponse> {
-  const timeoutMs = answerTimeoutMs(request);
+async function sendCommand(connection: Rpc, request: AdminRequest): Promise<AdminResponse> {
+  const timeoutMs = responseTimeoutMs(request);
   const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
   try {
     connection.notify(USER_NOTICE, Buffer.from(loginName()));
     const response = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
-    return understand(response);
+    return parseResponse(response);
   } catch (error) {
     if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
     if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
@@ -189,9 +189,9 @@ export async function hostAnswers(folder: string, host: string): Promise<boolean
   return await new AdminClient({ ...access, hosts: access.hosts.filter((each) => each.name === host) }).answers();
 }
 
-function understand(response: Buffer): AdminResponse {
+function parseResponse(response: Buffer): AdminResponse {
   try {
-    const { rows, whatIf } = answerSchema.parse(JSON.parse(response.toString('utf8')));
+    const { rows, whatIf } = responseSchema.parse(JSON.parse(response.toString('utf8')));
     return whatIf === undefined ? { rows } : { rows, whatIf };
   } catch (error) {
     throw new Problem(

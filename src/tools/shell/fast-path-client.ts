@@ -20,7 +20,7 @@ import {
   ownBuild,
   splitLines,
 } from './fast-path-protocol.ts';
-import { formatAnswer } from './format.ts';
+import { formatResponse } from './format.ts';
 import { loginName } from './login-name.ts';
 
 export interface FastPathStreams {
@@ -42,11 +42,11 @@ export async function runOnFastPath(
 ): Promise<0 | 1 | undefined> {
   if (build === undefined || process.env['NODE_DEBUG'] !== undefined) return undefined;
   const data = dataIn(words);
-  const { token, hosts } = placesIn(data ?? nearestDataFolder()) ?? { hosts: [] };
+  const { token, hosts } = findServices(data ?? nearestDataFolder()) ?? { hosts: [] };
   if (token === undefined) return undefined;
   const typed = { words, data: data ?? null, token, isAtTerminal, user: loginName() };
   for (const path of hosts.flatMap((host) => fastPathSocket(host) ?? [])) {
-    const ending = await new Conversation(typed, build, streams).hold(path);
+    const ending = await new FastPathCall(typed, build, streams).run(path);
     if (ending !== 'nobody') return ending;
   }
   return undefined;
@@ -62,7 +62,7 @@ function dataIn(words: readonly string[]): string | undefined {
 }
 
 /** As findCluster has it: a host's own folder, or that of a cluster which was formed here. */
-function placesIn(folder: string): { readonly token: string; readonly hosts: readonly string[] } | undefined {
+function findServices(folder: string): { readonly token: string; readonly hosts: readonly string[] } | undefined {
   try {
     const isHost = existsSync(hostFiles.config(folder));
     const home = isHost && !existsSync(clusterFiles.administrator(folder)) ? dirname(folder) : folder;
@@ -78,32 +78,32 @@ function placesIn(folder: string): { readonly token: string; readonly hosts: rea
 /** 'nobody': no service is there, or it ended before it began with the command. */
 type Ending = 0 | 1 | undefined | 'nobody';
 
-class Conversation {
-  readonly #typed: FastPathRequest;
+class FastPathCall {
+  readonly #request: FastPathRequest;
   readonly #build: string;
   readonly #streams: FastPathStreams;
   readonly #ended = Promise.withResolvers<Ending>();
   /** What is under way, once the service has the words. */
   #command: string | undefined;
   #hasBegun = false;
-  #sheet: Extract<FastPathOutput, { type: 'answer' }> | undefined;
-  #patience: NodeJS.Timeout | undefined;
-  #limit: NodeJS.Timeout | undefined;
+  #layout: Extract<FastPathOutput, { type: 'answer' }> | undefined;
+  #silenceTimer: NodeJS.Timeout | undefined;
+  #commandTimer: NodeJS.Timeout | undefined;
 
   constructor(typed: FastPathRequest, build: string, streams: FastPathStreams) {
-    this.#typed = typed;
+    this.#request = typed;
     this.#build = build;
     this.#streams = streams;
   }
 
-  async hold(path: string): Promise<Ending> {
+  async run(path: string): Promise<Ending> {
     const socket = connect(path);
     const split = splitLines((line) => {
       if (line === '') return;
-      if (this.#command !== undefined) return this.#hear(line);
+      if (this.#command !== undefined) return this.#receive(line);
       if ((JSON.parse(line) as Greeting).build !== this.#build) return this.#ended.resolve(undefined);
-      this.#command = this.#typed.words[0] ?? '';
-      socket.write(`${JSON.stringify(this.#typed)}\n`);
+      this.#command = this.#request.words[0] ?? '';
+      socket.write(`${JSON.stringify(this.#request)}\n`);
     });
     this.#waitFor(fastPathLimits.greetingMs);
     socket.on('data', (chunk: Buffer) => {
@@ -115,15 +115,15 @@ class Conversation {
     try {
       return await this.#ended.promise;
     } finally {
-      clearTimeout(this.#patience);
-      clearTimeout(this.#limit);
+      clearTimeout(this.#silenceTimer);
+      clearTimeout(this.#commandTimer);
       socket.destroy();
     }
   }
 
   #waitFor(limitMs: number): void {
-    clearTimeout(this.#patience);
-    this.#patience = setTimeout(() => this.#giveUp(), limitMs);
+    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer = setTimeout(() => this.#giveUp(), limitMs);
   }
 
   /** A service that was halted may still read the words when it goes on. */
@@ -132,32 +132,32 @@ class Conversation {
     else this.#ended.reject(outcomeUnknown(this.#command, 'the service of this host'));
   }
 
-  #hear(line: string): void {
-    if (this.#sheet !== undefined) {
-      const { format } = this.#sheet;
-      this.#streams.out(formatAnswer(this.#sheet, JSON.parse(line) as AdminResponse, format));
-      this.#sheet = undefined;
+  #receive(line: string): void {
+    if (this.#layout !== undefined) {
+      const { format } = this.#layout;
+      this.#streams.out(formatResponse(this.#layout, JSON.parse(line) as AdminResponse, format));
+      this.#layout = undefined;
       return;
     }
-    const said = JSON.parse(line) as FastPathOutput;
-    switch (said.type) {
+    const output = JSON.parse(line) as FastPathOutput;
+    switch (output.type) {
       case 'out':
       case 'error':
-        return this.#streams[said.type](said.text);
+        return this.#streams[output.type](output.text);
       case 'begins':
         this.#hasBegun = true;
-        this.#command = said.command;
-        this.#limit = setTimeout(() => this.#giveUp(), said.withinMs);
+        this.#command = output.command;
+        this.#commandTimer = setTimeout(() => this.#giveUp(), output.withinMs);
         return;
       case 'answer':
-        this.#sheet = said;
+        this.#layout = output;
         return;
       case 'ends':
-        return this.#ended.resolve(said.code);
+        return this.#ended.resolve(output.code);
       case 'declines':
         return this.#ended.resolve(undefined);
       default:
-        return unreachable(said);
+        return unreachable(output);
     }
   }
 }

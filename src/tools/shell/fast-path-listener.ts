@@ -12,7 +12,7 @@ import { unreachable } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { removeFile } from '../../platform/disk/folders.ts';
-import { answerTimeoutMs } from './admin-client.ts';
+import { responseTimeoutMs } from './admin-client.ts';
 import { type FastPathOutput, type FastPathRequest, fastPathLimits, splitLines } from './fast-path-protocol.ts';
 import { escapeControl } from './format.ts';
 import { printQuietly, readWords, runShell, wantsTerminal } from './shell.ts';
@@ -56,11 +56,11 @@ export class FastPathListener {
   #accept(socket: Socket): void {
     this.#sockets.add(socket);
     const say = (line: string): void => void (socket.writable && socket.write(`${line}\n`));
-    const patience = setTimeout(() => socket.destroy(), fastPathLimits.greetingMs);
+    const greetingTimer = setTimeout(() => socket.destroy(), fastPathLimits.greetingMs);
     const heartbeat = setInterval(() => say(''), fastPathLimits.heartbeatMs);
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
-      clearTimeout(patience);
+      clearTimeout(greetingTimer);
       clearInterval(heartbeat);
       this.#sockets.delete(socket);
     });
@@ -68,8 +68,8 @@ export class FastPathListener {
     const split = splitLines((line) => {
       if (isAsked) return socket.destroy();
       isAsked = true;
-      clearTimeout(patience);
-      void this.#answer(line, say).finally(() => socket.end());
+      clearTimeout(greetingTimer);
+      void this.#respond(line, say).finally(() => socket.end());
     });
     socket.on('data', (chunk: Buffer) => {
       if (socket.bytesRead > fastPathLimits.typedBytes) return socket.destroy();
@@ -78,8 +78,8 @@ export class FastPathListener {
     say(JSON.stringify({ build: this.#options.build }));
   }
 
-  async #answer(line: string, sayLine: (line: string) => void): Promise<void> {
-    const say = (said: FastPathOutput): void => sayLine(JSON.stringify(said));
+  async #respond(line: string, sayLine: (line: string) => void): Promise<void> {
+    const say = (output: FastPathOutput): void => sayLine(JSON.stringify(output));
     try {
       const typed = JSON.parse(line) as FastPathRequest;
       say(
@@ -102,7 +102,7 @@ export class FastPathListener {
 
   async #run(
     { words, data, isAtTerminal, user }: FastPathRequest,
-    say: (said: FastPathOutput) => void,
+    say: (output: FastPathOutput) => void,
     sayLine: (line: string) => void,
   ): Promise<FastPathOutput> {
     const error = (text: string): void => say({ type: 'error', text });
@@ -116,7 +116,7 @@ export class FastPathListener {
     if ((given.data ?? null) !== data || isText || wantsTerminal(command, given, isAtTerminal))
       return { type: 'declines' };
     const request: AdminRequest = { command: command.name, parameters: { ...given.parameters } };
-    say({ type: 'begins', command: command.name, withinMs: answerTimeoutMs(request) });
+    say({ type: 'begins', command: command.name, withinMs: responseTimeoutMs(request) });
     for (const warning of given.warnings) error(`Warning: ${warning}\n`);
     const body = Buffer.from(JSON.stringify(request));
     const response = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`), user)).toString(

@@ -12,7 +12,7 @@ import { csvOf } from '../../web/console/csv.ts';
 type Printed = Pick<Command, 'columns' | 'table'>;
 
 /** What a command has answered: its objects, or with -WhatIf what would have been done. */
-export function formatAnswer(command: Printed, { rows, whatIf }: AdminResponse, format: Format): string {
+export function formatResponse(command: Printed, { rows, whatIf }: AdminResponse, format: Format): string {
   return whatIf === undefined ? formatRows(command, rows, format) : `What if: ${escapeControl(whatIf)}.\n`;
 }
 

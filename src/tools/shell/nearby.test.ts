@@ -43,10 +43,10 @@ async function openFrontEnd(context: TestContext, command: Command, build = BUIL
 }
 
 async function ask(words: string[], { isAtTerminal = false } = {}) {
-  const said = { out: '', error: '' };
-  const streams = { out: (text: string) => (said.out += text), error: (text: string) => (said.error += text) };
+  const output = { out: '', error: '' };
+  const streams = { out: (text: string) => (output.out += text), error: (text: string) => (output.error += text) };
   const code = await runOnFastPath([...words, '--data', root], streams, { build: BUILD, isAtTerminal });
-  return { code, ...said };
+  return { code, ...output };
 }
 
 test('command nearby: a table, a list, JSON: as the shell prints them', async (context) => {

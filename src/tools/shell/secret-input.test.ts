@@ -22,9 +22,9 @@ test('secret input: keys: corrected, without arrows, until Enter or Ctrl-C', () 
 });
 
 test('secret input: a pipe: its first line, in the encodings in which files are saved', async () => {
-  const say = () => assert.fail('nobody is asked');
+  const write = () => assert.fail('nobody is asked');
   for (const text of ['geheim ö', 'geheim ö\n', 'geheim ö\r\nmore', '\ufeffgeheim ö\r\n'])
-    assert.deepEqual(await readSecrets(['Password'], Readable.from([Buffer.from(text)]), say), ['geheim ö']);
+    assert.deepEqual(await readSecrets(['Password'], Readable.from([Buffer.from(text)]), write), ['geheim ö']);
   assert.deepEqual(firstLinesOf(Buffer.from('\ufeffgeheim ö\r\n', 'utf16le'), 1), ['geheim ö']);
   for (const bytes of [Buffer.alloc(0), Buffer.from('\nx'), Buffer.alloc(20_000, 'x')])
     assert.throws(() => firstLinesOf(bytes, 1), hasCode('SecretMissing'));
@@ -68,12 +68,12 @@ class Terminal extends EventEmitter {
 }
 
 test('secret input: a terminal: asked twice, never shown, and as it was afterwards', async () => {
-  const said: string[] = [];
+  const output: string[] = [];
   const ask = (terminal: Terminal) =>
-    readSecrets(['Password'], terminal as unknown as NodeJS.ReadStream, (text) => said.push(text));
+    readSecrets(['Password'], terminal as unknown as NodeJS.ReadStream, (text) => output.push(text));
   const terminal = new Terminal('gehöim\r', 'gehöim\r');
   assert.deepEqual(await ask(terminal), ['gehöim']);
-  assert.deepEqual(said, ['Password: ', '\n', 'Password again: ', '\n']);
+  assert.deepEqual(output, ['Password: ', '\n', 'Password again: ', '\n']);
   assert.deepEqual(terminal.modes, [true, false, true, false]);
   await assert.rejects(ask(new Terminal('one\r', 'two\r')), hasCode('SecretsDiffer'));
   await assert.rejects(ask(new Terminal('one\u0003')), hasCode('Cancelled'));

@@ -18,18 +18,18 @@ const KNOWN = /^(Old|OAuth|SessionToken)/;
 export async function readSecrets(
   names: readonly string[],
   input: Input,
-  say: (text: string) => void,
+  write: (text: string) => void,
 ): Promise<readonly string[]> {
   if (!('isTTY' in input && input.isTTY)) return firstLinesOf(await beginningOf(input, names.length), names.length);
   const secrets: string[] = [];
-  for (const name of names) secrets.push(await askFor(name, input, say));
+  for (const name of names) secrets.push(await askFor(name, input, write));
   return secrets;
 }
 
-async function askFor(name: string, input: NodeJS.ReadStream, say: (text: string) => void): Promise<string> {
-  const secret = await typed(input, `${name}: `, say);
+async function askFor(name: string, input: NodeJS.ReadStream, write: (text: string) => void): Promise<string> {
+  const secret = await typed(input, `${name}: `, write);
   if (secret === '') throw missing('nothing was typed');
-  if (KNOWN.test(name) || secret === (await typed(input, `${name} again: `, say))) return secret;
+  if (KNOWN.test(name) || secret === (await typed(input, `${name} again: `, write))) return secret;
   throw new Problem('SecretsDiffer', 'Cannot use the password: the two entries differ. Type it again.');
 }
 

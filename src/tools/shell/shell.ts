@@ -15,7 +15,7 @@ import { nearestDataFolder } from '../../platform/config/default-data-folder.ts'
 import { AdminClient, findCluster } from './admin-client.ts';
 import { subCommands } from './command-line.ts';
 import { fileParameter } from './file-parameter.ts';
-import { escapeControl, formatAnswer, formatText } from './format.ts';
+import { escapeControl, formatResponse, formatText } from './format.ts';
 
 export interface ShellStreams {
   readonly out: (text: string) => void;
@@ -57,10 +57,10 @@ async function runGiven(
   if (await declined(command, given, streams)) return nothingDone(streams);
   const accepted = await withConsequence(command, given, streams);
   if (accepted === undefined) return nothingDone(streams);
-  const answered = await answerWithKey(command, await withSecrets(accepted, streams), streams);
-  if (command.isQuiet?.(given.parameters) === true) streams.error(printQuietly(command, given, answered));
-  else streams.out(print(command, given, answered));
-  return answered.rows;
+  const response = await sendWithKey(command, await withSecrets(accepted, streams), streams);
+  if (command.isQuiet?.(given.parameters) === true) streams.error(printQuietly(command, given, response));
+  else streams.out(print(command, given, response));
+  return response.rows;
 }
 
 function nothingDone(streams: ShellStreams): undefined {
@@ -78,31 +78,31 @@ function findCommand(name: string): Command {
 }
 
 /** Empty without objects, in every format: cron mails whatever is printed. */
-export function printQuietly(command: Command, given: ParsedArguments, answered: AdminResponse): string {
-  return answered.rows.length === 0 ? '' : print(command, given, answered);
+export function printQuietly(command: Command, given: ParsedArguments, response: AdminResponse): string {
+  return response.rows.length === 0 ? '' : print(command, given, response);
 }
 
-function print(command: Command, given: ParsedArguments, answered: AdminResponse): string {
+function print(command: Command, given: ParsedArguments, response: AdminResponse): string {
   if (command.name === 'Get-Help' && given.format === undefined) {
-    return answered.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
+    return response.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
   }
   const column = given.format === undefined ? command.textColumn?.(given.parameters) : undefined;
-  if (column !== undefined) return formatText(answered.rows, column);
-  return formatAnswer(command, answered, given.format ?? command.defaultFormat);
+  if (column !== undefined) return formatText(response.rows, column);
+  return formatResponse(command, response, given.format ?? command.defaultFormat);
 }
 
-async function answerWithKey(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
+async function sendWithKey(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
   const { parameters } = given;
   const key = filesOf(command, given).find(({ isKeyFile }) => isKeyFile);
-  if (key === undefined) return await answer(command, given, streams);
+  if (key === undefined) return await send(command, given, streams);
   const { withKeyFile } = await import('./key-file-parameter.ts');
   const isTrial = parameters['WhatIf'] === true;
   return await withKeyFile({ path: String(parameters[key.name]), isTrial, tell: streams.error }, (text) =>
-    answer(command, { ...given, parameters: { ...parameters, [key.name]: text } }, streams),
+    send(command, { ...given, parameters: { ...parameters, [key.name]: text } }, streams),
   );
 }
 
-async function answer(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
+async function send(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
   const request = { command: command.name, parameters: { ...given.parameters } };
   if (!command.needsCluster) return await executeLocally(request);
   const access = findCluster(given.data ?? nearestDataFolder());
@@ -140,7 +140,7 @@ async function withConsequence(
   const { parameters } = given;
   const isSettled = parameters['WhatIf'] === true || parameters['Force'] === true || given.confirm === false;
   if (command.change?.consequence === undefined || isSettled || streams.ask === undefined) return given;
-  const { whatIf } = await answer(command, { ...given, parameters: { ...parameters, WhatIf: true } }, streams);
+  const { whatIf } = await send(command, { ...given, parameters: { ...parameters, WhatIf: true } }, streams);
   const request = `${escapeControl(whatIf ?? '')}. Are you sure? [y/N] `;
   return (await streams.ask(request)) ? { ...given, parameters: { ...parameters, Force: true } } : undefined;
 }

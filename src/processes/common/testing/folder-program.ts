@@ -1,7 +1,7 @@
 /** `folder-program.ts ROLE FOLDER`: takes the folder as a role process does, says so, and stays. */
 import { silentLogger } from '../../../base/logger.ts';
 import { machineClock } from '../../../platform/process/machine.ts';
-import { takeFolder } from '../sole-process.ts';
+import { takeFolder } from '../exclusive-folder.ts';
 
 const folder = process.argv[3] ?? '';
 await takeFolder({ folder, dataFolder: folder, clock: machineClock, logger: silentLogger });

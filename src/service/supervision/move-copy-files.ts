@@ -20,7 +20,7 @@ import { diskProblem } from '../../platform/disk/disk-problem.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { removeFolder } from '../../platform/disk/folders.ts';
 import { syncPathOnPool } from '../../platform/disk/synced-files.ts';
-import { takeFolder } from '../../processes/common/sole-process.ts';
+import { takeFolder } from '../../processes/common/exclusive-folder.ts';
 import type { HostCopies } from './host-copies.ts';
 
 export type CopyMoveRequest = RequestOf<typeof storageMethods.moveFiles>;
@@ -43,20 +43,20 @@ const TIMES_ARE_WHOLE_MS = 1;
 /** Problem('DiskFull' | 'DiskFailed' | 'CopyNotEnded' | 'FolderInUse' | 'PathRefused') */
 export async function moveCopy(
   parts: CopyMoveParts,
-  order: CopyMoveRequest,
+  request: CopyMoveRequest,
   onProgress: (line: string) => void,
 ): Promise<object> {
   const { dataFolder, copies, clock, logger } = parts;
-  const { storageGroup, copy, step } = order;
+  const { storageGroup, copy, step } = request;
   const usual = hostFiles.copy(dataFolder, storageGroup);
-  const [from, to] = [order.from ?? usual, order.to ?? usual];
+  const [from, to] = [request.from ?? usual, request.to ?? usual];
   if (step === 'begin') {
-    if (!(await isSameDisk(from, to))) await bring({ from, to, part: 'packs', clock, onProgress });
+    if (!(await isSameDisk(from, to))) await syncFolder({ from, to, part: 'packs', clock, onProgress });
     return {};
   }
   const document = await parts.readRegister();
   if (step === 'tidy') {
-    const old = order.from === undefined ? await notedIn(to) : from;
+    const old = request.from === undefined ? await movedFrom(to) : from;
     if (old === undefined) return { wasLeft: false };
     if (foldersIn(document, hostOf(copy), dataFolder).includes(old))
       throw new Problem('FolderInUse', `Cannot delete ${old}: a copy of this host is stored there.`);
@@ -66,7 +66,7 @@ export async function moveCopy(
     return { wasLeft: true };
   }
   // Whoever comes late must not bring an old folder, which may be empty by now, over the one in use.
-  const state = moveState(document, { storageGroup, copy, from: order.from ?? null, to: order.to });
+  const state = moveState(document, { storageGroup, copy, from: request.from ?? null, to: request.to });
   if (state === 'at-end') return {};
   if (state !== 'on-the-way') {
     const message = `Cannot move the files of ${storageGroup} on ${copy}: the move was rolled back meanwhile. Try again.`;
@@ -75,7 +75,7 @@ export async function moveCopy(
   await copies.whenEnded({ storageGroup, copy }, document.version);
   const lock = await takeFolder({ folder: from, dataFolder, clock, logger });
   try {
-    await bring({ from, to, part: '', clock, onProgress });
+    await syncFolder({ from, to, part: '', clock, onProgress });
     await writeFile(join(to, MOVED_FROM), from, { mode: 0o600 });
   } finally {
     lock.release();
@@ -89,7 +89,7 @@ export function canResume(dataFolder: string, { storageGroup, from, to }: CopyMo
   return isOfCopy(from ?? usual) && existsSync(to ?? usual);
 }
 
-async function notedIn(folder: string): Promise<string | undefined> {
+async function movedFrom(folder: string): Promise<string | undefined> {
   const text = await readFile(join(folder, MOVED_FROM), 'utf8').catch(unlessGone);
   return text === '' ? undefined : text;
 }
@@ -108,7 +108,7 @@ function isOfCopy(folder: string): boolean {
   return ['log', 'packs'].some((name) => existsSync(join(folder, name)));
 }
 
-interface Bringing {
+interface FolderSync {
   readonly from: string;
   readonly to: string;
   /** Below both; '' is everything. */
@@ -118,7 +118,7 @@ interface Bringing {
 }
 
 /** Afterwards `to` has what `from` has. What is there already, by size and time, is left. Problem('DiskFull' | …) */
-async function bring({ from, to, part, clock, onProgress }: Bringing): Promise<void> {
+async function syncFolder({ from, to, part, clock, onProgress }: FolderSync): Promise<void> {
   try {
     await mkdir(join(to, part), { recursive: true, mode: 0o700 });
     const wanted = (await readdir(join(from, part), { withFileTypes: true, recursive: true })).map((entry) => ({
@@ -134,14 +134,14 @@ async function bring({ from, to, part, clock, onProgress }: Bringing): Promise<v
     for (const { path, isFolder } of wanted) {
       if (isFolder) await mkdir(join(to, path), { recursive: true, mode: 0o700 });
       else if (!isOfLock(path)) {
-        const source = await unlessThere(join(from, path), join(to, path));
+        const source = await statIfDifferent(join(from, path), join(to, path));
         files.push({ path, sizeBytes: source?.size ?? 0 });
       }
     }
     const totalBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const progress = totalBytes === 0 ? undefined : new ByteProgress(clock, totalBytes, onProgress);
     for (const { path, sizeBytes } of files) {
-      await bringFile(join(from, path), join(to, path));
+      await syncFile(join(from, path), join(to, path));
       progress?.add(sizeBytes);
     }
     const folders = wanted.filter(({ isFolder }) => isFolder).map(({ path }) => join(to, path));
@@ -156,7 +156,7 @@ function isOfLock(path: string): boolean {
 }
 
 /** Of `from`. Undefined when it is gone by now, or `to` is like it. */
-async function unlessThere(from: string, to: string): Promise<Stats | undefined> {
+async function statIfDifferent(from: string, to: string): Promise<Stats | undefined> {
   const source = await stat(from).catch(unlessGone);
   if (source === undefined) return undefined;
   const target = await stat(to).catch(unlessGone);
@@ -165,8 +165,8 @@ async function unlessThere(from: string, to: string): Promise<Stats | undefined>
   return source;
 }
 
-async function bringFile(from: string, to: string): Promise<void> {
-  const source = await unlessThere(from, to);
+async function syncFile(from: string, to: string): Promise<void> {
+  const source = await statIfDifferent(from, to);
   if (source === undefined) return;
   await rm(to, { force: true });
   try {

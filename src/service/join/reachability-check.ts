@@ -12,7 +12,7 @@ import { joinLimits } from './join-protocol.ts';
 /** By every network on which this host would. Problem('NotReached') */
 export async function mustReach(node: NewNode, port: number, greeting: string, config: HostConfig): Promise<void> {
   const faults = await Promise.all(
-    waysTo(node, config).map(async ({ network, address }) => {
+    routesTo(node, config).map(async ({ network, address }) => {
       const fault = await greetingFault(address, port, greeting);
       return fault === undefined ? undefined : { network, fault: `${address}:${port} ${fault}` };
     }),
@@ -26,7 +26,7 @@ export async function mustReach(node: NewNode, port: number, greeting: string, c
   );
 }
 
-function waysTo(node: NewNode, config: HostConfig): readonly { network?: string; address: string }[] {
+function routesTo(node: NewNode, config: HostConfig): readonly { network?: string; address: string }[] {
   if (config.networks === undefined) return [{ address: node.address }];
   const networks = config.networks.map((network) => {
     const address = node.addresses[network.name];

@@ -12,11 +12,11 @@ import { isProblem } from '../../base/problem.ts';
 import { type FolderLock, lockFolder, lockHolder } from '../../platform/disk/folder-lock.ts';
 
 const RETRY_MS = 50;
-const PATIENCE_MS = 3_000;
+const KILL_AFTER_MS = 3_000;
 /** Then this process ends and says who holds the folder; it is started again. */
 const LIMIT_MS = 20_000;
 
-export interface SoleProcessOptions {
+export interface TakeFolderOptions {
   readonly folder: string;
   readonly dataFolder: string;
   /** Other hosts lock it, too: who does is no process of this machine. */
@@ -26,7 +26,7 @@ export interface SoleProcessOptions {
 }
 
 /** The lock goes with the process. Problem('DataFolderInUse' | 'DiskFull' | 'DiskFailed' | ...) */
-export async function takeFolder(options: SoleProcessOptions): Promise<FolderLock> {
+export async function takeFolder(options: TakeFolderOptions): Promise<FolderLock> {
   const { folder, dataFolder, isShared = false, clock, logger } = options;
   const startedMs = clock.monotonicMs();
   let isKilled = false;
@@ -36,7 +36,7 @@ export async function takeFolder(options: SoleProcessOptions): Promise<FolderLoc
     } catch (error) {
       const waitedMs = clock.monotonicMs() - startedMs;
       if (!isProblem(error, 'DataFolderInUse') || waitedMs > LIMIT_MS) throw error;
-      if (waitedMs > PATIENCE_MS && !isKilled && !isShared) isKilled = killLeftOver(folder, dataFolder, logger);
+      if (waitedMs > KILL_AFTER_MS && !isKilled && !isShared) isKilled = killLeftOver(folder, dataFolder, logger);
     }
     await sleep(clock, RETRY_MS);
   }

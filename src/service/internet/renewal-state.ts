@@ -30,7 +30,7 @@ const setbackSchema = z.object({
 });
 export type Setback = z.infer<typeof setbackSchema>;
 
-const noteSchema = z.object({
+const stateSchema = z.object({
   /** The note counts only for this authority and these wanted names, */
   request: z.string(),
   /** and while this certificate is stored. Another host may have renewed it meanwhile. */
@@ -48,17 +48,17 @@ const noteSchema = z.object({
   setback: setbackSchema.optional(),
   names: z.record(z.string(), setbackSchema),
 });
-export type RenewalNote = z.infer<typeof noteSchema>;
+export type RenewalState = z.infer<typeof stateSchema>;
 
 /**
  * What of `known` still applies. An order is forgotten only when its certificate has been read back from the cluster.
  */
-export function currentNote(
-  known: RenewalNote | undefined,
+export function currentState(
+  known: RenewalState | undefined,
   directory: string,
   wanted: WantedCertificate,
   stored: StoredCertificate | undefined,
-): RenewalNote {
+): RenewalState {
   const request = [directory, ...wanted.names].join(' ');
   const replaces = stored === undefined ? '' : sha256(Buffer.from(stored.certificate)).toString('hex');
   if (known?.request !== request) return { request, replaces, names: {} };
@@ -77,7 +77,7 @@ export function waitLeftMs(setback: Setback | undefined, nowMs: number): number 
   return setback === undefined || nowMs < setback.atMs ? 0 : Math.max(0, setback.atMs + setback.delayMs - nowMs);
 }
 
-export function setbacksOf({ setback, names }: RenewalNote): readonly Setback[] {
+export function setbacksOf({ setback, names }: RenewalState): readonly Setback[] {
   return [...(setback === undefined ? [] : [setback]), ...Object.values(names)];
 }
 
@@ -86,7 +86,7 @@ function outlastsRestart({ kind, count, delayMs }: Setback): boolean {
   return hasRetryAfter || kind === 'refused' || kind === 'limited';
 }
 
-export class RenewalNotes {
+export class RenewalStateFile {
   readonly #path: string;
   readonly #logger: Logger;
   #written: string | undefined;
@@ -99,9 +99,9 @@ export class RenewalNotes {
   /**
    * By the certificate's id. Only the authority's waits outlast a restart: it may be the cure for the other failures.
    */
-  async read(): Promise<Map<string, RenewalNote>> {
+  async read(): Promise<Map<string, RenewalState>> {
     try {
-      const notes = z.record(z.string(), noteSchema).parse(JSON.parse(await readFile(this.#path, 'utf8')));
+      const notes = z.record(z.string(), stateSchema).parse(JSON.parse(await readFile(this.#path, 'utf8')));
       for (const setback of Object.values(notes).flatMap(setbacksOf))
         if (!outlastsRestart(setback)) setback.delayMs = 0;
       return new Map(Object.entries(notes));
@@ -113,7 +113,7 @@ export class RenewalNotes {
   }
 
   /** Never throws: the notes in memory still serve. */
-  async write(notes: ReadonlyMap<string, RenewalNote>): Promise<void> {
+  async write(notes: ReadonlyMap<string, RenewalState>): Promise<void> {
     const needed = [...notes].filter(([, note]) => note.order !== undefined || setbacksOf(note).length > 0);
     const text = JSON.stringify(Object.fromEntries(needed));
     if (text === this.#written) return;

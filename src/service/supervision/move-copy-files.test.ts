@@ -16,7 +16,7 @@ import { silentLogger } from '../../base/logger.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
-import { type CopyMoveRequest, moveCopy } from './copy-move.ts';
+import { type CopyMoveRequest, moveCopy } from './move-copy-files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-moves-copy-'));
 after(() => rmSync(root, { recursive: true }));
@@ -50,10 +50,10 @@ for (const [disk, place] of [
     const ended: number[] = [];
     const copies = { whenEnded: async (_own: unknown, version: number) => void ended.push(version) };
     const parts = { dataFolder, copies, clock: machineClock, logger: silentLogger, readRegister };
-    const order = { storageGroup: GROUP, copy: HOST, from: null, to };
+    const request = { storageGroup: GROUP, copy: HOST, from: null, to };
     const told: string[] = [];
     const step = (name: CopyMoveRequest['step']) =>
-      moveCopy(parts, { ...order, step: name }, (line) => told.push(line));
+      moveCopy(parts, { ...request, step: name }, (line) => told.push(line));
 
     await step('begin');
     // Its process still runs.
@@ -75,7 +75,7 @@ for (const [disk, place] of [
     assert.equal(readFileSync(join(usual, 'packs', '3'), 'utf8'), 'd');
     folder = to;
     // The command was interrupted, and whoever gives it again does not know where the files were.
-    const { from: _forgotten, ...again } = order;
+    const { from: _forgotten, ...again } = request;
     const tidy = () => moveCopy(parts, { ...again, step: 'tidy' }, () => undefined);
     assert.deepEqual(await tidy(), { wasLeft: true });
     assert.ok(!existsSync(usual));
