@@ -28,7 +28,7 @@ const DECISIONS = [
   'decisions/mount.ts',
   'decisions/restart.ts',
   'decisions/shrink.ts',
-  'decisions/take-over.ts',
+  'decisions/failover.ts',
   'lease.ts',
 ];
 const SHOWN_CHARACTERS = 90;
@@ -36,34 +36,34 @@ const SHOWN_CHARACTERS = 90;
 /** What no world of the simulator can reach, and why: the text of the block as it is shown, in this file only. */
 const BEYOND: readonly { readonly file: string; readonly block: string; readonly why: string }[] = [
   {
-    file: 'decisions/take-over.ts',
+    file: 'decisions/failover.ts',
     block: "return { kind: 'nothing' };",
     why: 'every simulated host has a copy of the one group',
   },
   {
-    file: 'decisions/take-over.ts',
+    file: 'decisions/failover.ts',
     block: "?? 'Lossless'",
     why: 'a group without a server exists only while it is being formed',
   },
-  { file: 'decisions/take-over.ts', block: '?? null', why: 'the same' },
+  { file: 'decisions/failover.ts', block: '?? null', why: 'the same' },
   {
-    file: 'decisions/take-over.ts',
+    file: 'decisions/failover.ts',
     block: `{ return { kind: 'wait', reason: \`\${facts.copy} has no copy of it\` }; }`,
     why: 'whoever has a resource had a copy a moment ago; unit tests',
   },
   {
-    file: 'decisions/take-over.ts',
+    file: 'decisions/failover.ts',
     block: "?? 'another copy'",
     why: 'a group without an owner is free at once for the first',
   },
   {
-    file: 'decisions/take-over.ts',
+    file: 'decisions/failover.ts',
     block: 'return decideSetBack(facts, group);',
     why: 'an administrator asks for an earlier point in time; stories tell of it',
   },
   {
-    file: 'decisions/take-over.ts',
-    block: ': DETACH_PATIENCE_MS',
+    file: 'decisions/failover.ts',
+    block: ': DETACH_TIMEOUT_MS',
     why: 'simulated hosts mount nothing; unit tests, and stories on real processes',
   },
   { file: 'decisions/mount.ts', block: "?? 'no reason is known'", why: 'a failed copy says why' },

@@ -15,17 +15,17 @@
 import { type PeriodicTask, runPeriodically } from '../base/async/periodic-task.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { AddressKeeper } from './addresses/address-keeper.ts';
+import { AddressManager } from './addresses/address-manager.ts';
 import type { CopyControl, CopyRequests, RequestResult } from './copy-control.ts';
 import { isOn } from './copy-name.ts';
 import { leaseMarkOf } from './lease.ts';
 import { Activator } from './ownership/activator.ts';
-import { ActiveCare } from './ownership/active-care.ts';
+import { ActiveMonitor } from './ownership/active-monitor.ts';
 import { CopyResource, inBackground } from './ownership/copy-resource.ts';
+import { EffectiveTiming } from './ownership/effective-timing.ts';
 import { FailedCopies } from './ownership/failed-copies.ts';
 import { LeaseRenewal } from './ownership/lease-renewal.ts';
 import { NodeSession } from './ownership/node-session.ts';
-import { ObeyedTiming } from './ownership/obeyed-timing.ts';
 import { OverloadWatch } from './ownership/overload-watch.ts';
 import { type MoveResponse, PlannedMove } from './ownership/planned-move.ts';
 import { reconcile } from './ownership/reconcile.ts';
@@ -52,14 +52,14 @@ export class ClusterService implements CopyRequests {
   readonly #register: Register;
   readonly #session: NodeSession;
   readonly #activator: Activator;
-  readonly #care: ActiveCare;
+  readonly #care: ActiveMonitor;
   readonly #steppingDown: SteppingDown;
   readonly #renewal: LeaseRenewal;
-  readonly #addresses: AddressKeeper | undefined;
+  readonly #addresses: AddressManager | undefined;
   readonly #plannedMove: PlannedMove;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #obeyed: ObeyedTiming;
+  readonly #obeyed: EffectiveTiming;
   readonly #overload: OverloadWatch;
   readonly #timing: ClusterTiming;
   /** By copy and storage group. */
@@ -98,12 +98,12 @@ export class ClusterService implements CopyRequests {
       },
     });
     const session = this.#session;
-    this.#obeyed = new ObeyedTiming({ ...options, session });
+    this.#obeyed = new EffectiveTiming({ ...options, session });
     const { timing } = this.#obeyed;
     this.#timing = timing;
     this.#overload = new OverloadWatch({ ...options, timing });
     const { addresses: port } = options;
-    const addresses = port && new AddressKeeper({ ...options, port, session, timing });
+    const addresses = port && new AddressManager({ ...options, port, session, timing });
     this.#addresses = addresses;
     const steppingDown = new SteppingDown({ ...options, session, timing });
     this.#steppingDown = steppingDown;
@@ -121,7 +121,7 @@ export class ClusterService implements CopyRequests {
       hasBusySibling,
       isStopped: () => this.#isStopped,
     });
-    this.#care = new ActiveCare({
+    this.#care = new ActiveMonitor({
       ...common,
       handOff: (storageGroup, target) => this.handOff(storageGroup, target),
       change: (decide) => this.#session.change(decide),
@@ -226,13 +226,13 @@ export class ClusterService implements CopyRequests {
   async requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult> {
     const claim = { storageGroup, host: this.#host, epoch, inSync };
     const outcome = await this.#session.change((document) => shrinkInSync(document, claim));
-    return answerOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
+    return resultOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
   }
 
   async requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult> {
     const claim = { storageGroup, host: this.#host, epoch, joiner };
     const outcome = await this.#session.change((document) => growCompared(document, claim));
-    return answerOf(outcome, claim, (group) => group.inSync.includes(joiner));
+    return resultOf(outcome, claim, (group) => group.inSync.includes(joiner));
   }
 
   async publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
@@ -265,7 +265,7 @@ export class ClusterService implements CopyRequests {
   // ---- watch ----
 
   async #watch(): Promise<void> {
-    this.#addresses?.tell();
+    this.#addresses?.applyHeld();
     if (!this.#session.isJoined) await this.#session.join();
     const peeked = await this.#register.peek({ timeoutMs: this.#timing.peekTimeoutMs, watcher: this.#host });
     this.#hasMajority = peeked !== undefined;
@@ -274,25 +274,25 @@ export class ClusterService implements CopyRequests {
     this.#overload.peeked(peeked?.document, [...this.#resources.values()], nowMs);
     if (peeked === undefined || this.#session.isSuperseded) return;
     // The addresses wait for another host.
-    if (this.#isStopped) return this.#addresses?.look(peeked.document, nowMs);
+    if (this.#isStopped) return this.#addresses?.onPeek(peeked.document, nowMs);
     this.#peeked = { document: peeked.document, seenAtMs: nowMs };
     if (this.#noteEviction(peeked.document)) return;
-    if (this.#session.isJoined) this.#obeyed.look(peeked.document, nowMs);
+    if (this.#session.isJoined) this.#obeyed.onPeek(peeked.document, nowMs);
     for (const resource of this.#resources.values()) {
       const mark = leaseMarkOf(peeked.document, resource.storageGroup);
       if (mark !== undefined) resource.watcher.observe(mark, nowMs);
       resource.noteOwner(peeked.document, nowMs);
-      resource.tellCopies(peeked.document);
+      resource.sendCopyList(peeked.document);
       if (!this.#session.isJoined) continue;
       const closing = reportClosedFiles(resource, peeked.document, this.#session);
       if (closing !== undefined) inBackground(this.#logger, resource, closing);
       const reporting = { session: this.#session, wallMs: this.#clock.wallMs() };
       inBackground(this.#logger, resource, reportFindings(resource, peeked.document, reporting));
-      const cared = this.#care.look(resource, peeked.document, nowMs);
+      const cared = this.#care.onPeek(resource, peeked.document, nowMs);
       if (cared !== undefined) inBackground(this.#logger, resource, cared);
       this.#activator.consider(resource, peeked.document, nowMs);
     }
-    if (this.#session.isJoined) this.#addresses?.look(peeked.document, nowMs, this.#activator.isActivating(nowMs));
+    if (this.#session.isJoined) this.#addresses?.onPeek(peeked.document, nowMs, this.#activator.isActivating(nowMs));
   }
 
   /**
@@ -332,7 +332,7 @@ function keyOf(storageGroup: string, copy: string): string {
 }
 
 /** The result for a copy that requested a change of its in-sync set. */
-function answerOf(
+function resultOf(
   outcome: ChangeOutcome,
   claim: OwnerClaim,
   isFulfilled: (group: StorageGroupRecord) => boolean,

@@ -2,7 +2,7 @@
  * The port between a host's cluster service and one copy on that host. The copy's process implements `CopyControl`
  * (over IPC; in the simulator directly), and asks for what only the register can give through `CopyRequests`.
  */
-import type { KnownCopies, LogPosition, LossyTakeOver, ReplicationMode } from './register/register-document.ts';
+import type { KnownCopies, LogPosition, LossyFailover, ReplicationMode } from './register/register-document.ts';
 import type { ForkFinding, UnverifiedStart } from './register/rollback-findings.ts';
 
 /** Facts that the copy last reported; plain data. */
@@ -76,7 +76,7 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
    * copy's log, this activation makes up for it: UIDNEXT moves on (C6), the dumpster is asked. (A
    * run that died in between did not get to it.)
    */
-  readonly lossy: LossyTakeOver | null;
+  readonly lossy: LossyFailover | null;
   /** As with `lossy`, the first epoch that a log begins after it leaves a gap of UIDs (C16). */
   readonly unverified?: UnverifiedStart | undefined;
   readonly previousActive: string | null;

@@ -20,7 +20,7 @@ export const MAX_NAME_LENGTH = 128;
 /** Comments and reasons that administrators give (Suspend-StorageGroupCopy takes 512 characters). */
 export const MAX_COMMENT_LENGTH = 512;
 /** Of the whole cluster. They are written again with every renewal, so they are few. */
-export const MAX_PAST_TAKEOVERS = 12;
+export const MAX_PAST_FAILOVERS = 12;
 /** Of one storage group. It has one while all its copies are in sync. */
 export const MAX_SWITCH_POINTS = 12;
 /** Earlier takeovers with a loss whose gaps of UIDs the last one lists. */
@@ -85,7 +85,7 @@ export const MAX_EPOCH = 2 ** 21 - 1;
 /** Between attempts to unmount an attached file system. */
 export const DETACH_RETRY_MS = 2_000;
 /** An owner that steps down has so much longer to unmount before it is fenced. */
-export const DETACH_PATIENCE_MS = 10_000;
+export const DETACH_TIMEOUT_MS = 10_000;
 /**
  * A node in maintenance hands on what it still serves after this time. Until then Start-NodeMaintenance chooses where.
  */

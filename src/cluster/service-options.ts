@@ -2,7 +2,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Problem } from '../base/problem.ts';
-import type { AddressPort } from './addresses/address-keeper.ts';
+import type { AddressPort } from './addresses/address-manager.ts';
 import type { FenceHost } from './ownership/fencing.ts';
 import type { OverloadReport } from './ownership/overload-watch.ts';
 import type { SoftwareFormats } from './register/format-level.ts';

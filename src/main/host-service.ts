@@ -10,7 +10,7 @@ import type { PeriodicTask } from '../base/async/periodic-task.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import { type Channel, silenceReasons } from '../base/wire/network.ts';
-import type { AddressPort } from '../cluster/addresses/address-keeper.ts';
+import type { AddressPort } from '../cluster/addresses/address-manager.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
 import { forgetOldRecords } from '../cluster/join/join-records.ts';
 import { RegisterChangeDetector } from '../cluster/register/change-detector.ts';

@@ -7,7 +7,7 @@ import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { epochOf } from '../base/lsn.ts';
 import type { ActivationGrant } from '../cluster/copy-control.ts';
-import type { LossyTakeOver } from '../cluster/register/register-document.ts';
+import type { LossyFailover } from '../cluster/register/register-document.ts';
 import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
 import { type Publisher, publishFirstHint } from './active/hints.ts';
@@ -24,7 +24,7 @@ const VALIDITIES_PER_STEP = 100_000;
 export interface EpochStart {
   readonly epoch: number;
   /** Set after a failover that may have lost records. */
-  readonly loss: LossyTakeOver | null;
+  readonly loss: LossyFailover | null;
   /** The copy may have been rolled back, so another log may have used the next UIDs (C16). */
   readonly isUnverified?: boolean;
   readonly log: { readonly endLsn: number; readonly chain: number };

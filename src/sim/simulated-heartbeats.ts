@@ -2,7 +2,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
-import { HEARTBEAT_KEY_BYTES } from '../cluster/heartbeat/datagram.ts';
+import { HEARTBEAT_KEY_BYTES } from '../cluster/heartbeat/heartbeat-codec.ts';
 import { isLoss } from '../cluster/heartbeat/heartbeat-link.ts';
 import { Heartbeats } from '../cluster/heartbeat/heartbeats.ts';
 import { type ClusterNetwork, defaultHeartbeat } from '../cluster/networks/cluster-network.ts';

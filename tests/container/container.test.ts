@@ -1,6 +1,6 @@
 /**
- * docs/guide/container.md, with the page's own commands: Buildah builds the image, and Podman runs it on three machines.
- * The base comes from debootstrap, so the test needs a Debian mirror but no image registry.
+ * docs/guide/container.md, with the page's own commands: Buildah builds the image, and Podman runs it on three
+ * machines. The base comes from debootstrap, so the test needs a Debian mirror but no image registry.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,9 @@ const ADDRESSES = {
 };
 const EXEC = 'podman exec holdfast';
 const MOVE_TO_NODE1 = 'Move-ClusteredMailboxServer mbx01 -TargetMachine node1 -MoveComment test';
-/** The machines have no D-Bus, and may lack the right to raise limits, which a control group's device filter needs too. */
+/**
+ * The machines have no D-Bus, and may lack the right to raise limits, which a control group's device filter needs too.
+ */
 const ENGINE_SETTINGS = `[containers]
 cgroups = "disabled"
 default_ulimits = ["nofile=4096", "nproc=4096"]

@@ -2,8 +2,8 @@
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import type { AddressOwner } from '../../cluster/addresses/address-owners.ts';
+import { bareAddress, findRepeated, parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import { bareAddress, findRepeated, parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
 import type { AdminContext } from '../context.ts';
 import { hostMethods } from '../host-methods.ts';
 
@@ -33,7 +33,7 @@ export async function checkAddresses(context: AdminContext, order: AddressOrder)
   const { server, addresses, command, own } = order;
   const cannot = `Cannot give ${server.name} the address`;
   for (const written of addresses) {
-    const parsed = parseMovingAddress(written);
+    const parsed = parseFloatingAddress(written);
     if (parsed === undefined) {
       throw new Problem(
         'AddressInvalid',

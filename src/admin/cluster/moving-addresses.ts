@@ -4,9 +4,9 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
 import { addressOwner, addressOwners, CLUSTER } from '../../cluster/addresses/address-owners.ts';
-import { bareAddress } from '../../cluster/addresses/moving-address.ts';
+import { bareAddress } from '../../cluster/addresses/floating-address.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
-import type { MovingAddresses, RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { FloatingAddresses, RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { name } from '../schemas.ts';
@@ -69,6 +69,6 @@ function callOwner(owner: string): string {
 }
 
 /** `192.0.2.20 <mbx01-node1>` */
-export function shownAddresses({ addresses = [], addressHolder = 'nobody yet' }: MovingAddresses): readonly string[] {
+export function shownAddresses({ addresses = [], addressHolder = 'nobody yet' }: FloatingAddresses): readonly string[] {
   return addresses.map((address) => `${address} <${addressHolder}>`);
 }

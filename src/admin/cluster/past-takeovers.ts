@@ -1,5 +1,5 @@
 /** The story of each of the last takeovers in sentences, for the command and for the console. */
-import type { PastTakeOver } from '../../cluster/register/past-takeovers.ts';
+import type { PastFailover } from '../../cluster/register/past-failovers.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { lossCauses } from '../storage/loss.ts';
 
@@ -21,7 +21,7 @@ export function failoverSummaries({ takeOvers = [] }: RegisterDocument): readonl
   return takeOvers.map(storyOf).toReversed();
 }
 
-function storyOf(takeOver: PastTakeOver): FailoverSummary {
+function storyOf(takeOver: PastFailover): FailoverSummary {
   const { storageGroup, epoch, atMs, from, to, unservedMs = null } = takeOver;
   return {
     storageGroup,
@@ -36,20 +36,20 @@ function storyOf(takeOver: PastTakeOver): FailoverSummary {
   };
 }
 
-function noticed({ how, from, reason, silentMs }: PastTakeOver): string {
+function noticed({ how, from, reason, silentMs }: PastFailover): string {
   const owner = from ?? 'its owner';
   if (how === 'move') return `a planned move from ${owner}`;
   if (reason !== undefined) return `${owner} released it: ${reason}`;
   return `${owner} was silent for ${(silentMs / 1_000).toFixed(1)} s`;
 }
 
-function decided({ how, to }: PastTakeOver): string {
+function decided({ how, to }: PastFailover): string {
   if (how === 'move') return `${to} took over once it was in sync`;
   if (how === 'in-sync') return `${to} took over, because it had every acknowledged change`;
   return `${to} took over ${lossCauses[how]}`;
 }
 
-function lost({ missingGenerations: count }: PastTakeOver): string {
+function lost({ missingGenerations: count }: PastFailover): string {
   if (count === undefined) return 'nothing';
   if (count === 0) return 'possibly the latest changes; see Get-LossReport';
   return `possibly ${count} log file${count === 1 ? '' : 's'} and the latest changes; see Get-LossReport`;

@@ -6,7 +6,7 @@
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { mountObstacle } from '../../cluster/decisions/mount.ts';
-import { reachOf } from '../../cluster/ownership/reach.ts';
+import { reachOf } from '../../cluster/ownership/reachability.ts';
 import { activatesItself, isWanted, serverOf } from '../../cluster/register/register-document.ts';
 import { type ServerStatus, serverStatus } from '../../cluster/server-status.ts';
 import { usualTimes } from '../../cluster/timing.ts';

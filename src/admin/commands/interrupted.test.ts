@@ -111,7 +111,7 @@ class MortalCluster extends FakeCluster {
     return super.answerHost(host, method, order);
   }
 
-  /** As cluster/ownership/take-over-driver.ts: one change of the register. */
+  /** As cluster/ownership/failover-driver.ts: one change of the register. */
   async #lead(copy: string): Promise<object> {
     await super.changeRegister((document) => endStandby(document, GROUP, copy) ?? document);
     this.group = { ...this.group, epoch: this.group.epoch + 1, active: copy, inSync: [copy] };

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { Problem } from '../../base/problem.ts';
-import { bareAddress } from '../../cluster/addresses/moving-address.ts';
+import { bareAddress } from '../../cluster/addresses/floating-address.ts';
 import { isPrivateRange, parseIpAddress } from '../../cluster/networks/ip-address.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { DkimKey } from '../../mail/transit/dkim-key.ts';

@@ -12,8 +12,8 @@ import {
   isLastWithAll,
 } from '../../cluster/register/administrators.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
-import { isPossibleName } from '../../cluster/register/possible-name.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { isValidRegisterName } from '../../cluster/register/valid-name.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Column, Permission, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
@@ -39,7 +39,7 @@ export const permissionOf: Readonly<Record<AdministratorRole, Permission>> = {
   view: 'View-Only Administrator',
 };
 
-export const administratorIdentity = name('The login name.').refine(isPossibleName, 'it cannot be a name');
+export const administratorIdentity = name('The login name.').refine(isValidRegisterName, 'it cannot be a name');
 
 export const administratorRole = z
   .enum(exchangeRoles)

@@ -1,9 +1,9 @@
 /** What a copy lacks, or lacked when it took over, in words and figures. */
 import { formatLsn } from '../../base/lsn.ts';
-import type { LogPosition, LossyTakeOver } from '../../cluster/register/register-document.ts';
+import type { LogPosition, LossyFailover } from '../../cluster/register/register-document.ts';
 import type { Fork } from '../../cluster/register/rollback-findings.ts';
 
-export const lossCauses: Readonly<Record<LossyTakeOver['cause'], string>> = {
+export const lossCauses: Readonly<Record<LossyFailover['cause'], string>> = {
   dial: 'automatically, within AutoDatabaseMountDial',
   'forced-after': 'automatically, after the hours of ForcedDatabaseMountAfter',
   administrator: 'manually (Restore-StorageGroupCopy)',

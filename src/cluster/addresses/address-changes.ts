@@ -1,19 +1,19 @@
 /** Changes of the register about addresses that move, and the front ends behind them. As in changes.ts. */
 import { next } from '../register/changes.ts';
-import { type MovingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
+import { type FloatingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
 import { addressOwners, changeAddresses } from './address-owners.ts';
 import type { FrontEndState } from './front-end-state.ts';
 
 type Changed = RegisterDocument | undefined;
 
-export interface MovingAddressSettings {
+export interface FloatingAddressSettings {
   /** None: people use the hosts' own. */
   readonly addresses: readonly string[];
   readonly command: string | undefined;
 }
 
 /** `owner`: a clustered mailbox server, or CLUSTER. The holder stays: it learns what is new. */
-export function setAddresses(document: RegisterDocument, owner: string, settings: MovingAddressSettings): Changed {
+export function setAddresses(document: RegisterDocument, owner: string, settings: FloatingAddressSettings): Changed {
   const { addresses, command } = settings;
   return changeAddresses(document, owner, ({ addressHolder }) => {
     if (addresses.length === 0) return {};
@@ -35,7 +35,7 @@ export function takeAddresses(document: RegisterDocument, owner: string, host: s
 /** Nobody need wait for the lease of a host that stops in good order. */
 export function giveAddressesBack(document: RegisterDocument, host: string): Changed {
   if (addressOwners(document).every(([, { addressHolder }]) => addressHolder !== host)) return undefined;
-  const without = <T extends MovingAddresses>(record: T): T => {
+  const without = <T extends FloatingAddresses>(record: T): T => {
     const { addressHolder, ...others } = record;
     return addressHolder === host ? (others as T) : record;
   };

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ClusteredMailboxServerRecord, RegisterDocument } from '../register/register-document.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
 import { defaultTiming } from '../timing.ts';
-import { decideTaking, type HolderFacts, leadingHost } from './address-holder.ts';
+import { busiestHost, decideTaking, type HolderFacts } from './address-holder.ts';
 import { type FrontEndState, judgeFrontEnd, SteadyFrontEnd } from './front-end-state.ts';
 
 const addresses = ['192.0.2.20/24'];
@@ -74,12 +74,12 @@ test('address: storage groups on both hosts: the one with more of them leads, th
   const document = documentOf({ active: 'B' });
   const [server] = Object.values(document.clusteredMailboxServers);
   assert(server !== undefined);
-  assert.equal(leadingHost(document, server), 'B');
+  assert.equal(busiestHost(document, server), 'B');
   const [group] = Object.values(document.storageGroups);
   assert(group !== undefined);
   const storageGroups = { [GROUP]: group, second: { ...group, active: 'A' } };
   const both = { ...server, storageGroups: [GROUP, 'second'] };
-  assert.equal(leadingHost({ ...document, storageGroups }, both), 'A');
+  assert.equal(busiestHost({ ...document, storageGroups }, both), 'A');
 });
 
 test('front end: what a host sees of itself: processes, cable, and whether anybody is heard', () => {

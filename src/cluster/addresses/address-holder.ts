@@ -29,13 +29,13 @@ export interface HolderFacts {
 export interface Taking {
   readonly reason: string;
   /** For so long it must stay so: what is about to come right needs no move. */
-  readonly patienceMs: number;
+  readonly delayMs: number;
 }
 
 /** What is known for certain, such as a cable that is out. */
-const CLOSED_PATIENCE_MS = 100;
+const CLOSED_DELAY_MS = 100;
 /** Two hosts that come back to each other notice it one after the other. */
-const DOUBT_PATIENCE_MS = 500;
+const DOUBT_DELAY_MS = 500;
 
 /** undefined: this host leaves them where they are. */
 export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking | undefined {
@@ -44,25 +44,25 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   if (record?.addresses === undefined || frontEnd === undefined || frontEnd === 'closed') return undefined;
   const { addressHolder: holder, redundantMachines: machines } = record;
   if (holder === host || !machines.includes(host)) return undefined;
-  const leading = leadingHost(document, record);
+  const leading = busiestHost(document, record);
   // The others hold back a little, so that they do not duel.
   const others = [...new Set([leading ?? [], machines].flat())].filter(
     (each) => each === host || (each !== holder && frontEndOf(document, each) !== 'closed'),
   );
   const courtesyMs = maintenanceLast(document, others).indexOf(host) * 2 * timing.watchMs;
-  if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', patienceMs: 0 } : undefined;
-  if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, patienceMs: 0 };
+  if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', delayMs: 0 } : undefined;
+  if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, delayMs: 0 };
   const theirs = frontEndOf(document, holder);
   if (isBetterFrontEnd(frontEnd, theirs)) {
-    const patienceMs = theirs === 'closed' ? CLOSED_PATIENCE_MS : DOUBT_PATIENCE_MS;
-    return { reason: `clients cannot reach ${holder}`, patienceMs: patienceMs + courtesyMs };
+    const patienceMs = theirs === 'closed' ? CLOSED_DELAY_MS : DOUBT_DELAY_MS;
+    return { reason: `clients cannot reach ${holder}`, delayMs: patienceMs + courtesyMs };
   }
   if (isBetterFrontEnd(theirs, frontEnd)) return undefined;
   const isLeaving = isInMaintenance(document, holder);
   if (isLeaving !== isInMaintenance(document, host))
-    return isLeaving ? { reason: `${holder} is in maintenance`, patienceMs: courtesyMs } : undefined;
+    return isLeaving ? { reason: `${holder} is in maintenance`, delayMs: courtesyMs } : undefined;
   if (leading !== host) return undefined;
-  return { reason: 'the mail is served here', patienceMs: 0 };
+  return { reason: 'the mail is served here', delayMs: 0 };
 }
 
 function frontEndOf(document: RegisterDocument, host: string): FrontEndState {
@@ -70,7 +70,7 @@ function frontEndOf(document: RegisterDocument, host: string): FrontEndState {
 }
 
 /** The host that serves the most storage groups of the server; the first of its machines when equal. */
-export function leadingHost(document: RegisterDocument, record: AddressOwner): string | undefined {
+export function busiestHost(document: RegisterDocument, record: AddressOwner): string | undefined {
   const active = record.storageGroups.flatMap((name) => member(document.storageGroups, name)?.active ?? []).map(hostOf);
   const count = (machine: string): number => active.filter((host) => host === machine).length;
   const [first] = record.redundantMachines

@@ -5,13 +5,13 @@
 import { next } from '../register/changes.ts';
 import { changeServer } from '../register/configuration-changes.ts';
 import { membersOf } from '../register/format-level.ts';
-import { type MovingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
-import type { MovingAddress } from './address-keeper.ts';
+import { type FloatingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
+import type { FloatingAddress } from './address-manager.ts';
 
 /** No server is called so. */
 export const CLUSTER = '';
 
-export interface AddressOwner extends MovingAddresses {
+export interface AddressOwner extends FloatingAddresses {
   readonly storageGroups: readonly string[];
   readonly redundantMachines: readonly string[];
 }
@@ -31,7 +31,7 @@ export function addressOwners(document: RegisterDocument): readonly (readonly [s
   });
 }
 
-export function addressesHeldBy(document: RegisterDocument, host: string): readonly MovingAddress[] {
+export function addressesHeldBy(document: RegisterDocument, host: string): readonly FloatingAddress[] {
   return addressOwners(document)
     .filter(([, { addressHolder }]) => addressHolder === host)
     .flatMap(([, { addresses = [], addressCommand: command }]) =>
@@ -43,7 +43,7 @@ export function addressesHeldBy(document: RegisterDocument, host: string): reado
 export function changeAddresses(
   document: RegisterDocument,
   name: string,
-  change: (before: MovingAddresses) => MovingAddresses | undefined,
+  change: (before: FloatingAddresses) => FloatingAddresses | undefined,
 ): RegisterDocument | undefined {
   if (name === CLUSTER) {
     const after = change(document.clusterAddresses ?? {});

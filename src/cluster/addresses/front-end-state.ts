@@ -44,7 +44,7 @@ const START_LIMIT_MS = 15_000;
 
 /** What is told to others: it follows what is seen, and forgives what is over at once. */
 export class SteadyFrontEnd {
-  #told: FrontEndState | undefined;
+  #reported: FrontEndState | undefined;
   #beganMs: number | undefined;
   #answeredMs = Number.NEGATIVE_INFINITY;
   #closedMs = Number.NEGATIVE_INFINITY;
@@ -52,7 +52,7 @@ export class SteadyFrontEnd {
 
   /** Undefined until it was open for the first time, or should have been. */
   get state(): FrontEndState | undefined {
-    return this.#told;
+    return this.#reported;
   }
 
   observe(facts: FrontEndFacts, nowMs: number): void {
@@ -60,9 +60,9 @@ export class SteadyFrontEnd {
     if (facts.answers) this.#answeredMs = nowMs;
     const seen = judgeFrontEnd({ ...facts, answers: nowMs - this.#answeredMs < SILENT_MS });
     if (seen === 'closed') this.#closedMs = nowMs;
-    const isStarting = this.#told === undefined && seen === 'closed' && nowMs - this.#beganMs < START_LIMIT_MS;
+    const isStarting = this.#reported === undefined && seen === 'closed' && nowMs - this.#beganMs < START_LIMIT_MS;
     if (isStarting) return;
     this.#isOnProbation = seen === 'closed' || (this.#isOnProbation && nowMs - this.#closedMs < REOPENED_AFTER_MS);
-    this.#told = seen === 'open' && this.#isOnProbation ? 'doubtful' : seen;
+    this.#reported = seen === 'open' && this.#isOnProbation ? 'doubtful' : seen;
   }
 }

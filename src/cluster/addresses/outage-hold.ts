@@ -10,7 +10,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { ServiceStatus } from '../service-options.ts';
-import type { MovingAddress } from './address-keeper.ts';
+import type { FloatingAddress } from './address-manager.ts';
 import { addressesHeldBy, addressOwners } from './address-owners.ts';
 
 /** Longer than the pause between two checks and a request's timeout. It also bridges the first renewal afterwards. */
@@ -39,7 +39,7 @@ export class OutageHold {
   }
 
   /** What this host may hold without a lease. */
-  get addresses(): readonly MovingAddress[] {
+  get addresses(): readonly FloatingAddress[] {
     return this.#options.clock.monotonicMs() < this.#confirmedUntilMs ? this.#own() : [];
   }
 
@@ -58,7 +58,7 @@ export class OutageHold {
     this.#confirmedUntilMs = confirmations.every(Boolean) ? sentMs + CONFIRMATION_MS : Number.NEGATIVE_INFINITY;
   }
 
-  #own(): readonly MovingAddress[] {
+  #own(): readonly FloatingAddress[] {
     const { document } = this.#options.status();
     return document === undefined ? [] : addressesHeldBy(document, this.#options.host);
   }

@@ -11,7 +11,7 @@ import { formatLevelOf } from '../register/format-level.ts';
 import { member, type StorageGroupRecord } from '../register/register-document.ts';
 import { type UnverifiedStart, uncomparedCopies } from '../register/rollback-findings.ts';
 import type { ClusterTiming } from '../timing.ts';
-import type { TakeOverDecision, TakeOverFacts } from './take-over.ts';
+import type { FailoverDecision, FailoverFacts } from './failover.ts';
 
 /** An active copy that is older than the hint has been deposed, so catching up with it proves nothing. */
 export function isVerified({ verifiedEpoch = 0 }: CopyView, { hint }: StorageGroupRecord): boolean {
@@ -20,8 +20,8 @@ export function isVerified({ verifiedEpoch = 0 }: CopyView, { hint }: StorageGro
 
 /** Undefined if the takeover needs no comparison. */
 export function decideComparison(
-  { copy, storageGroup, document, view }: TakeOverFacts,
-  decision: TakeOverDecision,
+  { copy, storageGroup, document, view }: FailoverFacts,
+  decision: FailoverDecision,
   timing: ClusterTiming,
 ): ComparisonRequest | undefined {
   const group = member(document.storageGroups, storageGroup);

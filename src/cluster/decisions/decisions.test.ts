@@ -74,7 +74,7 @@ test('grow: a copy that joins: first every commit waits for it, and it is record
 
 test('restart: the first death is restarted here, the second in the period is given up if somebody can inherit', () => {
   const decide = (deathsMs: number[], hasHeir = true) =>
-    decideRestart({ deathsMs, nowMs: 700_000, hasHeir }, { restartPeriodMs: 600_000 });
+    decideRestart({ deathsMs, nowMs: 700_000, hasSuccessor: hasHeir }, { restartPeriodMs: 600_000 });
   assert.equal(decide([700_000]), 'restart');
   assert.equal(decide([50_000, 700_000]), 'restart');
   assert.equal(decide([150_000, 700_000]), 'give-up');

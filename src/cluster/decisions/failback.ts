@@ -65,7 +65,7 @@ function stay(reason: string): FailbackDecision {
   return { kind: 'stay', reason };
 }
 
-/** Not to a node that clients cannot reach: it would hand the storage group back (ownership/reach.ts). */
+/** Not to a node that clients cannot reach: it would hand the storage group back (ownership/reachability.ts). */
 function decideLeaving(
   { document, storageGroup, inSyncForMs }: FailbackFacts,
   group: StorageGroupRecord,

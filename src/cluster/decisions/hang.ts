@@ -7,7 +7,7 @@ import { describeStall, type Stall } from '../../base/watchdog.ts';
 import type { CopyView } from '../copy-control.ts';
 import type { StorageGroupRecord } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
-import { mayBeInherited } from './take-over.ts';
+import { hasPossibleSuccessor } from './failover.ts';
 
 /** Whoever lets a dead host be waited for longer (Set-Cluster -TakeoverTime) has slow machines. */
 export function hangLimitMs({ hangMs, graceMs }: Pick<ClusterTiming, 'hangMs' | 'graceMs'>): number {
@@ -24,5 +24,5 @@ export function watchedView(view: CopyView, stall: Stall | undefined, folder: st
 
 /** Where nobody else may lead it is kept: it serves again the moment that its disk answers. */
 export function decideHang(view: CopyView, group: StorageGroupRecord, copy: string): 'keep' | 'give-up' {
-  return view.stall?.isHung === true && mayBeInherited(group, copy) ? 'give-up' : 'keep';
+  return view.stall?.isHung === true && hasPossibleSuccessor(group, copy) ? 'give-up' : 'keep';
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { heirsOf } from '../ownership/reach.ts';
+import { successorsOf } from '../ownership/reachability.ts';
 import { evictNode } from '../register/configuration-changes.ts';
 import { markMaintenance } from '../register/node-maintenance.ts';
 import {
@@ -11,9 +11,9 @@ import {
 import { copyView, documentOf, GROUP } from '../testing/documents.ts';
 import { defaultTiming } from '../timing.ts';
 import { decideFailback } from './failback.ts';
+import { decideFailover } from './failover.ts';
 import { decideHandOff } from './hand-off.ts';
 import { judgeMaintenance, type MaintenanceFacts } from './maintenance.ts';
-import { decideTakeOver } from './take-over.ts';
 
 const NODES = ['A', 'B', 'C'];
 const three = { copies: NODES, inSync: NODES };
@@ -98,7 +98,7 @@ test('a node in maintenance: no failback and no move leads onto it, and it is th
   const statusAtTarget = new Map([[GROUP, 'Healthy'] as const]);
   const move = decideHandOff({ document, server: 'mbx01', target: 'A', statusAtTarget, ignoreDismounted: false });
   assert.deepEqual(move, { kind: 'refused', objections: ['A is in maintenance, until Stop-NodeMaintenance'] });
-  assert.deepEqual(heirsOf(document, GROUP), ['C', 'A']);
+  assert.deepEqual(successorsOf(document, GROUP), ['C', 'A']);
 });
 
 test('a node in maintenance: it takes over only after the others had their time, and at once if there are none', () => {
@@ -106,7 +106,7 @@ test('a node in maintenance: it takes over only after the others had their time,
     const document = marked(documentOf({ ...three, inSync }), 'B');
     const facts = { copy, storageGroup: GROUP, document, view: copyView(), ownedIdleMs: 0, isAbstaining: false };
     let stoodStillMs = 0;
-    while (decideTakeOver({ ...facts, stoodStillMs }, defaultTiming).kind !== 'take') stoodStillMs += 10;
+    while (decideFailover({ ...facts, stoodStillMs }, defaultTiming).kind !== 'take') stoodStillMs += 10;
     return stoodStillMs;
   };
   assert.equal(firstTryMs('C', NODES), defaultTiming.graceMs);

@@ -1,6 +1,6 @@
 /**
  * May a copy lead its storage group, as far as the copy itself and the administrators' wishes go? Who owns it
- * is another question (take-over.ts).
+ * is another question (failover.ts).
  *
  * A copy in sync must reach the hint (C10, case 10): if its log ends earlier, the disk forgot what was promised on it,
  * and to lead with it would turn a local loss into everybody's.
@@ -39,10 +39,10 @@ export interface MayNotMount {
 /** undefined: nothing stands in the way. */
 export function mountObstacle(facts: MountFacts): MayNotMount | undefined {
   const behindPeer = facts.lack === undefined ? undefined : lasting('behind-peer', facts.lack);
-  return wishAgainst(facts) ?? copyUnfit(facts.view) ?? behindHint(facts) ?? behindPeer;
+  return administrativeObstacle(facts) ?? copyUnfit(facts.view) ?? behindHint(facts) ?? behindPeer;
 }
 
-function wishAgainst({ copy, group, server }: MountFacts): MayNotMount | undefined {
+function administrativeObstacle({ copy, group, server }: MountFacts): MayNotMount | undefined {
   if (server?.stopped !== undefined) return obstacle('stopped', `the server was stopped: ${server.stopped.reason}`);
   if (!group.mounted) return obstacle('dismounted', 'an administrator dismounted it');
   const comment = group.active === copy ? undefined : group.suspended[copy];

@@ -10,7 +10,7 @@ export interface RestartFacts {
   /** Its host ended it, because it made no progress. */
   readonly hasHung?: boolean;
   /** Another copy could lead. */
-  readonly hasHeir: boolean;
+  readonly hasSuccessor: boolean;
 }
 
 export function decideRestart(
@@ -18,5 +18,5 @@ export function decideRestart(
   policy: { readonly restartPeriodMs: number },
 ): 'restart' | 'give-up' {
   const recent = facts.deathsMs.filter((deathMs) => facts.nowMs - deathMs < policy.restartPeriodMs);
-  return (recent.length > 1 || facts.hasHung === true) && facts.hasHeir ? 'give-up' : 'restart';
+  return (recent.length > 1 || facts.hasHung === true) && facts.hasSuccessor ? 'give-up' : 'restart';
 }

@@ -21,13 +21,13 @@ import { count } from '../../base/wire/schemas.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import { MAX_NODES, MAX_STORAGE_GROUPS } from '../limits.ts';
 import { checkDocument } from '../register/document-schema.ts';
-import { isPossibleName } from '../register/possible-name.ts';
 import {
   member,
   type NodeRecord,
   type RegisterDocument,
   type StorageGroupRecord,
 } from '../register/register-document.ts';
+import { isValidRegisterName } from '../register/valid-name.ts';
 import type { AcceptorIdentity } from '../votes/acceptor.ts';
 
 export const OWNER = 'owner';
@@ -43,7 +43,7 @@ export function ownerText({ clusterId, incarnation }: AcceptorIdentity): string 
   return `${clusterId} ${incarnation}`;
 }
 
-const name = v.custom<string>(isPossibleName);
+const name = v.custom<string>(isValidRegisterName);
 const headSchema = v.object({ version: count, checksum: count });
 const orderSchema = v.object({
   nodes: v.pipe(v.array(name), v.maxLength(MAX_NODES)),

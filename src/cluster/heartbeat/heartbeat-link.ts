@@ -11,7 +11,7 @@
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { HeartbeatSettings } from '../networks/cluster-network.ts';
-import { NOBODY_HEARD } from './datagram.ts';
+import { NOBODY_HEARD } from './heartbeat-codec.ts';
 
 /** `starting`: not heard yet, and not for long enough to call it down. */
 export type LinkState = 'starting' | 'up' | 'one-way' | 'down';

@@ -6,7 +6,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { type ClusterNetwork, defaultHeartbeat } from '../networks/cluster-network.ts';
-import { type Beat, encodeBeat, parseBeat } from './datagram.ts';
+import { type Beat, encodeBeat, parseBeat } from './heartbeat-codec.ts';
 import { isLoss } from './heartbeat-link.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { DatagramWire } from './testing/datagram-wire.ts';

@@ -7,8 +7,8 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { addressOn, type ClusterNetwork, type HeartbeatSettings } from '../networks/cluster-network.ts';
-import { encodeBeat, type HeartbeatSecret, parseBeat } from './datagram.ts';
 import type { Datagrams } from './datagrams.ts';
+import { encodeBeat, type HeartbeatSecret, parseBeat } from './heartbeat-codec.ts';
 import { HeartbeatLink, type LinkState } from './heartbeat-link.ts';
 
 export interface LinkStatus {

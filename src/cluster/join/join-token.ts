@@ -9,7 +9,7 @@
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseIpAddress } from '../networks/ip-address.ts';
-import { isPossibleName } from '../register/possible-name.ts';
+import { isValidRegisterName } from '../register/valid-name.ts';
 
 export interface JoinPlace {
   readonly address: string;
@@ -105,7 +105,7 @@ function readPlaces(bytes: Buffer): readonly JoinPlace[] | undefined {
 
 function addressText(bytes: Buffer, isName: boolean): string | undefined {
   const text = bytes.toString('utf8');
-  if (isName) return isPossibleName(text) ? text : undefined;
+  if (isName) return isValidRegisterName(text) ? text : undefined;
   if (bytes.length === 4) return bytes.join('.');
   return bytes.length === 16 ? (bytes.toString('hex').match(/.{4}/g) ?? []).join(':') : undefined;
 }

@@ -7,20 +7,20 @@
  */
 import { messageOf } from '../../base/problem.ts';
 import { isOn } from '../copy-name.ts';
-import { decideForced, decideTakeOver } from '../decisions/take-over.ts';
+import { decideFailover, decideForced } from '../decisions/failover.ts';
 import { knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
 import { type CopyResource, inBackground } from './copy-resource.ts';
+import { type Acquired, FailoverDriver, type FailoverDriverOptions } from './failover-driver.ts';
 import { Fencing, type FencingOptions } from './fencing.ts';
 import type { LeaseRenewal } from './lease-renewal.ts';
 import type { OverloadWatch } from './overload-watch.ts';
 import type { MoveResponse } from './planned-move.ts';
 import type { SteppingDown } from './stepping-down.ts';
-import { type Taken, TakeOverDriver, type TakeOverDriverOptions } from './take-over-driver.ts';
 
 /** A copy that is called to lead begins within this time, unless something is wrong with it. */
 const CALLED_MS = 1_000;
 
-export interface ActivatorOptions extends TakeOverDriverOptions, FencingOptions {
+export interface ActivatorOptions extends FailoverDriverOptions, FencingOptions {
   readonly host: string;
   readonly steppingDown: SteppingDown;
   readonly renewal: LeaseRenewal;
@@ -33,12 +33,12 @@ export interface ActivatorOptions extends TakeOverDriverOptions, FencingOptions 
 
 export class Activator {
   readonly #options: ActivatorOptions;
-  readonly #driver: TakeOverDriver;
+  readonly #driver: FailoverDriver;
   readonly #fencing: Fencing;
 
   constructor(options: ActivatorOptions) {
     this.#options = options;
-    this.#driver = new TakeOverDriver(options);
+    this.#driver = new FailoverDriver(options);
     this.#fencing = new Fencing(options);
   }
 
@@ -46,13 +46,13 @@ export class Activator {
     const { logger, timing, steppingDown, overload, hasBusySibling } = this.#options;
     if (resource.isBusy || resource.active !== undefined) return;
     resource.notePromise(document);
-    const decision = decideTakeOver(resource.facts(document, nowMs), timing);
+    const decision = decideFailover(resource.facts(document, nowMs), timing);
     resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
     const group = member(document.storageGroups, resource.storageGroup);
     const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
     const mayTake = !isGivenUp && !hasBusySibling(resource);
     if (decision.kind === 'take' && mayTake && !overload.delays(resource, document, nowMs))
-      inBackground(logger, resource, this.#take(resource, document, decideTakeOver));
+      inBackground(logger, resource, this.#take(resource, document, decideFailover));
     else if (decision.kind === 'fence' && group !== undefined)
       inBackground(logger, resource, this.#fencing.cutOff(resource, group, decision.copy));
     else if (decision.kind === 'give-up' && group !== undefined && !isGivenUp) {
@@ -103,7 +103,7 @@ export class Activator {
     return isOn(owner, this.#options.host) && !this.#options.hasBusySibling(resource);
   }
 
-  #take(resource: CopyResource, document: RegisterDocument, decide: typeof decideTakeOver): Promise<void> {
+  #take(resource: CopyResource, document: RegisterDocument, decide: typeof decideFailover): Promise<void> {
     return resource.whileBusy(async () => {
       const taken = await this.#driver.take(resource, document, decide);
       if (taken !== undefined) await this.#activate(resource, taken);
@@ -119,7 +119,7 @@ export class Activator {
    */
   async #activate(
     resource: CopyResource,
-    { group, formatLevel, sent, previousActive, calledMs }: Taken,
+    { group, formatLevel, sent, previousActive, calledMs }: Acquired,
   ): Promise<void> {
     const { clock, logger, session, steppingDown, renewal, isStopped } = this.#options;
     const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group.epoch);
@@ -138,6 +138,6 @@ export class Activator {
       logger.error({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not activated');
       if (resource.active?.epoch === epoch) await steppingDown.stepDownAndGiveUp(resource, messageOf(error));
     }
-    resource.tellCopiesAgain();
+    resource.invalidateCopyList();
   }
 }

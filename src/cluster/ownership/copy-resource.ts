@@ -2,9 +2,9 @@
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { ActivationGrant, CopyControl } from '../copy-control.ts';
-import type { TakeOverFacts } from '../decisions/take-over.ts';
+import type { FailoverFacts } from '../decisions/failover.ts';
 import { LeaseWatcher } from '../lease.ts';
-import type { NowServed } from '../register/past-takeovers.ts';
+import type { NowServed } from '../register/past-failovers.ts';
 import { knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
 
 export class CopyResource {
@@ -35,7 +35,7 @@ export class CopyResource {
   /** Why its last comparison forbade it to lead, and until when that holds without asking the peers again. */
   lack: { readonly reason: string; readonly untilMs: number } | undefined;
   /** Who has a copy, as it was told last. */
-  #toldCopies = '';
+  #sentCopyList = '';
 
   constructor(copy: string, storageGroup: string, control: CopyControl) {
     this.copy = copy;
@@ -67,19 +67,19 @@ export class CopyResource {
     if (this.active === undefined && epoch > known && epoch > this.settledEpoch) this.unsettledEpoch ??= epoch;
   }
 
-  tellCopies(document: RegisterDocument): void {
+  sendCopyList(document: RegisterDocument): void {
     const group = member(document.storageGroups, this.storageGroup);
     if (group === undefined) return;
     const known = knownCopies(group);
     const told = JSON.stringify(known);
-    if (told === this.#toldCopies) return;
-    this.#toldCopies = told;
+    if (told === this.#sentCopyList) return;
+    this.#sentCopyList = told;
     this.control.copiesChanged(known);
   }
 
   /** An activation leaves the copy with the list of its grant, which may be older or newer than the one told last. */
-  tellCopiesAgain(): void {
-    this.#toldCopies = '';
+  invalidateCopyList(): void {
+    this.#sentCopyList = '';
   }
 
   noteOwner(document: RegisterDocument, nowMs: number): void {
@@ -88,7 +88,7 @@ export class CopyResource {
     else this.ownedIdleSinceMs ??= nowMs;
   }
 
-  facts(document: RegisterDocument, nowMs: number): TakeOverFacts {
+  facts(document: RegisterDocument, nowMs: number): FailoverFacts {
     return {
       copy: this.copy,
       storageGroup: this.storageGroup,

@@ -5,8 +5,8 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { RequestResult } from '../copy-control.ts';
+import { hasPossibleSuccessor } from '../decisions/failover.ts';
 import { decideRestart } from '../decisions/restart.ts';
-import { mayBeInherited } from '../decisions/take-over.ts';
 import { hasFailoverTarget, type StorageGroupRecord } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
@@ -58,9 +58,9 @@ export class FailedCopies {
     this.#dead.set(key, { resource, deathsMs });
     const group = groupOf(resource);
     // A takeover in async may lose something. It is worth that only where a restart is unlikely to help.
-    const inherits = servedEpoch === undefined || hasHung ? mayBeInherited : hasFailoverTarget;
+    const inherits = servedEpoch === undefined || hasHung ? hasPossibleSuccessor : hasFailoverTarget;
     const isInherited = group !== undefined && inherits(group, resource.copy);
-    const decision = decideRestart({ deathsMs, nowMs, hasHung, hasHeir: isInherited }, timing);
+    const decision = decideRestart({ deathsMs, nowMs, hasHung, hasSuccessor: isInherited }, timing);
     const epoch = servedEpoch ?? this.#idleEpoch(resource);
     if (decision === 'give-up' && epoch !== undefined)
       await steppingDown.giveUp(resource, epoch, hasHung ? 'its process hung' : 'its process died again');

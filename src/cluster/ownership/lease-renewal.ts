@@ -4,12 +4,12 @@
  * change was sent.
  */
 import type { Logger } from '../../base/logger.ts';
-import type { AddressKeeper } from '../addresses/address-keeper.ts';
+import type { AddressManager } from '../addresses/address-manager.ts';
 import type { RequestResult } from '../copy-control.ts';
 import { type ClockReading, wallOffsetMs } from '../lease.ts';
 import { compose, giveUp, renewLease } from '../register/changes.ts';
-import { HintBoard } from '../register/hint-board.ts';
-import { type NowServed, noteServed } from '../register/past-takeovers.ts';
+import { type NowServed, recordServed } from '../register/past-failovers.ts';
+import { PendingHints } from '../register/pending-hints.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { type LogPosition, member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
@@ -24,17 +24,17 @@ export interface LeaseRenewalOptions {
   readonly session: NodeSession;
   readonly steppingDown: SteppingDown;
   readonly resources: ReadonlyMap<string, CopyResource>;
-  readonly addresses: AddressKeeper | undefined;
+  readonly addresses: AddressManager | undefined;
 }
 
 export class LeaseRenewal {
   readonly #options: LeaseRenewalOptions;
-  readonly #hints: HintBoard;
+  readonly #hints: PendingHints;
   #isRenewing = true;
 
   constructor(options: LeaseRenewalOptions) {
     this.#options = options;
-    this.#hints = new HintBoard(options.host);
+    this.#hints = new PendingHints(options.host);
   }
 
   /** Rides on the next renewal. */
@@ -61,7 +61,7 @@ export class LeaseRenewal {
         (current) => renewLease(current, claim),
         ...givenUp.map((given) => (current: RegisterDocument) => giveUp(current, given)),
         ...hints.changes(),
-        ...served.map((each) => (current: RegisterDocument) => noteServed(current, each)),
+        ...served.map((each) => (current: RegisterDocument) => recordServed(current, each)),
       ]);
     };
     const outcome = await session.change(renewed, { isRenewal: true });

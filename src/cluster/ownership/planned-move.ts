@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { moveTo } from '../register/changes.ts';
-import { withTakeOver } from '../register/past-takeovers.ts';
+import { withPastFailover } from '../register/past-failovers.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
@@ -56,7 +56,7 @@ export class PlannedMove {
     const outcome = await session.change((document) => {
       const moved = moveTo(document, claim);
       const silentMs = clock.monotonicMs() - startedMs;
-      return moved && withTakeOver(moved, { ...story, atMs: clock.wallMs(), silentMs });
+      return moved && withPastFailover(moved, { ...story, atMs: clock.wallMs(), silentMs });
     });
     // What follows from it here, the service has done already: it has seen the new epoch, and made this copy step down.
     if (outcome.kind === 'changed') return { kind: 'moved' };

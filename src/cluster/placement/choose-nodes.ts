@@ -7,9 +7,9 @@ import { hostOf } from '../copy-name.ts';
 import { isInMaintenance } from '../register/node-maintenance.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import { placementLimits as limits } from './limits.ts';
-import { hasRoom, type Measures, type NodeLoad, nodeLoads, sharedBy, weightOf } from './measures.ts';
+import { hasFreeSpace, type Measures, type NodeLoad, nodeLoads, sharedBy, weightOf } from './measures.ts';
 
-export interface NodeWish {
+export interface NodeRequest {
   readonly count: number;
   /** The hosts that may get one, in the order of preference among equals. */
   readonly among: readonly string[];
@@ -28,7 +28,7 @@ export interface NodeChoice {
 }
 
 /** Takes time in proportion to the copies of the cluster, times `count`. */
-export function chooseNodes(document: RegisterDocument, measures: Measures, wish: NodeWish): NodeChoice {
+export function chooseNodes(document: RegisterDocument, measures: Measures, wish: NodeRequest): NodeChoice {
   const unfit = new Map<string, Unfitness>();
   for (const node of wish.among) {
     const reason = unfitnessOf(document, measures, wish, node);
@@ -61,14 +61,14 @@ export function chooseNodes(document: RegisterDocument, measures: Measures, wish
 function unfitnessOf(
   document: RegisterDocument,
   measures: Measures,
-  { beside, sizeBytes }: NodeWish,
+  { beside, sizeBytes }: NodeRequest,
   node: string,
 ): Unfitness | undefined {
   const measure = measures.nodes.get(node);
   if (beside.some((copy) => hostOf(copy) === node)) return 'has a copy';
   if (measure === undefined) return 'does not answer';
   if (isInMaintenance(document, node)) return 'is in maintenance';
-  return hasRoom(measure.freeBytes, sizeBytes, sizeBytes) ? undefined : 'has too little free space';
+  return hasFreeSpace(measure.freeBytes, sizeBytes, sizeBytes) ? undefined : 'has too little free space';
 }
 
 /** The fuller its disk, the more its load counts, so that a node with a larger one gets more. */

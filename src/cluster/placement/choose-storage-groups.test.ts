@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GIB } from '../../base/units.ts';
 import { PlacedCluster } from '../testing/placed-cluster.ts';
-import { chooseStorageGroups, type MailboxWish } from './choose-storage-groups.ts';
+import { chooseStorageGroups, type MailboxRequest } from './choose-storage-groups.ts';
 
-const people = (count: number, domain = 'a.test'): MailboxWish[] => Array.from({ length: count }, () => ({ domain }));
+const people = (count: number, domain = 'a.test'): MailboxRequest[] =>
+  Array.from({ length: count }, () => ({ domain }));
 const holding = (count: number, domain = 'a.test') => ({ mailboxes: count, domains: new Map([[domain, count]]) });
 
-function counted({ document, measures }: PlacedCluster, wishes: readonly MailboxWish[]) {
+function counted({ document, measures }: PlacedCluster, wishes: readonly MailboxRequest[]) {
   const names = chooseStorageGroups(document, measures, wishes)?.storageGroups;
   return names && Object.fromEntries([...Map.groupBy(names, String)].map(([name, all]) => [name, all.length]));
 }

@@ -8,9 +8,9 @@
 import { hostOf } from '../copy-name.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import { placementLimits as limits } from './limits.ts';
-import { type GroupMeasure, hasRoom, type Measures, nodeLoads, targetsOf, weightOf } from './measures.ts';
+import { type GroupMeasure, hasFreeSpace, type Measures, nodeLoads, targetsOf, weightOf } from './measures.ts';
 
-export interface MailboxWish {
+export interface MailboxRequest {
   /** Canonical. */
   readonly domain: string;
   /** A shared mailbox is of use only beside its people, so it goes to them whatever the targets say. */
@@ -43,7 +43,7 @@ interface Candidate {
 export function chooseStorageGroups(
   document: RegisterDocument,
   before: Measures,
-  wishes: readonly MailboxWish[],
+  wishes: readonly MailboxRequest[],
 ): GroupChoice | undefined {
   const measures = { nodes: before.nodes, groups: new Map(before.groups) };
   const storageGroups = wishes.map(({ storageGroup = '' }) => storageGroup);
@@ -75,14 +75,14 @@ function openGroups(document: RegisterDocument, { groups }: Measures) {
   const open = [...groups].filter(
     ([name]) => isOpenToMailboxes(document, name) && document.storageGroups[name]?.mounted,
   );
-  const roomy = open.filter(([, { freeBytes, sizeBytes }]) => hasRoom(freeBytes, sizeBytes));
+  const roomy = open.filter(([, { freeBytes, sizeBytes }]) => hasFreeSpace(freeBytes, sizeBytes));
   const mostBytes = Math.max(...open.map(([, { freeBytes }]) => freeBytes ?? 0));
   const usable = roomy.length > 0 ? roomy : open.filter(([, { freeBytes }]) => (freeBytes ?? 0) >= mostBytes / 2);
   return { names: usable.map(([name]) => name), isTight: roomy.length === 0 };
 }
 
 /** The indexes of wishes that are alike. The largest come first: small ones fit into what is left. */
-function runsOf(wishes: readonly MailboxWish[]): readonly (readonly number[])[] {
+function runsOf(wishes: readonly MailboxRequest[]): readonly (readonly number[])[] {
   const open = [...wishes.keys()].filter((index) => wishes[index]!.storageGroup === undefined);
   const runs = Map.groupBy(open, (index) => `${wishes[index]!.staysWithDomain === true} ${wishes[index]!.domain}`);
   return [...runs.values()].sort((one, other) => other.length - one.length);
@@ -93,7 +93,7 @@ function chooseOne(
   document: RegisterDocument,
   measures: Measures,
   names: readonly string[],
-  wish: MailboxWish,
+  wish: MailboxRequest,
   count: number,
 ) {
   const candidates = names.map((name) => candidateOf(document, name, measures.groups.get(name)!));

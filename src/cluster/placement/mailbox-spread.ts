@@ -7,7 +7,7 @@
  * storage group move together or not at all, since they can share folders only there.
  */
 import { placementLimits, spreadLimits } from './limits.ts';
-import { hasRoom, type NodeMeasure } from './measures.ts';
+import { hasFreeSpace, type NodeMeasure } from './measures.ts';
 
 export interface WeighedMailbox {
   readonly guid: string;
@@ -105,7 +105,7 @@ function bestParcel(source: Holding, target: Holding, room: Room): number | unde
   const { parcels } = source;
   const fits = (index: number): boolean =>
     target.group.disks.every((disk) =>
-      hasRoom(room.get(disk) ?? null, target.sizeBytes, parcels[index]?.sizeBytes ?? 0),
+      hasFreeSpace(room.get(disk) ?? null, target.sizeBytes, parcels[index]?.sizeBytes ?? 0),
     );
   if (!fits(parcels.length)) return undefined;
   const within = countUpTo(parcels, evening);

@@ -68,7 +68,7 @@ export function nodeLoads(document: RegisterDocument, measures: Measures): Map<s
 }
 
 /** Whether a disk can take `addedBytes` more, and then still has its reserve for a storage group of `sizeBytes`. */
-export function hasRoom(freeBytes: number | null, sizeBytes: number, addedBytes = 0): boolean {
+export function hasFreeSpace(freeBytes: number | null, sizeBytes: number, addedBytes = 0): boolean {
   return freeBytes === null || freeBytes - addedBytes >= Math.max(limits.reserveBytes, sizeBytes * limits.reserveShare);
 }
 

@@ -137,7 +137,7 @@ export class AcceptorSet implements Register {
       outcome.kind === 'unavailable' && used !== this.#present
         ? await this.#present.register.change(decide, options)
         : outcome;
-    this.#completeByTheWay(last);
+    this.#completeIfPending(last);
     if (last.kind === 'changed') this.#present.outdated?.noteDecided(last.document);
     return last;
   }
@@ -302,7 +302,7 @@ export class AcceptorSet implements Register {
   /**
    * A change that somebody decided and nobody completed: found in the register, or by refusals that leave no majority.
    */
-  #completeByTheWay(outcome: ChangeOutcome): void {
+  #completeIfPending(outcome: ChangeOutcome): void {
     const { set } = this.#present;
     const decided = 'document' in outcome ? outcome.document?.votes : undefined;
     if (decided !== undefined && Object.keys(decided.awaited).length > 0 && decided.incarnation >= set.incarnation) {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
 import { makeLsn } from '../../base/lsn.ts';
 import type { CopyView } from '../copy-control.ts';
-import { decideTakeOver } from '../decisions/take-over.ts';
+import { decideFailover } from '../decisions/failover.ts';
 import { isEvicted, parseRegisterDocument, type RegisterDocument } from '../register/register-document.ts';
 import { copyView, documentOf, GROUP } from '../testing/documents.ts';
 import { MemoryVote } from '../testing/memory-acceptor.ts';
@@ -19,7 +19,7 @@ function force(before: RegisterDocument, views: Readonly<Record<string, CopyView
   parseRegisterDocument(document);
   const decisionOf = (copy: string, view = views[copy]) => {
     const times = { stoodStillMs: 60_000, ownedIdleMs: 0, isAbstaining: false };
-    return decideTakeOver({ copy, storageGroup: GROUP, document, view, ...times }, defaultTiming);
+    return decideFailover({ copy, storageGroup: GROUP, document, view, ...times }, defaultTiming);
   };
   return { document, group: present(document.storageGroups[GROUP], 'It stays'), decisionOf };
 }

@@ -21,7 +21,7 @@ import { addMachine, endStandby, evictNode, removeMachine, resumeCopy } from '..
 import { formatLevelOf, membersOf } from '../register/format-level.ts';
 import {
   activatesItself,
-  type LossyTakeOver,
+  type LossyFailover,
   type RegisterDocument,
   type StorageGroupRecord,
   serverOf,
@@ -174,7 +174,7 @@ interface Successor {
   readonly epoch: number;
 }
 
-function lossOf(group: StorageGroupRecord, { copy, view, epoch }: Successor, formatLevel: number): LossyTakeOver {
+function lossOf(group: StorageGroupRecord, { copy, view, epoch }: Successor, formatLevel: number): LossyFailover {
   const end = { lsn: view?.durableLsn ?? 0, generation: view?.generation ?? 0 };
   const switchPoint = view === undefined || view.restored ? undefined : missedSwitchPoint(group, view.logEpoch);
   return {

@@ -4,7 +4,7 @@ import { present } from '../../base/assert.ts';
 import { leaseMarkOf } from '../lease.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
 import { RegisterChangeDetector } from './change-detector.ts';
-import { giveUp, publishHint, renewLease, shrinkInSync, takeOver } from './changes.ts';
+import { failOver, giveUp, publishHint, renewLease, shrinkInSync } from './changes.ts';
 import { suspendCopy } from './configuration-changes.ts';
 import type { RegisterDocument } from './register-document.ts';
 
@@ -31,7 +31,7 @@ test('register news: renewals of leases and hints, several a second: none', () =
 test('register news: a takeover, a copy out of sync, one given up or suspended: each is', () => {
   const changes: Readonly<Record<string, (document: RegisterDocument) => RegisterDocument | undefined>> = {
     takeOver: (document) =>
-      takeOver(document, {
+      failOver(document, {
         ...successor,
         expected: present(leaseMarkOf(document, GROUP), 'It has an owner'),
         inSync: ['B'],

@@ -4,6 +4,7 @@ import { leaseMarkOf } from '../lease.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
 import {
   compose,
+  failOver,
   giveUp,
   growInSync,
   moveTo,
@@ -11,7 +12,6 @@ import {
   renewLease,
   shrinkInSync,
   startNode,
-  takeOver,
 } from './changes.ts';
 import * as configuration from './configuration-changes.ts';
 import { formatRange } from './format-level.ts';
@@ -36,7 +36,7 @@ function claim(document: RegisterDocument, lease = 8) {
 
 test('changes: a takeover: next epoch, and the successor holds a renewed lease', () => {
   const document = documentOf();
-  const taken = takeOver(document, claim(document));
+  const taken = failOver(document, claim(document));
   assert.deepEqual([groupIn(taken).epoch, groupIn(taken).active, groupIn(taken).inSync], [6, 'B', ['B']]);
   assert.deepEqual(taken?.nodes['B'], { incarnation: 2, lease: 8 });
 });
@@ -44,12 +44,12 @@ test('changes: a takeover: next epoch, and the successor holds a renewed lease',
 test('changes: a takeover when anything has moved since it was watched: refused', () => {
   const seen = documentOf();
   const renewed = renewLease(seen, { host: 'A', incarnation: 3, lease: 41 })!;
-  assert.equal(takeOver(renewed, claim(seen)), undefined, 'the owner lives');
-  assert.equal(takeOver(startNode(seen, 'A', FORMATS)!, claim(seen)), undefined, 'the owner has come back');
-  assert.equal(takeOver(startNode(seen, 'B', FORMATS)!, claim(seen)), undefined, 'another run of the successor');
-  assert.equal(takeOver(seen, claim(seen, 7)), undefined, 'a lease number is used once');
-  assert.equal(takeOver(seen, { ...claim(seen), copy: 'C' }), undefined);
-  assert.equal(takeOver(seen, { ...claim(seen), epoch: 5 }), undefined, 'epochs rise');
+  assert.equal(failOver(renewed, claim(seen)), undefined, 'the owner lives');
+  assert.equal(failOver(startNode(seen, 'A', FORMATS)!, claim(seen)), undefined, 'the owner has come back');
+  assert.equal(failOver(startNode(seen, 'B', FORMATS)!, claim(seen)), undefined, 'another run of the successor');
+  assert.equal(failOver(seen, claim(seen, 7)), undefined, 'a lease number is used once');
+  assert.equal(failOver(seen, { ...claim(seen), copy: 'C' }), undefined);
+  assert.equal(failOver(seen, { ...claim(seen), epoch: 5 }), undefined, 'epochs rise');
 });
 
 test('changes: a lossy takeover is on record until the next one, and the hint goes back to what is kept', () => {
@@ -57,9 +57,9 @@ test('changes: a lossy takeover is on record until the next one, and the hint go
   const lastKept = { lsn: 900, generation: 8 };
   const hint = { lsn: 1_000, generation: 10 };
   const lossy = { from: 'A', to: 'B', missingGenerations: 2, lastKept, hint, cause: 'dial' as const };
-  const taken = takeOver(document, { ...claim(document), lossy })!;
+  const taken = failOver(document, { ...claim(document), lossy })!;
   assert.deepEqual(groupIn(taken).hint, lastKept);
-  const again = takeOver(taken, { ...claim(taken, 9), epoch: 9 })!;
+  const again = failOver(taken, { ...claim(taken, 9), epoch: 9 })!;
   assert.deepEqual(again.storageGroups[GROUP]?.lossy, { ...lossy, epoch: 6 });
 });
 

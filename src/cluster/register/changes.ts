@@ -10,7 +10,7 @@ import { formatLevelOf, formatRange, reads, type SoftwareFormats } from './forma
 import {
   isEvicted,
   type LogPosition,
-  type LossyTakeOver,
+  type LossyFailover,
   member,
   openElsewhere,
   type RegisterDocument,
@@ -37,7 +37,7 @@ export interface NodeClaim {
   readonly lease: number;
 }
 
-export interface TakeOverClaim extends NodeClaim {
+export interface FailoverClaim extends NodeClaim {
   readonly storageGroup: string;
   /** The one of this host that takes it. */
   readonly copy: string;
@@ -46,7 +46,7 @@ export interface TakeOverClaim extends NodeClaim {
   /** Above the group's. Not always by one: a copy may have promised more in an attempt that came to nothing. */
   readonly epoch: number;
   readonly inSync: readonly string[];
-  readonly lossy: Omit<LossyTakeOver, 'epoch'> | null;
+  readonly lossy: Omit<LossyFailover, 'epoch'> | null;
   /** An administrator says so: who had the files of shared storage open writes no more. */
   readonly isAlone?: boolean;
 }
@@ -81,7 +81,7 @@ export function renewLease(document: RegisterDocument, claim: NodeClaim): Regist
 }
 
 /** C4, and C5 when `expected.active` is the host itself. Counts as a renewal of the successor's lease. */
-export function takeOver(document: RegisterDocument, claim: TakeOverClaim): RegisterDocument | undefined {
+export function failOver(document: RegisterDocument, claim: FailoverClaim): RegisterDocument | undefined {
   const group = member(document.storageGroups, claim.storageGroup);
   if (group === undefined || !group.copies.includes(claim.copy) || !isCurrentRun(document, claim)) return undefined;
   const isUnserved = claim.lossy?.isSetBack === true && !group.mounted;
@@ -105,18 +105,18 @@ export function takeOver(document: RegisterDocument, claim: TakeOverClaim): Regi
  * An owner that takes its own group again does not compete with its own renewals for other groups. Nor does anybody
  * with those of an owner that serves nobody, because the group was dismounted.
  */
-function isAsExpected(mark: LeaseMark | undefined, claim: TakeOverClaim, isUnserved: boolean): boolean {
+function isAsExpected(mark: LeaseMark | undefined, claim: FailoverClaim, isUnserved: boolean): boolean {
   const { expected, host } = claim;
   if (!isOn(expected.active, host) && !isUnserved) return isSameMark(mark, expected);
   return mark?.active === expected.active && mark.epoch === expected.epoch;
 }
 
-function newLoss({ lossy: last }: StorageGroupRecord, loss: LossyTakeOver): Pick<StorageGroupRecord, 'lossy' | 'hint'> {
+function newLoss({ lossy: last }: StorageGroupRecord, loss: LossyFailover): Pick<StorageGroupRecord, 'lossy' | 'hint'> {
   return { lossy: { ...loss, ...(last && { earlierGaps: gapsUpTo(last) }) }, hint: loss.lastKept };
 }
 
 /** A loss stays on record until the next one: an owner that restarts right after it must still report it. */
-function keptLoss(group: StorageGroupRecord): { lossy?: LossyTakeOver } {
+function keptLoss(group: StorageGroupRecord): { lossy?: LossyFailover } {
   return group.lossy === undefined ? {} : { lossy: group.lossy };
 }
 

@@ -25,7 +25,7 @@ import {
   MAX_LIMITED_DOMAINS,
   MAX_NETWORK_PRIORITY,
   MAX_NODES,
-  MAX_PAST_TAKEOVERS,
+  MAX_PAST_FAILOVERS,
   MAX_SEALED_TOKEN_LENGTH,
   MAX_SECURITY_KEYS,
   MAX_STORAGE_GROUPS,
@@ -34,8 +34,8 @@ import {
 } from '../limits.ts';
 import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
 import { failoverTestEvents } from './failover-tests.ts';
-import { takeOverKinds } from './past-takeovers.ts';
-import { isPossibleName } from './possible-name.ts';
+import { failoverKinds } from './past-failovers.ts';
+import { isValidRegisterName } from './valid-name.ts';
 import { isVoteSet } from './vote-set.ts';
 
 const { optional, nullable } = v;
@@ -53,13 +53,13 @@ function shortList<S extends v.GenericSchema>(item: S, most: number) {
 /** The library passes over names such as `constructor` in silence, so the names are looked at first. */
 function named<S extends v.GenericSchema>(item: S, most: number) {
   const hasNames = (value: Record<string, unknown>) =>
-    Object.keys(value).length <= most && Object.keys(value).every(isPossibleName);
+    Object.keys(value).length <= most && Object.keys(value).every(isValidRegisterName);
   return v.pipe(anObject, v.check(hasNames, 'has too many members, or an impossible name'), v.record(v.string(), item));
 }
 
 const truth = v.boolean();
 const comment = text(MAX_COMMENT_LENGTH);
-const name = v.custom<string>(isPossibleName, 'is not a name');
+const name = v.custom<string>(isValidRegisterName, 'is not a name');
 const names = v.pipe(
   shortList(name, MAX_STORAGE_GROUPS),
   v.check((all) => new Set(all).size === all.length, 'names something twice'),
@@ -243,7 +243,7 @@ const takeOver = fields({
   epoch,
   from: nullable(name),
   to: name,
-  how: v.picklist(takeOverKinds),
+  how: v.picklist(failoverKinds),
   reason: optional(comment),
   ...each(['atMs', 'silentMs'], count),
   ...each(['unservedMs', 'missingGenerations'], optional(count)),
@@ -309,7 +309,7 @@ const documentSchema = v.pipe(
     domainAdministrators: optional(named(domainAdministrator, MAX_DOMAIN_ADMINISTRATORS)),
     domainLimits: optional(domainLimits),
     domainIds: optional(domainIds),
-    takeOvers: optional(shortList(takeOver, MAX_PAST_TAKEOVERS)),
+    takeOvers: optional(shortList(takeOver, MAX_PAST_FAILOVERS)),
     failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
     takeoverMs: optional(grace),
     joining: optional(named(joinRecord, MAX_NODES)),

@@ -13,7 +13,7 @@ export function isEtcdSettings(value: unknown): value is EtcdSettings {
   const { endpoints, prefix } = fields;
   if (!Array.isArray(endpoints) || ![...endpoints, prefix].every(isText)) return false;
   const isRight = [...FILES, 'user'].every((name) => fields[name] === undefined || isText(fields[name]));
-  return isRight && settingsFault(value as EtcdSettings) === undefined;
+  return isRight && settingsError(value as EtcdSettings) === undefined;
 }
 
 function isText(value: unknown): boolean {
@@ -21,7 +21,7 @@ function isText(value: unknown): boolean {
 }
 
 /** In words, with the next step; undefined: none. */
-export function settingsFault(settings: EtcdSettings): string | undefined {
+export function settingsError(settings: EtcdSettings): string | undefined {
   const { endpoints, prefix, certificateFile, keyFile, user, passwordFile } = settings;
   if (endpoints.length === 0 || endpoints.length > MAX_ETCD_ENDPOINTS)
     return `name 1 to ${MAX_ETCD_ENDPOINTS} members of etcd`;

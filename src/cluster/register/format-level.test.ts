@@ -5,10 +5,10 @@ import { renewLease, startNode } from './changes.ts';
 import {
   formatLevelOf,
   highestCommonLevel,
+  hostsNotReading,
   raiseFormatLevel,
   type SoftwareFormats,
   unreadableLevel,
-  whoDoesNotRead,
 } from './format-level.ts';
 import { parseRegisterDocument, type RegisterDocument } from './register-document.ts';
 
@@ -25,8 +25,8 @@ function joined(document: RegisterDocument | undefined, host: string, formats: S
 test('format level: a register that says nothing: the first level, and hosts that read no other', () => {
   const document = documentOf();
   assert.equal(formatLevelOf(document), 1);
-  assert.deepEqual(whoDoesNotRead(document, 1), []);
-  assert.deepEqual(whoDoesNotRead(document, 2), ['A', 'B']);
+  assert.deepEqual(hostsNotReading(document, 1), []);
+  assert.deepEqual(hostsNotReading(document, 2), ['A', 'B']);
   assert.equal(highestCommonLevel(document), 1);
 });
 

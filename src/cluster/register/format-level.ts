@@ -58,7 +58,7 @@ export function membersOf(document: RegisterDocument): readonly string[] {
 }
 
 /** Members that would be shut out if the cluster wrote at `level`. */
-export function whoDoesNotRead(document: RegisterDocument, level: number): readonly string[] {
+export function hostsNotReading(document: RegisterDocument, level: number): readonly string[] {
   return membersOf(document).filter((host) => !reads(announcedBy(member(document.nodes, host)), level));
 }
 
@@ -66,14 +66,14 @@ export function whoDoesNotRead(document: RegisterDocument, level: number): reado
 export function highestCommonLevel(document: RegisterDocument): number {
   const highest = membersOf(document).map((host) => announcedBy(member(document.nodes, host)).highest);
   const level = Math.min(...highest);
-  return Number.isFinite(level) && whoDoesNotRead(document, level).length === 0
+  return Number.isFinite(level) && hostsNotReading(document, level).length === 0
     ? Math.max(level, formatLevelOf(document))
     : formatLevelOf(document);
 }
 
 /** An administrator's word. undefined when it is no rise, or a member does not read it. */
 export function raiseFormatLevel(document: RegisterDocument, level: number): RegisterDocument | undefined {
-  if (level <= formatLevelOf(document) || whoDoesNotRead(document, level).length > 0) return undefined;
+  if (level <= formatLevelOf(document) || hostsNotReading(document, level).length > 0) return undefined;
   return { ...document, version: document.version + 1, formatLevel: level };
 }
 

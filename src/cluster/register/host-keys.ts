@@ -26,7 +26,7 @@ export function setKey(document: RegisterDocument, host: string, key: string): C
 }
 
 /** Undefined where one is known already: the first word counts. */
-export function tellKey(document: RegisterDocument, host: string, key: string): Changed {
+export function announceKey(document: RegisterDocument, host: string, key: string): Changed {
   const isOpen = formatLevelOf(document) >= neededLevel.hostKeys && !isEvicted(document, host);
   return isOpen && keyOfHost(document, host) === undefined ? setKey(document, host, key) : undefined;
 }

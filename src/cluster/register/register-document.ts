@@ -30,7 +30,7 @@ import type { ArchiveRecord } from './archive-record.ts';
 import { checkDocument } from './document-schema.ts';
 import type { FailoverTest } from './failover-tests.ts';
 import type { SoftwareFormats } from './format-level.ts';
-import type { PastTakeOver } from './past-takeovers.ts';
+import type { PastFailover } from './past-failovers.ts';
 import type { Fork, UnverifiedStart } from './rollback-findings.ts';
 import type { VoteSet } from './vote-set.ts';
 
@@ -68,7 +68,7 @@ export interface SwitchPoint {
 }
 
 /** A takeover that may have lost records, kept for the loss report until the next one. */
-export interface LossyTakeOver {
+export interface LossyFailover {
   readonly epoch: number;
   readonly from: string | null;
   readonly to: string;
@@ -151,7 +151,7 @@ export interface StorageGroupRecord {
   readonly provisioning?: Provisioning;
   /** Copy to the administrator's comment. */
   readonly suspended: Readonly<Record<string, string>>;
-  readonly lossy?: LossyTakeOver;
+  readonly lossy?: LossyFailover;
   /** Those that some copy may not have passed, the oldest first. Absent: none. */
   readonly switchPoints?: readonly SwitchPoint[];
   /** Until the copies that it names have followed again. From format level 8 on. */
@@ -180,7 +180,7 @@ export type FailbackPolicy =
   | { readonly policy: 'window'; readonly fromHour: number; readonly toHour: number };
 
 /** Addresses that lead people to the cluster, whichever host has them. From format level 3 on. */
-export interface MovingAddresses {
+export interface FloatingAddresses {
   /** `192.0.2.20` or `192.0.2.20/24`. */
   readonly addresses?: readonly string[];
   /** The program that moves them, where the hosts are not to do it. */
@@ -189,7 +189,7 @@ export interface MovingAddresses {
   readonly addressHolder?: string;
 }
 
-export interface ClusteredMailboxServerRecord extends MovingAddresses {
+export interface ClusteredMailboxServerRecord extends FloatingAddresses {
   readonly storageGroups: readonly string[];
   readonly redundantMachines: readonly string[];
   readonly autoDatabaseMountDial: AutoDatabaseMountDial;
@@ -314,7 +314,7 @@ export interface RegisterDocument {
   /** Absent: it was formed. */
   readonly restored?: RestoredRecord;
   /** The cluster's own. */
-  readonly clusterAddresses?: MovingAddresses;
+  readonly clusterAddresses?: FloatingAddresses;
   /** By the name that they log in with. Absent: none. */
   readonly administrators?: Readonly<Record<string, AdministratorRecord>>;
   /** Those who are bound to domains (administrators.ts). Absent: none. From format level 7 on. */
@@ -324,7 +324,7 @@ export interface RegisterDocument {
   /** By canonical name (domain-ids.ts). From format level 8 on. */
   readonly domainIds?: Readonly<Record<string, DomainIdentity>>;
   /** The last ones, the newest at the end. Absent: none. */
-  readonly takeOvers?: readonly PastTakeOver[];
+  readonly takeOvers?: readonly PastFailover[];
   /** The last tests of one, the newest at the end. Absent: none. */
   readonly failoverTests?: readonly FailoverTest[];
   /**

@@ -9,8 +9,8 @@
 import { assert } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { MAX_ACCEPTORS, MAX_NODES, MAX_REGISTER_BRANCHES, MAX_REGISTER_VALUE_BYTES } from '../limits.ts';
-import { isPossibleName } from './possible-name.ts';
 import { parseRegisterDocument, type RegisterDocument } from './register-document.ts';
+import { isValidRegisterName } from './valid-name.ts';
 
 const FORMAT = 1;
 /** Every node proposes, and an administrator's tool beside each. */
@@ -56,7 +56,7 @@ export function parseRegisterValue(text: string): RegisterValue {
   if (!isWrites(writes)) throw invalid('its list of writes is damaged');
   if (
     !isOptionalList(branches, MAX_REGISTER_BRANCHES, isBranch) ||
-    !isOptionalList(absent, MAX_ACCEPTORS, isPossibleName)
+    !isOptionalList(absent, MAX_ACCEPTORS, isValidRegisterName)
   )
     throw invalid('its list of branches is damaged');
   return {
@@ -94,7 +94,7 @@ function isWrites(value: unknown): value is Record<string, string> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const entries = Object.entries(value);
   if (entries.length > MAX_PROPOSERS) return false;
-  return entries.every(([proposer, id]) => isPossibleName(proposer) && isPossibleName(id));
+  return entries.every(([proposer, id]) => isValidRegisterName(proposer) && isValidRegisterName(id));
 }
 
 function invalid(state: string, cause?: unknown): Problem {

@@ -5,19 +5,19 @@
  */
 import { epochOf } from '../../base/lsn.ts';
 import { MAX_UID_GAPS } from '../limits.ts';
-import type { LossyTakeOver, UidGap } from './register-document.ts';
+import type { LossyFailover, UidGap } from './register-document.ts';
 
 /** Further back than this no copy is made active in earnest; the bound keeps a folder's UIDs from being used up. */
 const MAX_STEPS = 1_000;
 
 /** For a log that ends under `logEpoch`, and goes on under `epoch` after `loss`. */
-export function gapSteps({ earlierGaps = [] }: LossyTakeOver, epoch: number, logEpoch: number): number {
+export function gapSteps({ earlierGaps = [] }: LossyFailover, epoch: number, logEpoch: number): number {
   const missed = earlierGaps.filter((gap) => gap.epoch > logEpoch);
   return Math.min(MAX_STEPS, epoch - logEpoch + missed.reduce((sum, { steps }) => sum + steps, 0));
 }
 
 /** What the loss after `last` lists. The two oldest become one: the gap of a copy that missed so many is too wide. */
-export function gapsUpTo(last: LossyTakeOver): readonly UidGap[] {
+export function gapsUpTo(last: LossyFailover): readonly UidGap[] {
   const { epoch, lastKept, earlierGaps = [] } = last;
   const gaps = [...earlierGaps, { epoch, steps: gapSteps(last, epoch, epochOf(lastKept.lsn)) }];
   const [first, second, ...rest] = gaps;

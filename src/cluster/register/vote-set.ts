@@ -18,8 +18,8 @@ import { assert } from '../../base/assert.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
 import type { AcceptorPlace } from '../votes/acceptor-places.ts';
 import { areSameSettings, isEtcdSettings } from './etcd-settings.ts';
-import { isPossibleName } from './possible-name.ts';
 import type { RegisterDocument } from './register-document.ts';
+import { isValidRegisterName } from './valid-name.ts';
 
 export interface VoteSet {
   readonly incarnation: number;
@@ -110,7 +110,9 @@ export function isVoteSet(value: unknown): value is VoteSet {
     arePlaces(places) &&
     arePlaces(previous) &&
     isFields(awaited) &&
-    Object.entries(awaited).every(([name, text]) => isPossibleName(name) && (text === '' || isPossibleName(text)))
+    Object.entries(awaited).every(
+      ([name, text]) => isValidRegisterName(name) && (text === '' || isValidRegisterName(text)),
+    )
   );
 }
 
@@ -124,7 +126,7 @@ function arePlaces(value: unknown): boolean {
 }
 
 function isPlace(value: unknown): boolean {
-  if (!isFields(value) || !isPossibleName(value['name'])) return false;
+  if (!isFields(value) || !isValidRegisterName(value['name'])) return false;
   if (value['kind'] === 'etcd') return isEtcdSettings(value['etcd']) && Number.isSafeInteger(value['since']);
   return placed.includes(value['kind']) ? isPath(value['path']) : running.includes(value['kind']);
 }

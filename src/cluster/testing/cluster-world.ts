@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
-import type { MovingAddress } from '../addresses/address-keeper.ts';
+import type { FloatingAddress } from '../addresses/address-manager.ts';
 import type { FrontEndState } from '../addresses/front-end-state.ts';
 import { ClusterService } from '../cluster-service.ts';
 import { compose } from '../register/changes.ts';
@@ -38,7 +38,7 @@ interface Host {
   /** Of its front ends. */
   frontEnd: FrontEndState | undefined;
   /** Addresses that move, and are here now. */
-  held: readonly MovingAddress[];
+  held: readonly FloatingAddress[];
 }
 
 export class ClusterWorld {

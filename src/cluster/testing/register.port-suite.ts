@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { leaseMarkOf } from '../lease.ts';
-import { formCluster, next, publishHint, renewLease, startNode, takeOver } from '../register/changes.ts';
+import { failOver, formCluster, next, publishHint, renewLease, startNode } from '../register/changes.ts';
 import { addStorageGroup } from '../register/configuration-changes.ts';
 import { formatRange } from '../register/format-level.ts';
 import type { ChangeOutcome, Decide, Register } from '../register/register.ts';
@@ -84,7 +84,7 @@ function takingOver(host: string, seen: RegisterDocument) {
   assert(expected !== undefined);
   const claim = { host, copy: host, storageGroup: 'g', incarnation: 1, lease: 1, inSync: [host], lossy: null };
   return (document: RegisterDocument | undefined) =>
-    document && takeOver(document, { ...claim, expected, epoch: expected.epoch + 1 });
+    document && failOver(document, { ...claim, expected, epoch: expected.epoch + 1 });
 }
 
 function renewing(lease: number) {

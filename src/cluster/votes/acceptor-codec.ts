@@ -6,7 +6,7 @@
 import { sha256 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { MAX_ACCEPTOR_STATE_BYTES, MAX_BALLOT_COUNTER, MAX_INVITATIONS, MAX_REGISTER_VALUE_BYTES } from '../limits.ts';
-import { isPossibleName } from '../register/possible-name.ts';
+import { isValidRegisterName } from '../register/valid-name.ts';
 import { isVoteSet } from '../register/vote-set.ts';
 import type { Accepted, AcceptorIdentity, Ballot } from './acceptor.ts';
 import type { AcceptorState } from './acceptor-state.ts';
@@ -54,11 +54,11 @@ export function isAcceptorState(value: unknown): value is AcceptorState {
 }
 
 function areInvitations(value: unknown): boolean {
-  return Array.isArray(value) && value.length <= MAX_INVITATIONS && value.every(isPossibleName);
+  return Array.isArray(value) && value.length <= MAX_INVITATIONS && value.every(isValidRegisterName);
 }
 
 export function isIdentity(value: unknown): value is AcceptorIdentity {
-  return isFields(value) && isPossibleName(value['clusterId']) && Number.isSafeInteger(value['incarnation']);
+  return isFields(value) && isValidRegisterName(value['clusterId']) && Number.isSafeInteger(value['incarnation']);
 }
 
 export function isAccepted(value: unknown): value is Accepted {
@@ -70,7 +70,7 @@ export function isBallot(value: unknown): value is Ballot {
   const { counter, proposer } = value;
   if (typeof counter !== 'number' || !Number.isSafeInteger(counter)) return false;
   if (counter < 0 || counter > MAX_BALLOT_COUNTER) return false;
-  return counter === 0 ? proposer === '' : isPossibleName(proposer);
+  return counter === 0 ? proposer === '' : isValidRegisterName(proposer);
 }
 
 /** UTF-16 units are at most as many as bytes, so this bounds what is stored, too. */

@@ -3,7 +3,7 @@
  * in. The connection's framing and its TLS are the host's.
  */
 import { Problem } from '../../base/problem.ts';
-import { isPossibleName } from '../register/possible-name.ts';
+import { isValidRegisterName } from '../register/valid-name.ts';
 import { isVoteSet } from '../register/vote-set.ts';
 import type { AcceptorReply, AcceptorRequest, NotAdmittedReason } from './acceptor.ts';
 import { isAccepted, isBallot, isIdentity, isRegisterText } from './acceptor-codec.ts';
@@ -32,10 +32,10 @@ function isRequest(value: unknown): value is AcceptorRequest {
       return (
         isBallot(value['ballot']) &&
         isVoteSet(value['set']) &&
-        (value['invitation'] === undefined || isPossibleName(value['invitation']))
+        (value['invitation'] === undefined || isValidRegisterName(value['invitation']))
       );
     case 'invite':
-      return isPossibleName(value['invitation']);
+      return isValidRegisterName(value['invitation']);
     case 'accept':
       return isBallot(value['ballot']) && isRegisterText(value['value']);
     case 'initialise':
@@ -78,7 +78,7 @@ function isReply(value: unknown): value is AcceptorReply {
 
 /** Both or neither. */
 function isOptionalArrival({ set, invitation }: Record<string, unknown>): boolean {
-  return set === undefined ? invitation === undefined : isVoteSet(set) && isPossibleName(invitation);
+  return set === undefined ? invitation === undefined : isVoteSet(set) && isValidRegisterName(invitation);
 }
 
 function isOptionalAccepted(value: unknown): boolean {

@@ -13,7 +13,7 @@
 import { Problem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../etcd/etcd.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
-import { settingsFault } from '../register/etcd-settings.ts';
+import { settingsError } from '../register/etcd-settings.ts';
 
 export type Witness = { readonly share: string } | { readonly host: string } | { readonly etcd: EtcdSettings };
 
@@ -65,7 +65,7 @@ export const ETCD_NAME = 'etcd';
 
 /** Problem('QuorumInvalid') */
 export function placesOf(quorum: QuorumDescription): readonly AcceptorPlace[] {
-  const fault = faultOf(quorum);
+  const fault = quorumError(quorum);
   if (fault !== undefined) throw new Problem('QuorumInvalid', `Cannot form a quorum: ${fault}.`);
   if (quorum.quorumDisk !== undefined) return [{ kind: 'disk', name: DISK_NAME, path: quorum.quorumDisk }];
   const { witness } = quorum;
@@ -79,7 +79,7 @@ export function votesOfNodes(nodes: readonly string[]): readonly AcceptorPlace[]
   return nodes.map((name) => ({ kind: 'host', name }));
 }
 
-function faultOf({ nodes, witness, quorumDisk }: QuorumDescription): string | undefined {
+function quorumError({ nodes, witness, quorumDisk }: QuorumDescription): string | undefined {
   const twice = nodes.find((name, index) => nodes.indexOf(name) !== index);
   const reserved = nodes.find((name) => name === SHARE_NAME || name === DISK_NAME);
   if (nodes.length === 0) return 'there is no node. Give at least one host the role mailbox';
@@ -90,7 +90,7 @@ function faultOf({ nodes, witness, quorumDisk }: QuorumDescription): string | un
       ? undefined
       : 'a quorum disk is the only vote, and there is a witness beside it. Take one of them away';
   }
-  if (witness !== undefined && 'etcd' in witness) return settingsFault(witness.etcd);
+  if (witness !== undefined && 'etcd' in witness) return settingsError(witness.etcd);
   if (witness === undefined && !isOdd(nodes.length)) {
     return `${nodes.length} nodes are an even number, and when they lose each other nobody has a majority. Add a witness, or one more node`;
   }

@@ -47,7 +47,7 @@ export function stepAcceptor(state: AcceptorState | undefined, request: Acceptor
   if (request.kind === 'force') return force(state, request);
   if (state === undefined) return { state, reply: { kind: 'not-admitted', why: 'empty' } };
   if (request.kind === 'advance') return advance(state, request);
-  const why = strangerTo(state.identity, request.identity);
+  const why = identityMismatch(state.identity, request.identity);
   if (why !== undefined) return notAdmitted(state, why);
   if (request.kind === 'peek') {
     return { state, reply: { kind: 'state', promised: state.promised, accepted: state.accepted } };
@@ -70,7 +70,8 @@ function initialise(state: AcceptorState | undefined, request: Initialisation): 
   if (request.set !== undefined) return arrive(state, request, request.set);
   const { identity, promised, accepted } = request;
   if (state !== undefined) {
-    const isSame = strangerTo(state.identity, identity) === undefined && compareBallots(state.promised, promised) === 0;
+    const isSame =
+      identityMismatch(state.identity, identity) === undefined && compareBallots(state.promised, promised) === 0;
     return isSame ? { state, reply: { kind: 'initialised' } } : notAdmitted(state, 'not-empty');
   }
   return { state: { identity, promised, accepted }, reply: { kind: 'initialised' } };
@@ -85,7 +86,7 @@ type Initialisation = Extract<AcceptorRequest, { kind: 'initialise' }>;
 function arrive(state: AcceptorState | undefined, request: Initialisation, set: VoteSet): AcceptorStep {
   const { identity, promised, accepted, invitation } = request;
   if (state === undefined) return { state, reply: { kind: 'not-admitted', why: 'empty' } };
-  const stranger = strangerTo(state.identity, identity);
+  const stranger = identityMismatch(state.identity, identity);
   if (stranger !== undefined && stranger !== 'older-incarnation') return notAdmitted(state, stranger);
   if (!isInvitedBy(state, invitation)) return notAdmitted(state, 'not-empty');
   const reply = { kind: 'initialised' } as const;
@@ -101,7 +102,7 @@ function isInvitedBy(state: AcceptorState, invitation: string | undefined): bool
 
 /** An invited vote stands at incarnation 0: it votes in no set. */
 function invite(state: AcceptorState | undefined, identity: AcceptorIdentity, invitation: string): AcceptorStep {
-  const why = state && strangerTo(state.identity, identity);
+  const why = state && identityMismatch(state.identity, identity);
   if (state !== undefined && why !== undefined && why !== 'older-incarnation') return notAdmitted(state, why);
   const invited = { clusterId: identity.clusterId, incarnation: INVITED };
   const before = state?.identity.incarnation === INVITED ? (state.invitations ?? []) : [];
@@ -117,7 +118,7 @@ const INVITED = 0;
 /** The set and its register arrive in one step, so the old register is never in force under the new set. */
 function force(state: AcceptorState | undefined, request: Extract<AcceptorRequest, { kind: 'force' }>): AcceptorStep {
   const { identity, set, value } = request;
-  const why = state && strangerTo(state.identity, identity);
+  const why = state && identityMismatch(state.identity, identity);
   if (state !== undefined && why !== 'older-incarnation') return notAdmitted(state, why ?? 'not-empty');
   const ballot = { counter: (state?.promised.counter ?? 0) + 1, proposer: 'forced' };
   return { state: { identity, promised: ballot, accepted: { ballot, value }, set }, reply: { kind: 'initialised' } };
@@ -126,7 +127,7 @@ function force(state: AcceptorState | undefined, request: Extract<AcceptorReques
 /** From an incarnation before to that of the request; repeated it is an ordinary prepare. */
 function advance(state: AcceptorState, request: Extract<AcceptorRequest, { kind: 'advance' }>): AcceptorStep {
   const { identity, ballot, set, invitation } = request;
-  const stranger = strangerTo(state.identity, identity);
+  const stranger = identityMismatch(state.identity, identity);
   const isExpected = invitation === undefined || isInvitedBy(state, invitation);
   const mayMove = stranger === 'older-incarnation' && state.identity.incarnation !== INVITED && isExpected;
   if (stranger !== undefined && !mayMove) return notAdmitted(state, stranger);
@@ -144,7 +145,7 @@ function notAdmitted(state: AcceptorState, why: NotAdmittedReason): AcceptorStep
   return { state, reply: { ...reply, incarnation: state.identity.incarnation, ...(state.set && { set: state.set }) } };
 }
 
-function strangerTo(stored: AcceptorIdentity, asked: AcceptorIdentity): NotAdmittedReason | undefined {
+function identityMismatch(stored: AcceptorIdentity, asked: AcceptorIdentity): NotAdmittedReason | undefined {
   if (stored.clusterId !== asked.clusterId) return 'other-cluster';
   if (stored.incarnation < asked.incarnation) return 'older-incarnation';
   return stored.incarnation > asked.incarnation ? 'newer-incarnation' : undefined;

@@ -38,10 +38,10 @@ import {
   MAX_VOTE_WAIT_MS,
   MAX_WAITING_CHANGES,
 } from '../limits.ts';
-import { isPossibleName } from '../register/possible-name.ts';
 import type { ChangeOutcome, Decide, PeekedDocument, Register } from '../register/register.ts';
 import { member } from '../register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
+import { isValidRegisterName } from '../register/valid-name.ts';
 import { type Accepted, type Acceptor, type Ballot, highestAccepted } from './acceptor.ts';
 import { quorumRound } from './quorum-round.ts';
 import { type Prepare, RollbackGuard } from './rollback-guard.ts';
@@ -117,7 +117,7 @@ export class CasPaxosRegister implements Register {
     this.#isReplaced = isReplaced;
     this.#run = options.random.bytes(RUN_ID_BYTES).toString('hex');
     this.#proposer = options.proposer;
-    assert(isPossibleName(this.#ballotName), 'A proposer has a short printable name');
+    assert(isValidRegisterName(this.#ballotName), 'A proposer has a short printable name');
     this.#clock = options.clock;
     this.#random = options.random;
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
+import { parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { addressFault, placeFault } from './address-fitness.ts';
 
 const ask = (address: string, command: string | null = null) =>
@@ -24,7 +24,7 @@ test('moving address: what no machine can have beside its own, and its own: refu
     { card: 'eth0', address: '192.0.2.19', prefixLength: 32 },
   ];
   const faultOf = (written: string, isPresent = false) => {
-    const moving = parseMovingAddress(written);
+    const moving = parseFloatingAddress(written);
     assert(moving !== undefined);
     return placeFault('node1', moving, cards, isPresent);
   };

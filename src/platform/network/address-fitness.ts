@@ -5,10 +5,10 @@ import {
   type CardAddress,
   isLoopback,
   meansSubnet,
-  parseMovingAddress,
+  parseFloatingAddress,
   placeFor,
   type WrittenAddress,
-} from '../../cluster/addresses/moving-address.ts';
+} from '../../cluster/addresses/floating-address.ts';
 import { isTakenByOther, mayChangeAddresses } from './address-program.ts';
 import { cardAddresses } from './network-cards.ts';
 
@@ -28,7 +28,7 @@ export async function addressFault({ host, addresses, command, present }: Fitnes
   }
   const known = present.map(bareAddress);
   for (const written of addresses) {
-    const moving = parseMovingAddress(written);
+    const moving = parseFloatingAddress(written);
     if (moving === undefined) return `${written}: it is not an address`;
     const fault = await faultOf(host, moving, known.includes(moving.text));
     if (fault !== undefined) return `${moving.text}: ${fault}`;

@@ -8,13 +8,13 @@ import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-ta
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import type { MovingAddress } from '../../cluster/addresses/address-keeper.ts';
+import type { FloatingAddress } from '../../cluster/addresses/address-manager.ts';
 import {
   isLoopback,
-  parseMovingAddress,
+  parseFloatingAddress,
   placeFor,
   type WrittenAddress,
-} from '../../cluster/addresses/moving-address.ts';
+} from '../../cluster/addresses/floating-address.ts';
 import { RepeatedAdd } from '../../cluster/addresses/repeated-add.ts';
 import { nearbyV4 } from '../../cluster/networks/ip-address.ts';
 import {
@@ -63,7 +63,7 @@ export interface HeldAddressesOptions {
   readonly logger: Logger;
 }
 
-interface Held extends MovingAddress, Pick<WrittenAddress, 'text' | 'ip'> {
+interface Held extends FloatingAddress, Pick<WrittenAddress, 'text' | 'ip'> {
   /** Undefined: it is not ours to give to one. */
   readonly card: string | undefined;
   readonly sinceMs: number;
@@ -75,7 +75,7 @@ export class HeldAddresses {
   readonly #held = new Map<string, Held>();
   /** By address, for those that the administrator's program moves. */
   readonly #repeats = new Map<string, RepeatedAdd>();
-  #wanted: readonly MovingAddress[] = [];
+  #wanted: readonly FloatingAddress[] = [];
   #loop: PeriodicTask | undefined;
   #duplicates: DuplicateWatch | undefined;
   #work: Promise<void> = Promise.resolve();
@@ -98,7 +98,7 @@ export class HeldAddresses {
     return this.#duplicates?.faults ?? [];
   }
 
-  hold(wanted: readonly MovingAddress[]): void {
+  hold(wanted: readonly FloatingAddress[]): void {
     const isSame = JSON.stringify(wanted) === JSON.stringify(this.#wanted);
     this.#wanted = wanted;
     if (isSame) return;
@@ -161,7 +161,7 @@ export class HeldAddresses {
     }
   }
 
-  async #keep(wanted: MovingAddress): Promise<void> {
+  async #keep(wanted: FloatingAddress): Promise<void> {
     const { clock, logger } = this.#options;
     const nowMs = clock.monotonicMs();
     let held = this.#held.get(wanted.address);
@@ -256,7 +256,7 @@ export class HeldAddresses {
   }
 }
 
-function isSameAddress(one: MovingAddress, other: MovingAddress): boolean {
+function isSameAddress(one: FloatingAddress, other: FloatingAddress): boolean {
   return one.address === other.address && one.command === other.command;
 }
 
@@ -266,8 +266,8 @@ function askable({ text, card, sinceMs }: Held): readonly PlacedAddress[] {
 }
 
 /** Problem('AddressOutside') */
-function placeOf(moving: MovingAddress): Pick<Held, 'address' | 'command' | 'text' | 'ip' | 'card'> {
-  const written = parseMovingAddress(moving.address);
+function placeOf(moving: FloatingAddress): Pick<Held, 'address' | 'command' | 'text' | 'ip' | 'card'> {
+  const written = parseFloatingAddress(moving.address);
   if (written === undefined) throw new Problem('AddressOutside', `Cannot hold ${moving.address}: it is not an address`);
   const { text, ip } = written;
   if (moving.command !== undefined || isLoopback(ip)) return { ...moving, text, ip, card: undefined };

@@ -1,7 +1,7 @@
 /** The addresses that this machine has on network cards that are up. One whose cable is out is not among them. */
 import { networkInterfaces } from 'node:os';
-import type { CardAddress } from '../../cluster/addresses/moving-address.ts';
-import { isLoopback } from '../../cluster/addresses/moving-address.ts';
+import type { CardAddress } from '../../cluster/addresses/floating-address.ts';
+import { isLoopback } from '../../cluster/addresses/floating-address.ts';
 import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
 
 export function cardAddresses(): readonly CardAddress[] {

@@ -12,7 +12,7 @@ import { stringify } from 'yaml';
 import { assert, present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
-import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/datagram.ts';
+import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { checkNetworks, type NetworkFindings } from '../../cluster/networks/check-networks.ts';
 import { setLocation } from '../../cluster/placement/placement-changes.ts';
 import { compose, formCluster } from '../../cluster/register/changes.ts';

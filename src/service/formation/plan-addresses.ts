@@ -1,6 +1,12 @@
 /** Do the addresses of a plan go together? Every machine has its own, and what moves between them is none of these. */
+
+import {
+  bareAddress,
+  findRepeated,
+  meansSubnet,
+  parseFloatingAddress,
+} from '../../cluster/addresses/floating-address.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import { bareAddress, findRepeated, meansSubnet, parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
 import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { isSameSubnet, parseIpAddress } from '../../cluster/networks/ip-address.ts';
 
@@ -56,7 +62,7 @@ function movingFault(
 }
 
 function isEndOf(written: string, { prefixLength, addresses }: PlannedAddresses['networks'][number]): boolean {
-  const { ip } = parseMovingAddress(written) ?? {};
+  const { ip } = parseFloatingAddress(written) ?? {};
   const there = parseIpAddress(Object.values(addresses)[0] ?? '');
   if (ip === undefined || there === undefined) return false;
   return isSameSubnet(ip, there, prefixLength) && meansSubnet(ip, prefixLength);

@@ -10,9 +10,9 @@ import { addressOfMachine, mailAddress } from '../../admin/schemas.ts';
 import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
 import { present } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
+import { parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { MAX_NODES, MAX_STORAGE_GROUPS } from '../../cluster/limits.ts';
-import { settingsFault } from '../../cluster/register/etcd-settings.ts';
+import { settingsError } from '../../cluster/register/etcd-settings.ts';
 import {
   etcdSchema,
   hostNameSchema,
@@ -37,7 +37,7 @@ const lagSchema = z.preprocess((value) => (typeof value === 'number' ? String(va
 const movingAddress = z
   .string()
   .refine(
-    (text) => parseMovingAddress(text) !== undefined,
+    (text) => parseFloatingAddress(text) !== undefined,
     'an address is expected, such as 192.0.2.20 or 192.0.2.20/24',
   );
 
@@ -148,7 +148,7 @@ export function readPlan(path: string): ClusterSpecification {
   }
   if (witness === undefined) return { ...specification, witness: 'none' };
   if ('etcd' in witness) {
-    const unfit = settingsFault(witness.etcd);
+    const unfit = settingsError(witness.etcd);
     if (unfit !== undefined) throw invalid(path, `witness.etcd: ${unfit}`);
     return { ...specification, witness: 'etcd', etcd: witness.etcd };
   }

@@ -13,7 +13,7 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
-import { isLoopback } from '../../cluster/addresses/moving-address.ts';
+import { isLoopback } from '../../cluster/addresses/floating-address.ts';
 import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';

@@ -9,7 +9,7 @@
  *   add       its service runs: it becomes a node
  */
 import { z } from 'zod';
-import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/datagram.ts';
+import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { JOIN_SECRET_BYTES } from '../../cluster/join/join-token.ts';
 import { etcdSchema, hostNameSchema } from '../../platform/config/config.ts';
 

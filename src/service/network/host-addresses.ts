@@ -7,7 +7,7 @@ import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-ta
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
-import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
+import type { AddressPort, FloatingAddress } from '../../cluster/addresses/address-manager.ts';
 import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
@@ -40,7 +40,7 @@ export class HostAddresses implements AddressPort {
   readonly #held: HeldAddresses;
   readonly #outage: OutageHold;
   /** What the cluster service holds under its lease. */
-  #leased: readonly MovingAddress[] = [];
+  #leased: readonly FloatingAddress[] = [];
   #loops: readonly PeriodicTask[] = [];
 
   constructor(options: HostAddressesOptions) {
@@ -83,7 +83,7 @@ export class HostAddresses implements AddressPort {
     return state === 'open' && isImpaired ? 'doubtful' : state;
   }
 
-  hold(addresses: readonly MovingAddress[]): void {
+  hold(addresses: readonly FloatingAddress[]): void {
     this.#leased = addresses;
     this.#held.hold(addresses.length > 0 ? addresses : this.#outage.addresses);
   }

@@ -1,4 +1,6 @@
-/** Sees to it that people reach what this host serves (cluster/ownership/reach-watch.ts): whom it asks, and what. */
+/**
+ * Sees to it that people reach what this host serves (cluster/ownership/reachability-watch.ts): whom it asks, and what.
+ */
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { PeriodicTask } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -8,7 +10,7 @@ import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
-import { type WatchedCopy, watchReach } from '../../cluster/ownership/reach-watch.ts';
+import { type WatchedCopy, watchReach } from '../../cluster/ownership/reachability-watch.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { HostLinks } from '../../processes/common/host-links.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';

@@ -3,7 +3,7 @@ import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/datagram.ts';
+import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 
 /** A cluster that was formed before there were heartbeats has no key: connections alone tell then. */

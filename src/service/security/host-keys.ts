@@ -6,7 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { commandHosts } from '../../base/wire/callers.ts';
-import { keyOfHost, tellKey } from '../../cluster/register/host-keys.ts';
+import { announceKey, keyOfHost } from '../../cluster/register/host-keys.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Identity, keyOfCertificate } from '../../platform/certificates/identity.ts';
@@ -38,9 +38,9 @@ export class HostKeys {
     const { config } = this.#options;
     this.#noteOwn(keyOfHost(document, config.host));
     if (!config.hosts.some((host) => host.name === config.host && changesRegister(host))) return;
-    if (tellKey(document, config.host, this.#own) !== undefined) await this.#tell(config.host, this.#own);
+    if (announceKey(document, config.host, this.#own) !== undefined) await this.#tell(config.host, this.#own);
     for (const host of config.hosts.filter((each) => !changesRegister(each))) {
-      if (tellKey(document, host.name, this.#own) === undefined) continue;
+      if (announceKey(document, host.name, this.#own) === undefined) continue;
       const key = await this.#shownBy(host.name);
       if (key !== undefined) await this.#tell(host.name, key);
     }
@@ -48,7 +48,7 @@ export class HostKeys {
 
   async #tell(host: string, key: string): Promise<void> {
     const { register, logger } = this.#options;
-    const outcome = await register.change((document) => document && tellKey(document, host, key), {
+    const outcome = await register.change((document) => document && announceKey(document, host, key), {
       timeoutMs: CHANGE_TIMEOUT_MS,
     });
     if (outcome.kind === 'changed') logger.info({ of: host, key }, 'from now on this host is known by its key');

@@ -10,7 +10,7 @@
 import { assert } from '../../base/assert.ts';
 import { leaseMarkOf } from '../../cluster/lease.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
-import { formCluster, growInSync, startNode, takeOver } from '../../cluster/register/changes.ts';
+import { failOver, formCluster, growInSync, startNode } from '../../cluster/register/changes.ts';
 import { addStorageGroup } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { compareBallots } from '../../cluster/votes/acceptor.ts';
@@ -444,7 +444,7 @@ function initialDocument(isBothInSync: boolean): RegisterDocument {
     (document: RegisterDocument) => {
       const expected = leaseMarkOf(document, GROUP);
       const node = { copy: 'A', incarnation: 1, lease: 1 };
-      return expected && takeOver(document, { ...claim, ...node, expected, inSync: ['A'], lossy: null });
+      return expected && failOver(document, { ...claim, ...node, expected, inSync: ['A'], lossy: null });
     },
     (document: RegisterDocument) => (isBothInSync ? growInSync(document, { ...claim, joiner: 'B' }) : document),
   ];

@@ -2,7 +2,7 @@
  * Rules of the protocol broken on purpose, one at a time, with the promise that breaks then. Each must be found: so the
  * search sees the situations that the rule is there for.
  */
-import { decideTakeOver, type TakeOverFacts } from '../../cluster/decisions/take-over.ts';
+import { decideFailover, type FailoverFacts } from '../../cluster/decisions/failover.ts';
 import type { ClusterTiming } from '../../cluster/timing.ts';
 import { type AcceptorRequest, NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { type AcceptorState, type AcceptorStep, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
@@ -51,7 +51,7 @@ export const plantedFaults: readonly PlantedFault[] = [
     bounds: { crashes: 1 },
     promise: LOST,
   },
-  { name: 'a copy takes over that is not in sync', rules: { decideTakeOver: takeAnyway }, promise: LOST },
+  { name: 'a copy takes over that is not in sync', rules: { decideFailover: takeAnyway }, promise: LOST },
   {
     name: 'a successor leads without asking whom the register names',
     rules: { checksOwner: false },
@@ -120,7 +120,7 @@ export function promiseAnything(state: AcceptorState | undefined, request: Accep
   };
 }
 
-function takeAnyway(facts: TakeOverFacts, timing: ClusterTiming): ReturnType<typeof decideTakeOver> {
-  const decision = decideTakeOver(facts, timing);
+function takeAnyway(facts: FailoverFacts, timing: ClusterTiming): ReturnType<typeof decideFailover> {
+  const decision = decideFailover(facts, timing);
   return decision.kind === 'wait' ? { kind: 'take', how: 'in-sync', inSync: [facts.copy], lossy: null } : decision;
 }

@@ -3,13 +3,13 @@
  * broken on purpose. A search that does not find what a broken rule leads to proves nothing about the unbroken ones.
  */
 import { decideComparison } from '../../cluster/decisions/compare.ts';
-import { decideTakeOver } from '../../cluster/decisions/take-over.ts';
+import { decideFailover } from '../../cluster/decisions/failover.ts';
 import { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { isConclusive } from '../../cluster/votes/vote-comparison.ts';
 
 export interface Rules {
   readonly stepAcceptor: typeof stepAcceptor;
-  readonly decideTakeOver: typeof decideTakeOver;
+  readonly decideFailover: typeof decideFailover;
   readonly decideComparison: typeof decideComparison;
   readonly isConclusive: typeof isConclusive;
   /** C4: a successor promises the epoch before it tries. */
@@ -40,7 +40,7 @@ export interface Rules {
 
 export const productionRules: Rules = {
   stepAcceptor,
-  decideTakeOver,
+  decideFailover,
   decideComparison,
   isConclusive,
   promisesFirst: true,

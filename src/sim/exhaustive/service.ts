@@ -1,6 +1,6 @@
 /**
  * The cluster service of a host as steps: which calls it begins, what their closures decide on the register's document,
- * and what follows from each outcome. Mirrors cluster-service.ts, take-over-driver.ts, node-session.ts and
+ * and what follows from each outcome. Mirrors cluster-service.ts, failover-driver.ts, node-session.ts and
  * in-sync-membership.ts around the production decisions and changes.
  *
  * Left out, and so not proved by the search: giving up in the register, later hints, planned moves, administrators'
@@ -8,10 +8,10 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
-import type { TakeOverDecision, TakeOverFacts } from '../../cluster/decisions/take-over.ts';
+import type { FailoverDecision, FailoverFacts } from '../../cluster/decisions/failover.ts';
 import { leaseMarkOf } from '../../cluster/lease.ts';
 import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
-import { growInSync, renewLease, shrinkInSync, startNode, takeOver } from '../../cluster/register/changes.ts';
+import { failOver, growInSync, renewLease, shrinkInSync, startNode } from '../../cluster/register/changes.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
@@ -57,11 +57,11 @@ function viewOf({ disk, active, isVerified }: Host): CopyView {
   };
 }
 
-function consider(world: World, host: HostIndex, document: RegisterDocument, rules: Rules): TakeOverDecision {
-  return rules.decideTakeOver(factsOf(world, host, document), defaultTiming);
+function consider(world: World, host: HostIndex, document: RegisterDocument, rules: Rules): FailoverDecision {
+  return rules.decideFailover(factsOf(world, host, document), defaultTiming);
 }
 
-function factsOf(world: World, host: HostIndex, document: RegisterDocument): TakeOverFacts {
+function factsOf(world: World, host: HostIndex, document: RegisterDocument): FailoverFacts {
   return {
     copy: HOSTS[host],
     storageGroup: GROUP,
@@ -208,7 +208,7 @@ function decideTake(
   const inSync = call.isUnverified === true ? [HOSTS[host]] : decision.inSync;
   const node = { host: HOSTS[host], incarnation: world.hosts[host].incarnation, lease: attempt };
   return {
-    document: takeOver(document, { ...node, copy: node.host, storageGroup: GROUP, expected, epoch, inSync, lossy }),
+    document: failOver(document, { ...node, copy: node.host, storageGroup: GROUP, expected, epoch, inSync, lossy }),
     call: drew(call, attempt),
   };
 }

@@ -8,11 +8,11 @@
 import { runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
+import type { AddressPort } from '../../cluster/addresses/address-manager.ts';
 import { SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
-import { watchReach } from '../../cluster/ownership/reach-watch.ts';
+import { watchReach } from '../../cluster/ownership/reachability-watch.ts';
 import type { SimulatedProcess } from '../machine/simulated-process.ts';
 import type { BugPorts } from '../planted-bugs/planted-bug.ts';
 import { serveAccess } from '../sessions/simulated-access.ts';

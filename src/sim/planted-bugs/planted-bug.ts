@@ -6,7 +6,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Watchdog } from '../../base/watchdog.ts';
 import type { Network } from '../../base/wire/network.ts';
-import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
+import type { AddressPort } from '../../cluster/addresses/address-manager.ts';
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
 import type { Etcd } from '../../cluster/etcd/etcd.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';

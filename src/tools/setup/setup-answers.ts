@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { hostNameOf, mailAddress } from '../../admin/schemas.ts';
 import { administratorIdentity } from '../../admin/security/administrators.ts';
 import { Problem } from '../../base/problem.ts';
-import { isLoopback } from '../../cluster/addresses/moving-address.ts';
+import { isLoopback } from '../../cluster/addresses/floating-address.ts';
 import { isLinkLocal, parseIpAddress } from '../../cluster/networks/ip-address.ts';
 import { DISK_NAME, SHARE_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PastTakeOver } from '../../../cluster/register/past-takeovers.ts';
+import type { PastFailover } from '../../../cluster/register/past-failovers.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
 
 const [A, B] = ['mbx01-node1', 'mbx01-node2'];
 const took = { storageGroup: GROUP, epoch: 2, from: A, to: B, atMs: 0, silentMs: 1_930 } as const;
 
-async function told(takeOvers: readonly PastTakeOver[], parameters: object = {}) {
+async function told(takeOvers: readonly PastFailover[], parameters: object = {}) {
   const cluster = new FakeCluster();
   cluster.takeOvers = takeOvers;
   const request = { command: 'Get-FailoverHistory', parameters };
@@ -39,7 +39,7 @@ test('Get-FailoverHistory: a death, a move and a loss: each is told, the newest 
 });
 
 test('Get-FailoverHistory: of a storage group that was removed: told, but not when another one is asked for', async () => {
-  const gone: PastTakeOver = { ...took, storageGroup: 'gone', how: 'in-sync' };
+  const gone: PastFailover = { ...took, storageGroup: 'gone', how: 'in-sync' };
   assert.deepEqual(
     (await told([gone])).map(({ Identity }) => Identity),
     ['gone'],

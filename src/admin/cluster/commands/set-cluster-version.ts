@@ -6,8 +6,8 @@ import { Problem } from '../../../base/problem.ts';
 import {
   formatLevelOf,
   highestCommonLevel,
+  hostsNotReading,
   raiseFormatLevel,
-  whoDoesNotRead,
 } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
@@ -79,7 +79,7 @@ function refuseUnlessRise(document: RegisterDocument, level: number): void {
       `Cannot raise the format level: it is ${present} already, and cannot be lowered. Get-ClusterVersion shows what each host reads.`,
     );
   }
-  const hosts = whoDoesNotRead(document, level);
+  const hosts = hostsNotReading(document, level);
   if (hosts.length === 0) return;
   throw new Problem(
     'FormatLevelNotRead',

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { formatLsn } from '../../../base/lsn.ts';
-import type { LossyTakeOver, StorageGroupRecord } from '../../../cluster/register/register-document.ts';
+import type { LossyFailover, StorageGroupRecord } from '../../../cluster/register/register-document.ts';
 import { uncomparedCopies } from '../../../cluster/register/rollback-findings.ts';
 import type { QuarantineFacts } from '../../../replication/passive/quarantine.ts';
 import { type ClusterFacts, gatherFacts, reportOf } from '../../cluster-facts.ts';
@@ -97,7 +97,7 @@ function summaryOf({ lossy, forks }: StorageGroupRecord): string {
   return parts.length === 0 ? 'No failover with possible data loss is on record' : parts.join('. ');
 }
 
-function sentence(lossy: LossyTakeOver): string {
+function sentence(lossy: LossyFailover): string {
   const from = lossy.from === null || lossy.from === lossy.to ? '' : ` from ${lossy.from}`;
   const cause = lossy.isQuorumForced ? 'manually (Start-ClusterNode -ForceQuorum)' : lossCauses[lossy.cause];
   return `${lossy.to} took over${from} in epoch ${lossy.epoch}, ${cause}: ${describeMissing(lossy)}`;

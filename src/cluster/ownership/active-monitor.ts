@@ -16,7 +16,7 @@ import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
-export interface ActiveCareOptions {
+export interface ActiveMonitorOptions {
   readonly host: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -33,16 +33,16 @@ interface Watches {
   readonly inSync: InSyncWatch;
 }
 
-export class ActiveCare {
-  readonly #options: ActiveCareOptions;
+export class ActiveMonitor {
+  readonly #options: ActiveMonitorOptions;
   readonly #watches = new WeakMap<CopyResource, Watches>();
 
-  constructor(options: ActiveCareOptions) {
+  constructor(options: ActiveMonitorOptions) {
     this.#options = options;
   }
 
   /** What is to be done for this resource now; resolves when it is done. undefined: nothing. */
-  look(resource: CopyResource, document: RegisterDocument, nowMs: number): Promise<unknown> | undefined {
+  onPeek(resource: CopyResource, document: RegisterDocument, nowMs: number): Promise<unknown> | undefined {
     const group = member(document.storageGroups, resource.storageGroup);
     if (resource.active === undefined || group === undefined) return undefined;
     const { timing, clock, steppingDown } = this.#options;

@@ -14,7 +14,7 @@ interface PendingHint {
   readonly answer: PromiseWithResolvers<RequestResult>;
 }
 
-export class HintBoard {
+export class PendingHints {
   readonly #host: string;
   #pending = new Map<string, PendingHint>();
 

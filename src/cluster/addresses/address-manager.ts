@@ -22,7 +22,7 @@ import { addressMarkOf, decideTaking, type HolderFacts } from './address-holder.
 import { addressesHeldBy, addressOwners, CLUSTER } from './address-owners.ts';
 import type { FrontEndState } from './front-end-state.ts';
 
-export interface MovingAddress {
+export interface FloatingAddress {
   /** `192.0.2.20` or `192.0.2.20/24`. */
   readonly address: string;
   /** The program that moves it, where the host is not to do it. */
@@ -34,10 +34,10 @@ export interface AddressPort {
   /** Whether people reach its front ends. Undefined: it has none, or they are still opening. */
   frontEnd(): FrontEndState | undefined;
   /** All that it holds from now on; told again and again. */
-  hold(addresses: readonly MovingAddress[]): void;
+  hold(addresses: readonly FloatingAddress[]): void;
 }
 
-export interface AddressKeeperOptions {
+export interface AddressManagerOptions {
   readonly host: string;
   readonly port: AddressPort;
   readonly session: NodeSession;
@@ -56,17 +56,17 @@ interface Watched {
   sinceMs: number;
 }
 
-export class AddressKeeper {
-  readonly #options: AddressKeeperOptions;
+export class AddressManager {
+  readonly #options: AddressManagerOptions;
   readonly #watched = new Map<string, Watched>();
-  #held: readonly MovingAddress[] = [];
+  #held: readonly FloatingAddress[] = [];
   #heldUntilMs = Number.NEGATIVE_INFINITY;
   #isBusy = false;
   #isStopped = false;
   /** While this host stops: told when another one has the addresses. */
   #onTaken: (() => void) | undefined;
 
-  constructor(options: AddressKeeperOptions) {
+  constructor(options: AddressManagerOptions) {
     this.#options = options;
   }
 
@@ -79,24 +79,24 @@ export class AddressKeeper {
   chosen(document: RegisterDocument): void {
     if (this.#onTaken !== undefined) return;
     this.#held = addressesHeldBy(document, this.#options.host);
-    this.tell();
+    this.applyHeld();
   }
 
   /** On the monotonic clock. */
   leaseHeldUntil(untilMs: number): void {
     this.#heldUntilMs = Math.max(this.#heldUntilMs, untilMs);
-    this.tell();
+    this.applyHeld();
   }
 
   /** Also while the register does not answer: that is when a lease ends. */
-  tell(): void {
+  applyHeld(): void {
     const { port, clock } = this.#options;
     const isHeld = !this.#isStopped && clock.monotonicMs() < this.#heldUntilMs;
     port.hold(isHeld ? this.#held : []);
   }
 
   /** `isTakingOver`: that brings the addresses along, and a change of their own would only make people wait for it. */
-  look(document: RegisterDocument, nowMs: number, isTakingOver = false): void {
+  onPeek(document: RegisterDocument, nowMs: number, isTakingOver = false): void {
     const owners = addressOwners(document);
     if (owners.every(([, { addresses, addressHolder }]) => addresses === undefined || addressHolder !== undefined))
       this.#onTaken?.();
@@ -126,17 +126,17 @@ export class AddressKeeper {
       watched.reason = taking?.reason;
       watched.sinceMs = nowMs;
     }
-    return taking !== undefined && nowMs - watched.sinceMs >= taking.patienceMs;
+    return taking !== undefined && nowMs - watched.sinceMs >= taking.delayMs;
   }
 
   /** With the mail this host takes what should be where the mail is: nobody waits for two changes. */
-  takenAlong(document: RegisterDocument): RegisterDocument {
+  withAddressesTaken(document: RegisterDocument): RegisterDocument {
     const { port, host, timing } = this.#options;
     const frontEnd = port.frontEnd();
     if (this.#isStopped || formatLevelOf(document) < neededLevel.movingAddresses) return document;
     const changes = addressOwners(document).map(([owner]) => (current: RegisterDocument) => {
       const taking = decideTaking({ document: current, owner, host, frontEnd, stoodStillMs: 0 }, timing);
-      return taking?.patienceMs === 0 ? takeAddresses(current, owner, host) : undefined;
+      return taking?.delayMs === 0 ? takeAddresses(current, owner, host) : undefined;
     });
     return compose(document, changes) ?? document;
   }
@@ -174,7 +174,7 @@ export class AddressKeeper {
   /** This run of the host has no say any more. */
   end(): void {
     this.#isStopped = true;
-    this.tell();
+    this.applyHeld();
   }
 
   /** People are answered here until another host has the addresses, if one wants them. */

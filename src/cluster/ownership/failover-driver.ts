@@ -8,15 +8,15 @@ import { withDeadline } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import type { AddressKeeper } from '../addresses/address-keeper.ts';
+import type { AddressManager } from '../addresses/address-manager.ts';
 import { decideComparison, mustSkipAhead, unverifiedStart } from '../decisions/compare.ts';
-import type { decideTakeOver } from '../decisions/take-over.ts';
+import type { decideFailover } from '../decisions/failover.ts';
 import type { ClockReading } from '../lease.ts';
 import { MAX_EPOCH, UNVERIFIED_EPOCH_SKIP } from '../limits.ts';
-import { type TakeOverClaim, takeOver } from '../register/changes.ts';
+import { type FailoverClaim, failOver } from '../register/changes.ts';
 import { endStandby, resumeCopy } from '../register/configuration-changes.ts';
 import { formatLevelOf } from '../register/format-level.ts';
-import { type TakeOverKind, withTakeOver } from '../register/past-takeovers.ts';
+import { type FailoverKind, withPastFailover } from '../register/past-failovers.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
 import { withUnverifiedStart } from '../register/rollback-findings.ts';
@@ -25,7 +25,7 @@ import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
 
-export interface Taken {
+export interface Acquired {
   readonly group: StorageGroupRecord;
   readonly formatLevel: number;
   /** When the change was sent: the lease counts from here. */
@@ -35,24 +35,24 @@ export interface Taken {
   readonly calledMs: number;
 }
 
-export interface TakeOverDriverOptions {
+export interface FailoverDriverOptions {
   readonly session: NodeSession;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timing: ClusterTiming;
   /** What moves with the mail. */
-  readonly addresses: Pick<AddressKeeper, 'takenAlong'> | undefined;
+  readonly addresses: Pick<AddressManager, 'withAddressesTaken'> | undefined;
 }
 
-export class TakeOverDriver {
+export class FailoverDriver {
   readonly #session: NodeSession;
-  readonly #addresses: TakeOverDriverOptions['addresses'];
+  readonly #addresses: FailoverDriverOptions['addresses'];
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #timing: ClusterTiming;
   #underWay = 0;
 
-  constructor(options: TakeOverDriverOptions) {
+  constructor(options: FailoverDriverOptions) {
     this.#session = options.session;
     this.#clock = options.clock;
     this.#logger = options.logger;
@@ -69,8 +69,8 @@ export class TakeOverDriver {
   async take(
     resource: CopyResource,
     seen: RegisterDocument,
-    decide: typeof decideTakeOver,
-  ): Promise<Taken | undefined> {
+    decide: typeof decideFailover,
+  ): Promise<Acquired | undefined> {
     this.#underWay++;
     try {
       return await this.#take(resource, seen, decide);
@@ -82,8 +82,8 @@ export class TakeOverDriver {
   async #take(
     resource: CopyResource,
     seen: RegisterDocument,
-    decide: typeof decideTakeOver,
-  ): Promise<Taken | undefined> {
+    decide: typeof decideFailover,
+  ): Promise<Acquired | undefined> {
     const group = member(seen.storageGroups, resource.storageGroup);
     const expected = resource.watcher.mark;
     if (group === undefined || expected?.epoch !== group.epoch) return undefined;
@@ -110,7 +110,7 @@ export class TakeOverDriver {
       const { copy, storageGroup } = resource;
       const isAlone = how === 'administrator';
       const claim = { ...draws.next(), copy, storageGroup, expected, epoch, inSync, lossy, isAlone };
-      const taken = takeOver(document, claim);
+      const taken = failOver(document, claim);
       if (taken === undefined) return undefined;
       // One change: nobody who leads is taken for a late or a suspended copy, whoever dies after it.
       const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
@@ -119,8 +119,8 @@ export class TakeOverDriver {
       const start = unverifiedStart(group, { epoch, fromLsn: view.durableLsn, absent: silent });
       const marked = skips ? withUnverifiedStart(led, storageGroup, start) : led;
       const noted = withSwitchPoint(document, marked, storageGroup, view);
-      const told = this.#told(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
-      return { ...(this.#addresses?.takenAlong(told) ?? told), version: taken.version };
+      const told = this.#withHistory(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
+      return { ...(this.#addresses?.withAddressesTaken(told) ?? told), version: taken.version };
     });
     this.#logger.info({ storageGroup: resource.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');
     const taken = await this.#conclude(resource, epoch, outcome, draws, group.active);
@@ -131,7 +131,7 @@ export class TakeOverDriver {
   async #compare(
     resource: CopyResource,
     seen: RegisterDocument,
-    decide: typeof decideTakeOver,
+    decide: typeof decideFailover,
   ): Promise<readonly string[] | undefined> {
     const facts = resource.facts(seen, this.#clock.monotonicMs());
     const decision = decide(facts, this.#timing);
@@ -150,11 +150,11 @@ export class TakeOverDriver {
   }
 
   /** `taken` with its story. An owner that goes on where it was has none. */
-  #told(
+  #withHistory(
     before: RegisterDocument,
     taken: RegisterDocument,
-    { storageGroup, copy, epoch, lossy }: TakeOverClaim,
-    { how, silentMs }: { how: TakeOverKind | 'owner-restart'; silentMs: number },
+    { storageGroup, copy, epoch, lossy }: FailoverClaim,
+    { how, silentMs }: { how: FailoverKind | 'owner-restart'; silentMs: number },
   ): RegisterDocument {
     const group = member(before.storageGroups, storageGroup);
     if (how === 'owner-restart' || group === undefined) return taken;
@@ -163,7 +163,7 @@ export class TakeOverDriver {
     const from = active ?? givenUpBy ?? null;
     const reason = isGivenUp ? { reason: givenUpFor.reason } : {};
     const atMs = this.#clock.wallMs();
-    return withTakeOver(taken, { storageGroup, epoch, from, to: copy, how, ...reason, atMs, silentMs, lossy });
+    return withPastFailover(taken, { storageGroup, epoch, from, to: copy, how, ...reason, atMs, silentMs, lossy });
   }
 
   /** Finds out what became of a takeover whose outcome is unknown. */
@@ -203,7 +203,7 @@ export class TakeOverDriver {
     outcome: ChangeOutcome,
     draws: LeaseDraws,
     previousActive: string | null,
-  ): Promise<Omit<Taken, 'calledMs'> | undefined> {
+  ): Promise<Omit<Acquired, 'calledMs'> | undefined> {
     const document = documentOf(outcome);
     if (document === undefined) {
       // 'unavailable' says that this change was never sent; one before it, still unknown, may have been.

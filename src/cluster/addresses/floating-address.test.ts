@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findRepeated, meansSubnet, parseMovingAddress, placeFor } from './moving-address.ts';
+import { findRepeated, meansSubnet, parseFloatingAddress, placeFor } from './floating-address.ts';
 
 const cards = [
   { card: 'lo', address: '127.0.0.1', prefixLength: 8 },
@@ -12,7 +12,7 @@ const cards = [
 
 test('moving address: the card in whose subnet it is; one that was given alone has none around it', () => {
   const cardOf = (written: string) => {
-    const moving = parseMovingAddress(written);
+    const moving = parseFloatingAddress(written);
     assert(moving !== undefined);
     return placeFor(moving, cards)?.card;
   };
@@ -37,11 +37,11 @@ test('moving address: what no server can have is none', () => {
     'ff02::1',
     '169.254.1.1',
   ];
-  for (const written of wrong) assert.equal(parseMovingAddress(written), undefined, written);
+  for (const written of wrong) assert.equal(parseFloatingAddress(written), undefined, written);
 });
 
 test('moving address: written in two ways it is one address, as the system prints it', () => {
-  assert.equal(parseMovingAddress('2001:DB8:0:0::20/64')?.text, '2001:db8::20');
+  assert.equal(parseFloatingAddress('2001:DB8:0:0::20/64')?.text, '2001:db8::20');
   assert.equal(findRepeated(['192.0.2.20', '192.0.2.20/24']), '192.0.2.20/24');
   assert.equal(findRepeated(['2001:db8::20', '192.0.2.20', '2001:DB8::0:20']), '2001:DB8::0:20');
   assert.equal(findRepeated(['192.0.2.20', '192.0.2.21', '2001:db8::20']), undefined);
@@ -49,7 +49,7 @@ test('moving address: written in two ways it is one address, as the system print
 
 test('moving address: the ends of a subnet are no machine’s', () => {
   const isEnd = (address: string, prefixLength: number) => {
-    const { ip } = parseMovingAddress(address) ?? {};
+    const { ip } = parseFloatingAddress(address) ?? {};
     assert(ip !== undefined);
     return meansSubnet(ip, prefixLength);
   };

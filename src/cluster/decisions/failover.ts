@@ -14,12 +14,12 @@
 
 import { HOUR_MS } from '../../base/units.ts';
 import type { CopyView } from '../copy-control.ts';
-import { DETACH_PATIENCE_MS } from '../limits.ts';
+import { DETACH_TIMEOUT_MS } from '../limits.ts';
 import { isInMaintenance, maintenanceLast } from '../register/node-maintenance.ts';
 import {
   activatesItself,
   hasFailoverTarget,
-  type LossyTakeOver,
+  type LossyFailover,
   member,
   openElsewhere,
   type RegisterDocument,
@@ -32,7 +32,7 @@ import type { ClusterTiming } from '../timing.ts';
 import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.ts';
 import { copyUnfit, type MayNotMount, mountObstacle } from './mount.ts';
 
-export interface TakeOverFacts {
+export interface FailoverFacts {
   /** The one that might. */
   readonly copy: string;
   readonly storageGroup: string;
@@ -54,9 +54,9 @@ export interface TakeOverFacts {
 }
 
 /** The epoch is drawn when it is taken. */
-type Loss = Omit<LossyTakeOver, 'epoch'>;
+type Loss = Omit<LossyFailover, 'epoch'>;
 
-export type TakeOverDecision =
+export type FailoverDecision =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'wait'; readonly reason: string }
   /** This host owns it, cannot lead, and another copy may: say so in the register. */
@@ -78,23 +78,23 @@ const FENCE_TURN_MS = 15_000;
  */
 const VIEW_AGE_MS = 500;
 /** Hosts look at the register at different moments, so one look's head start does not decide who is first. */
-const MAINTENANCE_COURTESY_LOOKS = 4;
+const MAINTENANCE_DELAY_POLLS = 4;
 
-export function decideTakeOver(facts: TakeOverFacts, timing: ClusterTiming): TakeOverDecision {
+export function decideFailover(facts: FailoverFacts, timing: ClusterTiming): FailoverDecision {
   const decision = decideOwnership(facts, timing);
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (decision.kind !== 'take' || group === undefined) return decision;
   const [other] = openElsewhere(group, facts.copy);
   if (other === undefined) return decision;
   // Whoever steps down closes the files, and says so within moments. And one host that switches it off is enough.
-  const detachMs = group.attachment === undefined ? 0 : DETACH_PATIENCE_MS;
+  const detachMs = group.attachment === undefined ? 0 : DETACH_TIMEOUT_MS;
   const patienceMs = timing.graceMs + detachMs + rankOf(facts, group) * FENCE_TURN_MS;
   if (facts.stoodStillMs < patienceMs)
     return { kind: 'wait', reason: `waiting until ${other} closes the files or is fenced` };
   return { kind: 'fence', copy: other };
 }
 
-function decideOwnership(facts: TakeOverFacts, timing: ClusterTiming): TakeOverDecision {
+function decideOwnership(facts: FailoverFacts, timing: ClusterTiming): FailoverDecision {
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (group === undefined || !group.copies.includes(facts.copy)) return { kind: 'nothing' };
   const server = serverOf(facts.document, facts.storageGroup)?.record;
@@ -115,7 +115,7 @@ function decideOwnership(facts: TakeOverFacts, timing: ClusterTiming): TakeOverD
 }
 
 /** An administrator's word, given twice: any loss is accepted and recorded. A living owner is not overruled. */
-export function decideForced(facts: TakeOverFacts, timing: ClusterTiming): TakeOverDecision {
+export function decideForced(facts: FailoverFacts, timing: ClusterTiming): FailoverDecision {
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (group === undefined || !group.copies.includes(facts.copy)) {
     return { kind: 'wait', reason: `${facts.copy} has no copy of it` };
@@ -132,17 +132,17 @@ export function decideForced(facts: TakeOverFacts, timing: ClusterTiming): TakeO
 }
 
 /** Nobody serves what is dismounted, so there is no lease to wait for. */
-function decideSetBack(facts: TakeOverFacts, group: StorageGroupRecord): TakeOverDecision {
+function decideSetBack(facts: FailoverFacts, group: StorageGroupRecord): FailoverDecision {
   if (group.mounted) return { kind: 'wait', reason: 'it is mounted: run Dismount-Database first' };
   return take(facts, group, 'administrator', { ...lossRecord(facts, group, 'administrator'), isSetBack: true });
 }
 
 function decideAsOwner(
-  facts: TakeOverFacts,
+  facts: FailoverFacts,
   group: StorageGroupRecord,
   obstacle: MayNotMount | undefined,
   timing: ClusterTiming,
-): TakeOverDecision {
+): FailoverDecision {
   if (obstacle === undefined) {
     // A move or a mode's change may have left the set as it was, with the owner in it; it stays (C5).
     return { kind: 'take', how: 'owner-restart', inSync: group.inSync, lossy: null };
@@ -151,13 +151,13 @@ function decideAsOwner(
   const isHopeless =
     (obstacle.isLasting && facts.ownedIdleMs >= patienceMs) ||
     (isUnready(obstacle) && facts.ownedIdleMs >= timing.ownerPatienceMs);
-  return isHopeless && (mayBeInherited(group, facts.copy) || makesWayForStandby(group, facts.copy))
+  return isHopeless && (hasPossibleSuccessor(group, facts.copy) || yieldsToStandby(group, facts.copy))
     ? { kind: 'give-up', reason: obstacle.reason }
     : { kind: 'wait', reason: obstacle.reason };
 }
 
 /** Whether another copy may lead by itself once `owner` has given up. In async that one looks at the dial. */
-export function mayBeInherited(group: StorageGroupRecord, owner: string): boolean {
+export function hasPossibleSuccessor(group: StorageGroupRecord, owner: string): boolean {
   const isCandidate = (other: string): boolean => other !== owner && activatesItself(group, other);
   return hasFailoverTarget(group, owner) || (group.mode === 'async' && group.copies.some(isCandidate));
 }
@@ -166,13 +166,13 @@ export function mayBeInherited(group: StorageGroupRecord, owner: string): boolea
  * A host renews one lease for all that it has, so a standby copy would wait for ever for an owner whose disk alone is
  * dead. One that recovers first takes the group back, which is why it must be able to do that by itself.
  */
-function makesWayForStandby(group: StorageGroupRecord, owner: string): boolean {
+function yieldsToStandby(group: StorageGroupRecord, owner: string): boolean {
   return activatesItself(group, owner) && group.copies.some((copy) => traitsOf(group, copy).standby !== undefined);
 }
 
 /** Where no other copy may lead, waiting helps nobody. The pause that is left keeps a failing copy from spinning. */
-function abstains(facts: TakeOverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
-  const isForOthers = mayBeInherited(group, facts.copy) || makesWayForStandby(group, facts.copy);
+function abstains(facts: FailoverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
+  const isForOthers = hasPossibleSuccessor(group, facts.copy) || yieldsToStandby(group, facts.copy);
   return facts.isAbstaining && (isForOthers || facts.stoodStillMs < timing.graceMs);
 }
 
@@ -180,15 +180,15 @@ function isUnready(obstacle: MayNotMount): boolean {
   return obstacle.obstacle === 'not-ready' || obstacle.obstacle === 'not-verified';
 }
 
-function isFree(facts: TakeOverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
+function isFree(facts: FailoverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
   const graceMs = group.active === null ? 0 : timing.graceMs;
   const rank = rankOf(facts, group);
-  const furtherLooks = rank > 0 && isInMaintenance(facts.document, facts.copy) ? MAINTENANCE_COURTESY_LOOKS : 0;
+  const furtherLooks = rank > 0 && isInMaintenance(facts.document, facts.copy) ? MAINTENANCE_DELAY_POLLS : 0;
   return facts.stoodStillMs >= graceMs + (rank + furtherLooks) * timing.watchMs;
 }
 
 /** How many others, better placed, could take it as well. A node in maintenance comes last. */
-function rankOf({ copy, document }: TakeOverFacts, group: StorageGroupRecord): number {
+function rankOf({ copy, document }: FailoverFacts, group: StorageGroupRecord): number {
   const candidates = group.mode === 'async' ? group.copies : group.copies.filter((each) => group.inSync.includes(each));
   const trying = candidates.filter((each) => mayTryNow(each, group));
   return Math.max(0, maintenanceLast(document, trying).indexOf(copy));
@@ -199,7 +199,7 @@ function mayTryNow(copy: string, group: StorageGroupRecord): boolean {
   return isElsewhere && !Object.hasOwn(group.suspended, copy) && activatesItself(group, copy);
 }
 
-function decideWithLoss(facts: TakeOverFacts, group: StorageGroupRecord): TakeOverDecision {
+function decideWithLoss(facts: FailoverFacts, group: StorageGroupRecord): FailoverDecision {
   const server = serverOf(facts.document, facts.storageGroup)?.record;
   const dial = server?.autoDatabaseMountDial ?? 'Lossless';
   const loss = lossOf(facts, group);
@@ -215,7 +215,7 @@ function decideWithLoss(facts: TakeOverFacts, group: StorageGroupRecord): TakeOv
   };
 }
 
-function lossOf(facts: TakeOverFacts, group: StorageGroupRecord): LossEstimate {
+function lossOf(facts: FailoverFacts, group: StorageGroupRecord): LossEstimate {
   return estimateLoss(group.hint, lastKept(facts));
 }
 
@@ -223,7 +223,7 @@ function lossOf(facts: TakeOverFacts, group: StorageGroupRecord): LossEstimate {
  * Who was not in sync may have lost records even if it reached the hint: the old
  * owner's last ones were published nowhere.
  */
-function lossRecord(facts: TakeOverFacts, group: StorageGroupRecord, cause: Loss['cause']): Loss {
+function lossRecord(facts: FailoverFacts, group: StorageGroupRecord, cause: Loss['cause']): Loss {
   // A backup holds committed records only.
   const switchPoint = facts.view?.restored === true ? undefined : missedSwitchPoint(group, facts.view?.logEpoch);
   const { lsn, generation } = lastKept(facts);
@@ -238,15 +238,15 @@ function lossRecord(facts: TakeOverFacts, group: StorageGroupRecord, cause: Loss
   };
 }
 
-function lastKept(facts: TakeOverFacts): { lsn: number; generation: number } {
+function lastKept(facts: FailoverFacts): { lsn: number; generation: number } {
   return { lsn: facts.view?.durableLsn ?? 0, generation: facts.view?.generation ?? 0 };
 }
 
 function take(
-  facts: TakeOverFacts,
+  facts: FailoverFacts,
   group: StorageGroupRecord,
   how: 'in-sync' | 'dial' | 'forced-after' | 'administrator',
   lossy: Loss | null,
-): TakeOverDecision {
+): FailoverDecision {
   return { kind: 'take', how, inSync: group.sharedStorage ? group.inSync : [facts.copy], lossy };
 }

@@ -29,7 +29,7 @@ export function reachOf(
 }
 
 /** Copies that could serve instead, in the order of preference. A node in maintenance is better than no way in. */
-export function heirsOf(document: RegisterDocument, storageGroup: string): readonly string[] {
+export function successorsOf(document: RegisterDocument, storageGroup: string): readonly string[] {
   const group = member(document.storageGroups, storageGroup);
   if (group === undefined || !group.mounted) return [];
   const { active, copies, inSync, mode, suspended } = group;

@@ -4,7 +4,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { copyView, documentOf, GROUP } from '../testing/documents.ts';
 import { defaultTiming } from '../timing.ts';
-import { ReachWatch } from './reach-watch.ts';
+import { ReachWatch } from './reachability-watch.ts';
 
 /**
  * A serves, and a hub on a machine of its own is the only front end. `frontEndsAtB`: undefined when B does not answer.
@@ -32,9 +32,9 @@ function storyOf(frontEndsAtA: readonly string[], frontEndsAtB: readonly string[
     logger: silentLogger,
   });
   const lookTwice = async (): Promise<readonly string[]> => {
-    await watch.look();
+    await watch.check();
     await clock.advance(1_500);
-    await watch.look();
+    await watch.check();
     return moves;
   };
   return { watch, moves, lookTwice };
@@ -42,7 +42,7 @@ function storyOf(frontEndsAtA: readonly string[], frontEndsAtB: readonly string[
 
 test('reach: the only front end has lost the copy that serves and finds the other one: handed over, and not at once', async () => {
   const { watch, moves, lookTwice } = storyOf([], ['hub1']);
-  await watch.look();
+  await watch.check();
   assert.deepEqual(moves, []);
   assert.deepEqual(await lookTwice(), ['B']);
 });
@@ -52,7 +52,7 @@ test('reach: front ends start long after the copies, and find the other copy a m
   const { watch, lookTwice } = storyOf(frontEndsAtA, frontEndsAtB);
   await lookTwice();
   frontEndsAtB.push('hub1');
-  await watch.look();
+  await watch.check();
   frontEndsAtA.push('hub1');
   assert.deepEqual(await lookTwice(), []);
 });

@@ -12,7 +12,7 @@ import { obeyedBy, obeyTimes, reachableTimes } from '../register/takeover-times.
 import { type ClusterTiming, MAX_GRACE_MS, type TakeoverTimes, timeoutScale } from '../timing.ts';
 import { documentOf, type NodeSession } from './node-session.ts';
 
-export interface ObeyedTimingOptions {
+export interface EffectiveTimingOptions {
   readonly host: string;
   readonly session: Pick<NodeSession, 'change' | 'isCurrentIn'>;
   readonly clock: Clock;
@@ -21,13 +21,13 @@ export interface ObeyedTimingOptions {
   readonly timing: ClusterTiming;
 }
 
-export class ObeyedTiming {
+export class EffectiveTiming {
   readonly timing: ClusterTiming;
-  readonly #options: ObeyedTimingOptions;
+  readonly #options: EffectiveTimingOptions;
   /** As the register certainly had it. */
-  #said: TakeoverTimes;
+  #recorded: TakeoverTimes;
   /** What this host has tried to say. */
-  #tried: TakeoverTimes | undefined;
+  #attempted: TakeoverTimes | undefined;
   /** How far it may go, as it has seen since `#aimedMs`. */
   #aim: TakeoverTimes | undefined;
   #aimedMs = 0;
@@ -35,9 +35,9 @@ export class ObeyedTiming {
   /** The factor of the timeouts until the register has answered once. */
   #guessedScale: number | undefined = 1;
 
-  constructor(options: ObeyedTimingOptions) {
+  constructor(options: EffectiveTimingOptions) {
     this.#options = options;
-    this.#said = options.timing;
+    this.#recorded = options.timing;
     const inUse = (): TakeoverTimes => this.#inUse();
     const scaled = (ms: number): number => Math.round(ms * this.#scale);
     this.timing = {
@@ -71,7 +71,7 @@ export class ObeyedTiming {
   }
 
   #inUse(): TakeoverTimes {
-    return [this.#tried, this.#aim].reduce<TakeoverTimes>((one, other) => safest(one, other), this.#said);
+    return [this.#attempted, this.#aim].reduce<TakeoverTimes>((one, other) => safest(one, other), this.#recorded);
   }
 
   /** `document` is certainly the register's. */
@@ -79,34 +79,34 @@ export class ObeyedTiming {
     this.#guessedScale = undefined;
     const node = member(document.nodes, this.#options.host);
     const isUsual = document.takeoverMs === undefined && node?.times === undefined;
-    this.#said = isUsual ? this.#options.timing : obeyedBy(node);
+    this.#recorded = isUsual ? this.#options.timing : obeyedBy(node);
   }
 
   /** What a peek shows: what is safe to follow is followed, the rest is asked of the register. */
-  look(document: RegisterDocument, nowMs: number): void {
+  onPeek(document: RegisterDocument, nowMs: number): void {
     const aim = reachableTimes(document);
     if (aim?.leaseMs !== this.#aim?.leaseMs) this.#aimedMs = nowMs;
     this.#aim = aim;
-    if (this.#isBusy || (this.#tried === undefined && this.#next(document) === undefined)) return;
+    if (this.#isBusy || (this.#attempted === undefined && this.#next(document) === undefined)) return;
     this.#isBusy = true;
-    this.#say()
+    this.#record()
       .catch((error: unknown) => this.#options.logger.error({ error: messageOf(error) }, 'takeover time not changed'))
       .finally(() => {
         this.#isBusy = false;
       });
   }
 
-  async #say(): Promise<void> {
+  async #record(): Promise<void> {
     const { session, host, logger } = this.#options;
     const outcome = await session.change((document) => {
       const next = session.isCurrentIn(document) ? this.#next(document) : undefined;
       if (next === undefined) return undefined;
-      this.#tried = safest(next, this.#tried);
+      this.#attempted = safest(next, this.#attempted);
       return obeyTimes(document, host, next);
     });
     if (documentOf(outcome) === undefined) return;
-    this.#tried = undefined;
-    if (outcome.kind === 'changed') logger.info({ ...this.#said }, 'the takeover time changes');
+    this.#attempted = undefined;
+    if (outcome.kind === 'changed') logger.info({ ...this.#recorded }, 'the takeover time changes');
   }
 
   /** Undefined: there is nothing new to say. */

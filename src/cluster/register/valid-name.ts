@@ -2,7 +2,7 @@
 import { MAX_NAME_LENGTH } from '../limits.ts';
 
 /** May this be the name of something in the register? */
-export function isPossibleName(value: unknown): value is string {
+export function isValidRegisterName(value: unknown): value is string {
   return (
     typeof value === 'string' &&
     value.length > 0 &&

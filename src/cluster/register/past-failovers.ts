@@ -5,20 +5,20 @@
  *
  * An owner that begins again where it was is no takeover. Nor is a new epoch for another mode.
  */
-import { MAX_COMMENT_LENGTH, MAX_PAST_TAKEOVERS } from '../limits.ts';
-import type { LossyTakeOver, RegisterDocument } from './register-document.ts';
+import { MAX_COMMENT_LENGTH, MAX_PAST_FAILOVERS } from '../limits.ts';
+import type { LossyFailover, RegisterDocument } from './register-document.ts';
 
-export const takeOverKinds = ['move', 'in-sync', 'dial', 'forced-after', 'administrator'] as const;
-export type TakeOverKind = (typeof takeOverKinds)[number];
+export const failoverKinds = ['move', 'in-sync', 'dial', 'forced-after', 'administrator'] as const;
+export type FailoverKind = (typeof failoverKinds)[number];
 
-export interface PastTakeOver {
+export interface PastFailover {
   readonly storageGroup: string;
   readonly epoch: number;
   /** The copy that had it; null: nobody knows. */
   readonly from: string | null;
   readonly to: string;
-  /** By an administrator's move, or as decisions/take-over.ts has it. */
-  readonly how: TakeOverKind;
+  /** By an administrator's move, or as decisions/failover.ts has it. */
+  readonly how: FailoverKind;
   /** Why the owner gave it up. Absent: its lease was no longer renewed. */
   readonly reason?: string;
   /** By the clock of the host that made the change; milliseconds since 1970, for people. */
@@ -31,22 +31,22 @@ export interface PastTakeOver {
   readonly missingGenerations?: number;
 }
 
-export type ToldTakeOver = Omit<PastTakeOver, 'missingGenerations' | 'unservedMs'> & {
-  readonly lossy: Pick<LossyTakeOver, 'missingGenerations'> | null;
+export type FailoverFindings = Omit<PastFailover, 'missingGenerations' | 'unservedMs'> & {
+  readonly lossy: Pick<LossyFailover, 'missingGenerations'> | null;
 };
 
 /** Part of the change that `document` comes from: the version is not raised again. */
-export function withTakeOver(document: RegisterDocument, told: ToldTakeOver): RegisterDocument {
+export function withPastFailover(document: RegisterDocument, told: FailoverFindings): RegisterDocument {
   const { lossy, reason, ...facts } = told;
   if (facts.from === facts.to && lossy === null && facts.how !== 'administrator') return document;
-  const takeOver: PastTakeOver = {
+  const takeOver: PastFailover = {
     ...facts,
     ...(reason === undefined ? {} : { reason: reason.slice(0, MAX_COMMENT_LENGTH) }),
     atMs: whole(facts.atMs),
     silentMs: whole(facts.silentMs),
     ...(lossy === null ? {} : { missingGenerations: lossy.missingGenerations }),
   };
-  return { ...document, takeOvers: [...(document.takeOvers ?? []), takeOver].slice(-MAX_PAST_TAKEOVERS) };
+  return { ...document, takeOvers: [...(document.takeOvers ?? []), takeOver].slice(-MAX_PAST_FAILOVERS) };
 }
 
 export interface NowServed {
@@ -58,7 +58,7 @@ export interface NowServed {
 }
 
 /** The end of a story; undefined when it is told, or there is none. */
-export function noteServed(
+export function recordServed(
   document: RegisterDocument,
   { storageGroup, copy, epoch, sinceMs }: NowServed,
 ): RegisterDocument | undefined {

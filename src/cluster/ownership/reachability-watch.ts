@@ -1,6 +1,6 @@
 /**
  * Looks whether people reach the storage groups that a host serves, and hands one over when they would reach it better
- * elsewhere (reach.ts). The other hosts are asked only when something is wrong here.
+ * elsewhere (reachability.ts). The other hosts are asked only when something is wrong here.
  */
 
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
@@ -11,11 +11,11 @@ import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import { timeoutScale } from '../timing.ts';
-import { betterReached, heirsOf, isCloseBehind, reachOf } from './reach.ts';
+import { betterReached, isCloseBehind, reachOf, successorsOf } from './reachability.ts';
 
-const LOOK_INTERVAL_MS = 500;
+const CHECK_INTERVAL_MS = 500;
 /** A front end that is started again finds its copies one after the other. Grows with the takeover time. */
-const PATIENCE_MS = 1_000;
+const MOVE_DELAY_MS = 1_000;
 
 /** A copy of a storage group. */
 export interface WatchedCopy {
@@ -48,7 +48,7 @@ export interface ReachWatchOptions {
 export function watchReach(options: ReachWatchOptions): PeriodicTask {
   const { clock, logger } = options;
   const watch = new ReachWatch(options);
-  return runPeriodically({ clock, logger, name: 'reach', intervalMs: LOOK_INTERVAL_MS }, () => watch.look());
+  return runPeriodically({ clock, logger, name: 'reach', intervalMs: CHECK_INTERVAL_MS }, () => watch.check());
 }
 
 export class ReachWatch {
@@ -60,19 +60,19 @@ export class ReachWatch {
     this.#options = options;
   }
 
-  async look(): Promise<void> {
+  async check(): Promise<void> {
     const { cluster, copies } = this.#options;
     const { document } = cluster.status();
     if (document === undefined) return;
-    for (const own of copies.all) await this.#lookAt(document, own);
+    for (const own of copies.all) await this.#checkCopy(document, own);
   }
 
-  async #lookAt(document: RegisterDocument, { storageGroup, copy }: WatchedCopy): Promise<void> {
+  async #checkCopy(document: RegisterDocument, { storageGroup, copy }: WatchedCopy): Promise<void> {
     const { copies, clock, logger, cluster, frontEndHosts } = this.#options;
     const view = copies.view(storageGroup, copy);
     const here = reachOf(document, view, frontEndHosts());
     const isAmiss = view?.state === 'active' && here !== 'open';
-    const target = isAmiss ? betterReached(here, await this.#reachOfHeirs(document, storageGroup)) : undefined;
+    const target = isAmiss ? betterReached(here, await this.#reachOfSuccessors(document, storageGroup)) : undefined;
     if (target === undefined) {
       this.#sinceMs.delete(storageGroup);
       return;
@@ -80,7 +80,7 @@ export class ReachWatch {
     const nowMs = clock.monotonicMs();
     const sinceMs = this.#sinceMs.get(storageGroup) ?? nowMs;
     this.#sinceMs.set(storageGroup, sinceMs);
-    if (nowMs - sinceMs < PATIENCE_MS * timeoutScale(cluster.timing.graceMs)) return;
+    if (nowMs - sinceMs < MOVE_DELAY_MS * timeoutScale(cluster.timing.graceMs)) return;
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
     if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
     logger.warn({ storageGroup, target }, 'clients cannot reach this copy: handing over');
@@ -89,11 +89,14 @@ export class ReachWatch {
   }
 
   /** Those that do not answer are left out. */
-  async #reachOfHeirs(document: RegisterDocument, storageGroup: string): Promise<ReadonlyMap<string, FrontEndState>> {
+  async #reachOfSuccessors(
+    document: RegisterDocument,
+    storageGroup: string,
+  ): Promise<ReadonlyMap<string, FrontEndState>> {
     const { askView, frontEndHosts } = this.#options;
     const { inSync = [] } = member(document.storageGroups, storageGroup) ?? {};
     const reached = new Map<string, FrontEndState>();
-    for (const copy of heirsOf(document, storageGroup)) {
+    for (const copy of successorsOf(document, storageGroup)) {
       const view = await askView({ storageGroup, copy });
       if (view === undefined) continue;
       if (inSync.includes(copy) || isCloseBehind(view)) reached.set(copy, reachOf(document, view, frontEndHosts()));

@@ -4,17 +4,17 @@ import type { CopyView } from '../copy-control.ts';
 import type { ClusteredMailboxServerRecord, StorageGroupRecord } from '../register/register-document.ts';
 import { copyView, documentOf, GROUP } from '../testing/documents.ts';
 import { defaultTiming } from '../timing.ts';
-import { decideForced, decideTakeOver, type TakeOverDecision, type TakeOverFacts } from './take-over.ts';
+import { decideFailover, decideForced, type FailoverDecision, type FailoverFacts } from './failover.ts';
 
 interface Story {
   host?: string;
   group?: Partial<StorageGroupRecord>;
   server?: Partial<ClusteredMailboxServerRecord>;
   view?: Partial<CopyView> | null;
-  facts?: Partial<TakeOverFacts>;
+  facts?: Partial<FailoverFacts>;
 }
 
-function factsOf(story: Story): TakeOverFacts {
+function factsOf(story: Story): FailoverFacts {
   return {
     copy: story.host ?? 'B',
     storageGroup: GROUP,
@@ -27,8 +27,8 @@ function factsOf(story: Story): TakeOverFacts {
   };
 }
 
-const decide = (story: Story) => decideTakeOver(factsOf(story), defaultTiming);
-const reasonOf = (decision: TakeOverDecision) => ('reason' in decision ? decision.reason : decision.kind);
+const decide = (story: Story) => decideFailover(factsOf(story), defaultTiming);
+const reasonOf = (decision: FailoverDecision) => ('reason' in decision ? decision.reason : decision.kind);
 const gone = { stoodStillMs: 2 * 3_600_000 };
 
 test('take over: in sync, the lease stood still for the grace: alone in the set, no loss', () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { MAX_PAST_TAKEOVERS } from './limits.ts';
-import { noteServed, type PastTakeOver, type ToldTakeOver, withTakeOver } from './register/past-takeovers.ts';
+import { MAX_PAST_FAILOVERS } from './limits.ts';
+import { type FailoverFindings, type PastFailover, recordServed, withPastFailover } from './register/past-failovers.ts';
 import { parseRegisterDocument } from './register/register-document.ts';
 import { ClusterWorld, GROUP } from './testing/cluster-world.ts';
 import { documentOf } from './testing/documents.ts';
 
-async function storiesAfter(world: ClusterWorld): Promise<readonly PastTakeOver[]> {
+async function storiesAfter(world: ClusterWorld): Promise<readonly PastFailover[]> {
   await world.pass(1_000);
   return (await world.document()).takeOvers ?? [];
 }
@@ -64,10 +64,10 @@ test('past takeovers: whatever a clock or a reason is: the register takes it, an
     since: anyNumber,
   });
   fc.assert(
-    fc.property(fc.array(told, { maxLength: 2 * MAX_PAST_TAKEOVERS }), (all) => {
+    fc.property(fc.array(told, { maxLength: 2 * MAX_PAST_FAILOVERS }), (all) => {
       let document = documentOf();
       for (const [index, { since, ...facts }] of all.entries()) {
-        const story: ToldTakeOver = {
+        const story: FailoverFindings = {
           storageGroup: GROUP,
           epoch: index,
           from: 'A',
@@ -76,11 +76,11 @@ test('past takeovers: whatever a clock or a reason is: the register takes it, an
           lossy: null,
           ...facts,
         };
-        document = withTakeOver(document, story);
+        document = withPastFailover(document, story);
         document =
-          noteServed(document, { storageGroup: GROUP, copy: 'B', epoch: index, sinceMs: since }) ?? assert.fail();
+          recordServed(document, { storageGroup: GROUP, copy: 'B', epoch: index, sinceMs: since }) ?? assert.fail();
       }
-      assert.equal(parseRegisterDocument(document).takeOvers?.length ?? 0, Math.min(all.length, MAX_PAST_TAKEOVERS));
+      assert.equal(parseRegisterDocument(document).takeOvers?.length ?? 0, Math.min(all.length, MAX_PAST_FAILOVERS));
       for (const { atMs } of document.takeOvers ?? []) assert.doesNotThrow(() => new Date(atMs).toISOString());
     }),
   );

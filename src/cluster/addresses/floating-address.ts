@@ -12,7 +12,7 @@ export interface WrittenAddress {
 }
 
 /** undefined for what is no address that a server could have. */
-export function parseMovingAddress(written: string): WrittenAddress | undefined {
+export function parseFloatingAddress(written: string): WrittenAddress | undefined {
   const [, address = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(written) ?? [];
   const ip = parseIpAddress(address);
   const prefixLength = length === undefined ? undefined : Number(length);
@@ -24,7 +24,7 @@ export function parseMovingAddress(written: string): WrittenAddress | undefined 
 
 /** To compare two that people wrote: `192.0.2.20/24` and `192.0.2.20` are one address. */
 export function bareAddress(written: string): string {
-  return parseMovingAddress(written)?.text ?? written;
+  return parseFloatingAddress(written)?.text ?? written;
 }
 
 /** One that this list has before, perhaps written otherwise. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { documentOf, GROUP } from '../testing/documents.ts';
-import { betterReached, heirsOf, reachOf } from './reach.ts';
+import { betterReached, reachOf, successorsOf } from './reachability.ts';
 
 const hosts = ['A', 'B', 'hub1'];
 
@@ -21,10 +21,10 @@ test('reach: a copy is as open to people as the best front end that is connected
 });
 
 test('reach: the storage group moves only to a copy that holds everything and that people reach better', () => {
-  assert.deepEqual(heirsOf(documentOf(), GROUP), ['B']);
-  assert.deepEqual(heirsOf(documentOf({ inSync: ['A'] }), GROUP), []);
-  assert.deepEqual(heirsOf(documentOf({ suspended: { B: 'new disk' } }), GROUP), []);
-  assert.deepEqual(heirsOf(documentOf({ mounted: false }), GROUP), []);
+  assert.deepEqual(successorsOf(documentOf(), GROUP), ['B']);
+  assert.deepEqual(successorsOf(documentOf({ inSync: ['A'] }), GROUP), []);
+  assert.deepEqual(successorsOf(documentOf({ suspended: { B: 'new disk' } }), GROUP), []);
+  assert.deepEqual(successorsOf(documentOf({ mounted: false }), GROUP), []);
   assert.equal(betterReached('closed', new Map([['B', 'open']])), 'B');
   assert.equal(betterReached('closed', new Map([['B', 'closed']])), undefined);
   assert.equal(betterReached('doubtful', new Map([['B', 'doubtful']])), undefined);
