@@ -139,7 +139,7 @@ function onlineCopy(root: string, parts: Parts, store: StorageGroup): Parameters
     warm: async (pack, position, length) => {
       await disk.read(packName(pack), position, length);
     },
-    inTurn: (work) => store.inTurn(() => work(parts)),
+    inTurn: (work) => store.runExclusive(() => work(parts)),
     monotonicMs: () => machineClock.monotonicMs(),
     rest: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
     onProgress: () => undefined,

@@ -57,7 +57,7 @@ test("changing hands: her mailbox is removed, and her login is still remembered:
   const remembered = call('anna', 'berg');
   await loginOf(remembered);
   for (const { store } of [first.world, second.world])
-    for (const { id } of store.mailboxes()) await store.people.remove(id);
+    for (const { id } of store.mailboxes()) await store.recipients.remove(id);
   call('anna');
   const arne = call('arne', 'berg');
   assert.equal(await loginOf(remembered), 'unknown');
@@ -83,7 +83,7 @@ test('changing hands: mailboxes from before: a look binds them, and that of a le
   for (const name of ['berg', 'ready']) await add(first.world, name);
   await add(first.world, 'local', 'hash');
   const inbox = present(store.folderByName((await add(first.world, 'left')).id, 'INBOX'), 'an inbox');
-  await store.toldMessages.note(inbox.id, 2);
+  await store.recentMarks.note(inbox.id, 2);
   const [hers, ready, left] = ['berg', 'ready', 'left'].map((name) => which('First', at(name)));
   call('anna', 'berg');
   call('local', 'local');
@@ -93,7 +93,7 @@ test('changing hands: mailboxes from before: a look binds them, and that of a le
   assert.equal(await loginOf(anna), hers);
   assert.notEqual(await loginOf(call('lea', 'left')), left);
   assert.equal(await loginOf(call('rolf', 'ready')), ready, 'it was made for him beforehand');
-  assert.equal(store.people.identities.holderOf(at('local'))?.identity, null);
+  assert.equal(store.recipients.identities.holderOf(at('local'))?.identity, null);
 });
 
 test('changing hands: the mailbox moves to another storage group: it is hers on the way and there', async () => {
@@ -126,7 +126,7 @@ test('changing hands: the directory is away, or shows no identity: nobody gets i
   await assert.rejects(loginOf(arne), { code: 'DirectoryAmbiguous' });
   assert.equal(await mailTo(at('berg')), hers);
   state.isAway = false;
-  for (const { world } of [first, second]) await world.store.people.identities.unbind(null);
+  for (const { world } of [first, second]) await world.store.recipients.identities.unbind(null);
   assert.equal(await loginOf(arne), hers, 'by the word of an administrator');
 });
 

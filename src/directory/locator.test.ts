@@ -75,12 +75,12 @@ test('locator: addresses come, change and go: the lists and their file follow, w
     return names.map((name) => listedMailbox(finders, name)?.finder.storageGroup);
   };
   await makeMailbox(second.store, BERND);
-  await first.store.people.rename(anna.id, { added: ['Info@example.test'] });
+  await first.store.recipients.rename(anna.id, { added: ['Info@example.test'] });
   assert.deepEqual(await where(BERND, 'info@example.test'), ['Second', 'First']);
   assert.deepEqual(cachedAmong(saved.at(-1), 'Second', ['BERND@example.test', ANNA]), ['BERND@example.test']);
   assert.equal(cachedAmong(saved.at(-1), 'Fourth', [ANNA]), null);
-  await first.store.people.remove(anna.id);
-  await second.store.people.createGroup({ address: ANNA, displayName: '' }, []);
+  await first.store.recipients.remove(anna.id);
+  await second.store.recipients.createGroup({ address: ANNA, displayName: '' }, []);
   assert.deepEqual(await where(ANNA, 'info@example.test'), ['Second', undefined]);
   assert.deepEqual(asked, []);
 });
@@ -157,7 +157,7 @@ test('locator: copies of an earlier version: are asked for new names, and their 
   await makeMailbox(second.store, 'anna+shop@example.test');
   const found = await directory.locate('anna+shop@example.test');
   assert.deepEqual(found, { outcome: 'known', address: 'anna+shop@example.test', storageGroup: 'Second' });
-  await first.store.people.remove(anna.id);
+  await first.store.recipients.remove(anna.id);
   await clock.advance(directoryLimits.refreshIntervalMs);
   assert.equal(listedMailbox(finders, ANNA), undefined);
 });

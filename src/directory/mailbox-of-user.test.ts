@@ -41,10 +41,10 @@ test('a new person: another hub makes his mailbox elsewhere while the host choos
 test('a new person: a command is giving his address to a mailbox in another storage group: his mail waits', async () => {
   const { first, second, arrive } = await story();
   const claim = { addresses: ['anna@example.test'], storageGroup: 'First' };
-  first.world.store.people.claims.claim(claim);
+  first.world.store.recipients.claims.claim(claim);
   assert.equal(await arrive('anna@example.test', async () => 'Second'), 'undecided');
-  first.world.store.people.claims.release(claim);
+  first.world.store.recipients.claims.release(claim);
   assert.equal(await arrive('anna@example.test', async () => 'Second'), 'Second');
   for (const { world } of [first, second])
-    assert.equal(world.store.people.claims.isClaimed('anna@example.test'), false);
+    assert.equal(world.store.recipients.claims.isClaimed('anna@example.test'), false);
 });

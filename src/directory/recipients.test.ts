@@ -240,7 +240,7 @@ test('recipients: a mailbox without limits: the copy is asked once, and again af
   const { copies, directory } = await world();
   const { store } = makeWorld();
   const { mailbox } = await makeMailbox(store, 'anna@example.com');
-  const requests = mock.method(store.people, 'takesEverything');
+  const requests = mock.method(store.recipients, 'takesEverything');
   copies.activate('node1', store);
   await settle();
   const twice = async (): Promise<unknown[]> => {
@@ -427,11 +427,11 @@ test('recipients: the configured postmaster is renamed, removed and offline: the
   await settle();
   const reader = async () => Reflect.get(await directory.resolve('postmaster'), 'address');
   assert.equal(await reader(), address);
-  await store.people.rename(id, { address: 'eva.berg@example.com', removed: [address] });
+  await store.recipients.rename(id, { address: 'eva.berg@example.com', removed: [address] });
   await create(address);
   await settle();
   assert.equal(await reader(), 'eva.berg@example.com');
-  await store.people.remove(id);
+  await store.recipients.remove(id);
   await settle();
   assert.equal(await reader(), 'postmaster@example.com');
 });
@@ -453,7 +453,7 @@ async function worldWithGuids() {
   const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.recipientGuids }) });
   await store.migrate();
   const { mailbox } = await makeMailbox(store, 'anna@example.com');
-  await store.people.rename(mailbox.id, { added: ['*@example.com'] });
+  await store.recipients.rename(mailbox.id, { added: ['*@example.com'] });
   const parts = await peopleWorld();
   parts.copies.activate('node1', store);
   await settle();

@@ -48,7 +48,7 @@ export class FileNames {
   /** Oldest first; the last one is written to. */
   readonly #named: NamedFile[] = [];
   #settling: Promise<void> | undefined;
-  #news = Promise.withResolvers<void>();
+  #changed = Promise.withResolvers<void>();
   #hasFailed = false;
   #endPause: (() => void) | undefined;
   /** Somebody waits for all names. */
@@ -80,8 +80,8 @@ export class FileNames {
   }
 
   /** Resolves when one more file may be begun. */
-  async room(): Promise<void> {
-    while (this.#named.length > MAX_UNNAMED_FILES && !this.#hasFailed) await this.#news.promise;
+  async waitForCapacity(): Promise<void> {
+    while (this.#named.length > MAX_UNNAMED_FILES && !this.#hasFailed) await this.#changed.promise;
   }
 
   /** Resolves when all names are durable, or never will be. */
@@ -106,7 +106,7 @@ export class FileNames {
       })
       .then(() => {
         this.#settling = undefined;
-        this.#tell();
+        this.#wakeWaiters();
         // One may have been begun since the last look.
         if (this.#due().length > 0) this.#settle();
       });
@@ -117,7 +117,7 @@ export class FileNames {
       await this.#options.files.whileRenaming(() => this.#rename(due));
       await this.#options.disk.syncFolder(this.#options.folder);
       for (const { named, to } of due) this.#onDurable(named, to);
-      this.#tell();
+      this.#wakeWaiters();
       if (due.some(({ to }) => to === OPEN_NAME)) await this.#pause();
     }
   }
@@ -156,8 +156,8 @@ export class FileNames {
     if (name !== OPEN_NAME) this.#named.splice(this.#named.indexOf(named), 1);
   }
 
-  #tell(): void {
-    this.#news.resolve();
-    this.#news = Promise.withResolvers();
+  #wakeWaiters(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
   }
 }

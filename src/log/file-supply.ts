@@ -16,7 +16,7 @@ import {
   MAX_RECYCLED_FILES,
   RECYCLED_DECAY,
   RECYCLED_FILES,
-  RECYCLED_FOR_LOOKS,
+  RECYCLED_FOR_CHECKS,
   RESERVE_FILES,
 } from './limits.ts';
 import { preparedName, reserveName } from './log-file.ts';
@@ -45,11 +45,11 @@ export class FileSupply {
   readonly #slots = new Set<number>();
   /** Files that nobody needs are kept up to this number, to be written again. */
   #maxRecycled = RECYCLED_FILES;
-  #takenSinceLook = 0;
+  #takenSinceCheck = 0;
   #making = 0;
   #filling: Promise<void> | undefined;
   /** Something has changed for those who wait for a file. */
-  #news = Promise.withResolvers<void>();
+  #changed = Promise.withResolvers<void>();
   /** Which reserve files are there; unknown until the first look. */
   #reserves: Set<number> | undefined;
   /** Why the last file that should have been made was not: there is no room. */
@@ -83,7 +83,7 @@ export class FileSupply {
       .catch((error: unknown) => this.#noteError(error))
       .then(() => {
         this.#filling = undefined;
-        this.#tell();
+        this.#wakeWaiters();
       });
   }
 
@@ -98,13 +98,13 @@ export class FileSupply {
    */
   async take(sizeBytes: number): Promise<PreparedFile> {
     if (sizeBytes !== this.#options.fileSizeBytes) return this.#make(sizeBytes);
-    this.#takenSinceLook += 1;
+    this.#takenSinceCheck += 1;
     for (let isFirst = true; ; isFirst = false) {
       const file = this.#ready.shift();
       if (file !== undefined) return file;
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#fullReason !== undefined && !isFirst) return this.#takeReserve(this.#fullReason);
-      const { promise } = this.#news;
+      const { promise } = this.#changed;
       this.fill();
       await promise;
     }
@@ -120,8 +120,11 @@ export class FileSupply {
    * are made ahead. The surplus is deleted.
    */
   async recycle(isRoomy: boolean): Promise<void> {
-    const lately = Math.max(this.#takenSinceLook * RECYCLED_FOR_LOOKS, Math.floor(this.#maxRecycled * RECYCLED_DECAY));
-    this.#takenSinceLook = 0;
+    const lately = Math.max(
+      this.#takenSinceCheck * RECYCLED_FOR_CHECKS,
+      Math.floor(this.#maxRecycled * RECYCLED_DECAY),
+    );
+    this.#takenSinceCheck = 0;
     this.#maxRecycled = isRoomy ? Math.min(MAX_RECYCLED_FILES, Math.max(RECYCLED_FILES, lately)) : FILES_AHEAD;
     const surplus = this.#ready.splice(this.#maxRecycled);
     if (surplus.length > 0) await this.#drop(surplus);
@@ -144,7 +147,7 @@ export class FileSupply {
       const isWanted = sizeBytes === fileSizeBytes && this.#ready.length < this.#maxRecycled;
       (isWanted ? this.#ready : surplus).push(file);
     }
-    this.#tell();
+    this.#wakeWaiters();
     if (surplus.length > 0) await this.#drop(surplus);
   }
 
@@ -169,7 +172,7 @@ export class FileSupply {
     this.#making += 1;
     try {
       this.#ready.push(await this.#make(this.#options.fileSizeBytes));
-      this.#tell();
+      this.#wakeWaiters();
     } finally {
       this.#making -= 1;
     }
@@ -236,9 +239,9 @@ export class FileSupply {
     }
   }
 
-  #tell(): void {
-    this.#news.resolve();
-    this.#news = Promise.withResolvers();
+  #wakeWaiters(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
   }
 
   #path(name: string): string {

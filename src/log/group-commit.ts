@@ -36,7 +36,7 @@ export interface GroupCommitOptions {
   files: LogFiles;
   fileSizeBytes: number;
   /** `room` resolves when no more than this waits. */
-  roomBelowBytes: number;
+  lowWaterBytes: number;
   onFailed?: ((failure: Error) => void) | undefined;
 }
 
@@ -61,7 +61,7 @@ export class GroupCommit {
   #sentBytes = 0;
   #sentLsn: number;
   /** The file holds older records behind its end. */
-  #isWrittenAgain = false;
+  #isRecycled = false;
   #queue: Queued[] = [];
   /** Appended and not durable; appended and not yet handed to the device. */
   #queuedBytes = 0;
@@ -70,11 +70,11 @@ export class GroupCommit {
   #writesUnderWay = 0;
   /** Resolves when all that was handed to the device is durable and told. */
   #written: Promise<void> = Promise.resolve();
-  #looksForRoom = false;
+  #retriesFullDisk = false;
   #durableLsn: number;
   #failure: Error | undefined;
   #waiting: { lsn: number; done: PromiseWithResolvers<void> }[] = [];
-  #room: PromiseWithResolvers<void> | undefined;
+  #capacity: PromiseWithResolvers<void> | undefined;
   #running: Promise<void> | undefined;
 
   /** `files` as recovered: all of it durable. */
@@ -158,7 +158,7 @@ export class GroupCommit {
   /** Problem `DiskFull` if the disk is known to be full and the next file is not there; looks again meanwhile. */
   requireNextFile(): void {
     if (!this.#supply.full || this.#supply.readyFiles > this.#queuedFiles) return;
-    this.lookForRoom();
+    this.checkFreeSpace();
     throw temporaryProblem(
       'DiskFull',
       `Cannot append to the log: the disk is full, no further file fits into ${this.#options.folder}/. Make room on it.`,
@@ -166,9 +166,9 @@ export class GroupCommit {
   }
 
   /** Tries to make what could not be made because the disk was full. */
-  lookForRoom(): void {
+  checkFreeSpace(): void {
     if (!this.#supply.full) return;
-    this.#looksForRoom = true;
+    this.#retriesFullDisk = true;
     this.#wake();
   }
 
@@ -182,17 +182,17 @@ export class GroupCommit {
     return done.promise;
   }
 
-  room(): Promise<void> {
+  waitForCapacity(): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    if (this.#queuedBytes <= this.#options.roomBelowBytes) return Promise.resolve();
-    this.#room ??= Promise.withResolvers<void>();
-    return this.#room.promise;
+    if (this.#queuedBytes <= this.#options.lowWaterBytes) return Promise.resolve();
+    this.#capacity ??= Promise.withResolvers<void>();
+    return this.#capacity.promise;
   }
 
   #wake(): void {
     if (this.#running !== undefined || this.#failure !== undefined || !this.#mayHandOver()) return;
     this.#running = this.#run().then(
-      () => this.#rest(),
+      () => this.#onIdle(),
       (error: unknown) => {
         this.#running = undefined;
         this.#fail(error);
@@ -207,7 +207,7 @@ export class GroupCommit {
     return isLarge && this.#writesUnderWay < MAX_WRITES_UNDER_WAY;
   }
 
-  #rest(): void {
+  #onIdle(): void {
     this.#running = undefined;
     if (this.#queue.length > 0 || this.#supply.failure !== undefined) this.#wake();
   }
@@ -226,8 +226,8 @@ export class GroupCommit {
 
   /** A disk that was full is tried again when somebody was refused because of it, or told to: not with each batch. */
   #prepareAhead(): void {
-    if (this.#supply.full && !this.#looksForRoom) return;
-    this.#looksForRoom = false;
+    if (this.#supply.full && !this.#retriesFullDisk) return;
+    this.#retriesFullDisk = false;
     this.#supply.fill();
   }
 
@@ -239,20 +239,20 @@ export class GroupCommit {
     this.#sentBytes = endBytes;
     this.#follow(this.#options.device.append(this.#path(name), position, chunks), () => {
       file.durableBytes = endBytes;
-      this.#tell(batch);
+      this.#acknowledge(batch);
     });
   }
 
   async #startFile(file: LogFile, header: Buffer): Promise<void> {
     this.#queue.shift();
-    await this.#names.room();
+    await this.#names.waitForCapacity();
     const prepared = await this.#supply.take(file.header.sizeBytes);
     this.#queuedFiles -= 1;
     // What was to come before this file is not written any more.
     if (this.#failure !== undefined) return;
     const batch = this.#takeRecords();
     const endBytes = LOG_HEADER_BYTES + batch.bytes;
-    this.#isWrittenAgain = prepared.isRecycled;
+    this.#isRecycled = prepared.isRecycled;
     const chunks = [header, ...this.#withEndMark(file, batch.frames, endBytes)];
     const work =
       this.#target === undefined ? this.#startFirst(file, prepared, chunks) : this.#startNext(file, prepared, chunks);
@@ -261,7 +261,7 @@ export class GroupCommit {
     this.#follow(work, () => {
       this.#names.started(named);
       file.durableBytes = endBytes;
-      this.#tell(batch);
+      this.#acknowledge(batch);
     });
   }
 
@@ -300,7 +300,7 @@ export class GroupCommit {
 
   /** Where older records may stand behind, the end is marked. */
   #withEndMark(file: LogFile, frames: Buffer[], endBytes: number): Buffer[] {
-    if (!this.#isWrittenAgain || endBytes + END_MARK_BYTES > file.header.sizeBytes) return frames;
+    if (!this.#isRecycled || endBytes + END_MARK_BYTES > file.header.sizeBytes) return frames;
     const last = frames.at(-1);
     const chain = last === undefined ? file.header.crc : readFrame(last).crc;
     return [...frames, encodeEndMark(chain, file.salt)];
@@ -321,15 +321,15 @@ export class GroupCommit {
     return { frames, bytes, lastLsn: this.#sentLsn };
   }
 
-  #tell({ lastLsn: durableLsn, bytes }: Batch): void {
+  #acknowledge({ lastLsn: durableLsn, bytes }: Batch): void {
     this.#durableLsn = durableLsn;
     this.#queuedBytes -= bytes;
     const waiting = this.#waiting;
     this.#waiting = waiting.filter((waiter) => waiter.lsn > durableLsn);
     for (const { lsn, done } of waiting) if (lsn <= durableLsn) done.resolve();
-    if (this.#queuedBytes <= this.#options.roomBelowBytes) {
-      this.#room?.resolve();
-      this.#room = undefined;
+    if (this.#queuedBytes <= this.#options.lowWaterBytes) {
+      this.#capacity?.resolve();
+      this.#capacity = undefined;
     }
   }
 
@@ -341,8 +341,8 @@ export class GroupCommit {
     this.#queue = [];
     for (const { done } of this.#waiting) done.reject(failure);
     this.#waiting = [];
-    this.#room?.reject(failure);
-    this.#room = undefined;
+    this.#capacity?.reject(failure);
+    this.#capacity = undefined;
     this.#options.onFailed?.(failure);
   }
 

@@ -47,7 +47,7 @@ export const MAX_RETIRED_AT_ONCE = 128;
 export const RECYCLED_FILES = 96;
 
 /** In a flood of mail more are kept: as many as are used up in so many looks at the disk's room, up to a bound. */
-export const RECYCLED_FOR_LOOKS = 3;
+export const RECYCLED_FOR_CHECKS = 3;
 export const MAX_RECYCLED_FILES = 512;
 
 /** What is left of that number at the next look, when fewer are used. */

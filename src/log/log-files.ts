@@ -31,7 +31,7 @@ export class LogFiles {
   readonly #files: LogFile[];
   /** Asked for many times a second, of a log that may be very long: made once, and copied after a change. */
   readonly #closed: ClosedFileFacts[];
-  #closedAsTold: readonly ClosedFileFacts[] | undefined;
+  #closedSnapshot: readonly ClosedFileFacts[] | undefined;
   #nameChanges = 0;
   #settled: Promise<void> = Promise.resolve();
 
@@ -55,8 +55,8 @@ export class LogFiles {
 
   /** Every file but the open one, as they are now: the list does not change later. */
   get closed(): readonly ClosedFileFacts[] {
-    this.#closedAsTold ??= this.#closed.slice();
-    return this.#closedAsTold;
+    this.#closedSnapshot ??= this.#closed.slice();
+    return this.#closedSnapshot;
   }
 
   get nameChanges(): number {
@@ -70,7 +70,7 @@ export class LogFiles {
   add(file: LogFile): void {
     const { open } = this;
     if (open !== undefined) this.#closed.push(factsOf(open));
-    this.#closedAsTold = undefined;
+    this.#closedSnapshot = undefined;
     this.#files.push(file);
   }
 
@@ -78,7 +78,7 @@ export class LogFiles {
     assert(this.#files.length > count, 'The open file is never dropped');
     this.#files.splice(0, count);
     this.#closed.splice(0, count);
-    this.#closedAsTold = undefined;
+    this.#closedSnapshot = undefined;
   }
 
   /** Runs `rename`, during which no name can be relied on. */

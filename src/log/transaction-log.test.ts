@@ -252,7 +252,7 @@ test('log: a disk that was full and has room again, and somebody looks: nobody i
   const { generation } = log;
   while (log.generation === generation) await log.durable(log.append(KIND, payloadOf(9, 1000)).lsn);
   disk.freeBytes = SMALL_FILE_BYTES * 20;
-  log.lookForRoom();
+  log.checkFreeSpace();
   for (let records = 0; records < 30; records++) await log.durable(log.append(KIND, payloadOf(9, 1000)).lsn);
   assert.ok(log.generation > generation + 2);
   await log.close();
@@ -262,7 +262,7 @@ test('log: more than may wait: is refused before it has a number, and taken when
   const { log } = await openWorld(new MemoryDisk(), { maxQueuedBytes: 4000 });
   log.startEpoch(1, KIND, payloadOf(1));
   await log.durable(log.endLsn);
-  await log.room();
+  await log.waitForCapacity();
   for (let number = 0; number < 3; number++) log.append(KIND, payloadOf(number, 1200));
   const end = log.endLsn;
   assert.throws(
@@ -270,7 +270,7 @@ test('log: more than may wait: is refused before it has a number, and taken when
     (error) => isProblem(error, 'LogBusy') && error.temporary,
   );
   assert.equal(log.endLsn, end);
-  await log.room();
+  await log.waitForCapacity();
   assert.equal(log.append(KIND, payloadOf(4, 1200)).lsn, end + 1);
   await log.close();
 });

@@ -119,7 +119,7 @@ export class TransactionLog {
       ...options,
       files,
       fileSizeBytes: this.#fileSizeBytes,
-      roomBelowBytes: this.#maxQueuedBytes / 2,
+      lowWaterBytes: this.#maxQueuedBytes / 2,
     });
     this.#headerCache = options.checks && new HeaderCache({ ...options, ...options.checks, files }, cacheExtent);
   }
@@ -228,8 +228,8 @@ export class TransactionLog {
    * To be called from time to time. A disk that was full and has room again is noticed by this before anybody is
    * refused: an active copy that is refused hands its storage group over.
    */
-  lookForRoom(): void {
-    this.#commit.lookForRoom();
+  checkFreeSpace(): void {
+    this.#commit.checkFreeSpace();
   }
 
   /**
@@ -243,7 +243,7 @@ export class TransactionLog {
     if (file.endBytes + size > file.header.sizeBytes) file = this.#startNextFile(file.header.epoch, size);
     const lsn = nextLsn(file);
     const frame = encodeRecord(
-      { chain: file.endChain, kind, lsn, durableUpTo: this.#answeredLsn(), payload },
+      { chain: file.endChain, kind, lsn, durableUpTo: this.#acknowledgedLsn(), payload },
       file.salt,
     );
     this.#push(file, frame, lsn, frame.readUInt32LE(4));
@@ -314,8 +314,8 @@ export class TransactionLog {
   }
 
   /** Resolves when the queue has room again (at most half full); rejects when the device failed. */
-  room(): Promise<void> {
-    return this.#commit.room();
+  waitForCapacity(): Promise<void> {
+    return this.#commit.waitForCapacity();
   }
 
   /**
@@ -380,7 +380,7 @@ export class TransactionLog {
       this.#commit.requireNextFile();
   }
 
-  #answeredLsn(): number {
+  #acknowledgedLsn(): number {
     const committed = this.#options.committedLsn?.();
     return committed === undefined ? this.durableLsn : Math.min(committed, this.durableLsn);
   }

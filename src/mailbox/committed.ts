@@ -14,7 +14,7 @@ import type { OutgoingWork } from './outbox/outgoing-work.ts';
 export type CopyStore = Pick<
   MailStore,
   | 'settled'
-  | 'people'
+  | 'recipients'
   | 'data'
   | 'scripts'
   | 'settings'
@@ -75,7 +75,7 @@ export function committed<Q, A>(
  */
 export function mailboxAt(store: CopyStore, address: string): Mailbox {
   if (!v.is(mailboxGuid, address)) return store.mailboxByAddress(address) ?? noMailbox(address);
-  const mailbox = store.people.withGuid(address);
+  const mailbox = store.recipients.withGuid(address);
   if (mailbox !== undefined) return mailbox;
   const state = 'it was removed, or moved to another storage group. If it was moved, run the command again';
   throw new Problem('MailboxNotFound', `Cannot go on with mailbox ${address}: ${state}.`);
@@ -90,7 +90,7 @@ export function noMailbox(wanted: string): never {
  * the caller's rights and the limits were checked. Problem('MailboxNotFound')
  */
 export function resolvedMailbox(store: CopyStore, guid: string, address: string): Mailbox {
-  const mailbox = store.people.withGuid(guid);
+  const mailbox = store.recipients.withGuid(guid);
   if (mailbox !== undefined && domainOf(mailbox.address) === domainOf(address)) return mailbox;
   throw new Problem(
     'MailboxNotFound',

@@ -158,7 +158,7 @@ export class CopyService {
   activate(activation: Activation): void {
     this.#store = activation.store;
     this.#outgoing = undefined;
-    activation.store.people.onAddresses((change) => {
+    activation.store.recipients.onAddresses((change) => {
       for (const client of this.#clients)
         if (this.#followers.has(client)) client.notify(copyNotices.addresses, encodeBody(change));
     });
@@ -200,9 +200,9 @@ export class CopyService {
   #room(caller: () => Rpc): CopyResponse {
     const onChange = (): void => caller().notify(copyNotices.roomChanged, Buffer.alloc(0));
     return handler(mailMethods.room, async ({ address, sizeBytes }, { store }: Served) => {
-      const takesEverything = store.people.takesEverything(address, onChange);
+      const takesEverything = store.recipients.takesEverything(address, onChange);
       if (takesEverything) caller().notify(copyNotices.takesEverything, Buffer.from(address));
-      const problem = takesEverything ? undefined : store.people.refusal(address, sizeBytes);
+      const problem = takesEverything ? undefined : store.recipients.refusal(address, sizeBytes);
       if (problem !== undefined) await store.settled();
       return { problem: problem ?? null };
     });

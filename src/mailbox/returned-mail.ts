@@ -73,7 +73,7 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
 }
 
 export const renewalAnswer = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
-  const mailbox = store.people.withGuid(address) ?? store.mailboxByAddress(address);
+  const mailbox = store.recipients.withGuid(address) ?? store.mailboxByAddress(address);
   const folder = mailbox && store.folderByName(mailbox.id, folderName);
   if (folder !== undefined) await store.renewUidValidity(folder.id);
 });
@@ -84,7 +84,7 @@ export const returnHandler = committed(messageMethods.returnMessage, async (stor
   const [message] = messages;
   if (message === undefined || messages.length > 1)
     throw new Problem('Malformed', 'Cannot bring back mail: an id is of one message');
-  if (!address.includes('@') && store.people.withGuid(address) === undefined)
+  if (!address.includes('@') && store.recipients.withGuid(address) === undefined)
     throw new Problem('MailboxGone', 'Cannot bring back mail: its mailbox is not in this storage group.');
   const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
   await store.returnMessage(folder.id, { ...message, structure: parseMessage(message.bytes), returnId });

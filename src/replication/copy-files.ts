@@ -347,7 +347,7 @@ export class CopyFiles {
 
   /** Everything is committed and checkpointed, so an idle copy writes nothing. */
   get #isSettled(): boolean {
-    return this.#store === undefined || (!this.#store.database.hasNews && this.#checkpoints.isComplete);
+    return this.#store === undefined || (!this.#store.database.hasChanges && this.#checkpoints.isComplete);
   }
 
   /** Commits the database of an active copy, through its storage group. */

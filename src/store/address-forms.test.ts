@@ -17,9 +17,9 @@ test('address forms: a mailbox made in either form of its domain: found, reached
     const { store } = makeWorld();
     const { mailbox } = await makeMailbox(store, made);
     assert.equal(mailbox.address, made, 'it is called as the administrator wrote it');
-    for (const asked of [PEOPLE, DNS, 'ANNA@BU\u0308CHER.test', 'Anna@XN--bcher-KVA.test']) {
-      assert.equal(store.mailboxByAddress(asked)?.id, mailbox.id, asked);
-      await assert.rejects(makeMailbox(store, asked), (error) => isProblem(error, 'MailboxExists'));
+    for (const address of [PEOPLE, DNS, 'ANNA@BU\u0308CHER.test', 'Anna@XN--bcher-KVA.test']) {
+      assert.equal(store.mailboxByAddress(address)?.id, mailbox.id, address);
+      await assert.rejects(makeMailbox(store, address), (error) => isProblem(error, 'MailboxExists'));
     }
     const results = await store.deliver(newDelivery(1, [PEOPLE, DNS]));
     assert.deepEqual(
@@ -48,7 +48,7 @@ async function storedByFirstRelease(addresses: readonly string[]): Promise<Queri
 test('address forms: a mailbox that the first release stored in either form: found by both', async () => {
   for (const stored of [PEOPLE, DNS]) {
     const queries = await storedByFirstRelease([stored]);
-    for (const asked of [PEOPLE, DNS]) assert.equal(queries.mailboxByAddress(asked)?.address, stored);
+    for (const address of [PEOPLE, DNS]) assert.equal(queries.mailboxByAddress(address)?.address, stored);
   }
 });
 

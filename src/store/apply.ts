@@ -15,12 +15,12 @@ import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import type { ImportedFact } from './imported/imported-facts.ts';
-import { leaveAnnotations } from './legacy-rows/leave-annotations.ts';
+import { migrateAnnotations } from './legacy-rows/migrate-annotations.ts';
 import type { FolderEvent } from './mail-store.ts';
 import { SettingsWriter } from './mailbox-settings/apply-settings.ts';
 import { FolderWriter } from './messages/apply-folders.ts';
 import { MessageWriter } from './messages/apply-messages.ts';
-import { forgetUndoneCommand, noteCommand } from './messages/command-rows.ts';
+import { forgetUndoneCommand, recordCommand } from './messages/command-rows.ts';
 import { MovingWriter } from './moves/apply-moving.ts';
 import type { MovingFact } from './moves/moving-facts.ts';
 import { OutgoingWriter } from './outbox/apply-outgoing.ts';
@@ -45,7 +45,7 @@ type Handlers = { readonly [T in FactType]: Handler<FactOf<T>> };
 
 /** By schema version: what moves existing rows into the tables of that step. */
 const MIGRATION_FILLS: Readonly<Record<number, (database: Database) => void>> = {
-  [SCHEMA_VERSION_WITH_OWN_TABLES]: leaveAnnotations,
+  [SCHEMA_VERSION_WITH_OWN_TABLES]: migrateAnnotations,
   [SCHEMA_VERSION_WITH_GRANTED_RIGHTS]: migrateRights,
 };
 
@@ -66,7 +66,7 @@ export class Applier {
     this.#handlers = {
       ...mailHandlers(folders, messages, retained, settings),
       ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
-      ...peopleHandlers(new RecipientWriter(database, queries, PURGED_ROWS)),
+      ...recipientHandlers(new RecipientWriter(database, queries, PURGED_ROWS)),
       ...accessHandlers((fact) => queries.access.apply(fact)),
       ...movingHandlers(new MovingWriter(database, queries, messages)),
       // What was begun in several records does not outlive its epoch.
@@ -76,10 +76,10 @@ export class Applier {
         folders.epochStarted(fact, lsn);
       },
       MessagePiece: (fact) => coming.add(fact),
-      CommandNoted: (fact, lsn) => noteCommand(queries.commands, database.tally, fact, lsn),
+      CommandNoted: (fact, lsn) => recordCommand(queries.commands, database.tally, fact, lsn),
       TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
       AnnotationsSet: (fact) =>
-        isRecipientAnnotation(fact) ? queries.people.note(fact) : settings.annotationsSet(fact),
+        isRecipientAnnotation(fact) ? queries.recipients.note(fact) : settings.annotationsSet(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
       ScriptsChanged: (fact) => queries.rules.scriptsChanged(fact),
       MarksSet: (fact) => queries.rules.marksSet(fact),
@@ -199,13 +199,13 @@ function outgoingHandlers(outgoing: OutgoingWriter): Pick<Handlers, OutgoingFact
   };
 }
 
-function peopleHandlers(people: RecipientWriter): Pick<Handlers, RecipientFact['type']> {
+function recipientHandlers(writer: RecipientWriter): Pick<Handlers, RecipientFact['type']> {
   return {
-    MailboxNamed: (fact) => people.named(fact),
-    MailboxRemoved: (fact, lsn) => people.removed(fact, lsn),
-    MailboxPurged: (fact) => people.purged(fact),
-    TakersSet: (fact) => people.recipientsSet(fact),
-    GroupCreated: (fact) => people.groupCreated(fact),
+    MailboxNamed: (fact) => writer.named(fact),
+    MailboxRemoved: (fact, lsn) => writer.removed(fact, lsn),
+    MailboxPurged: (fact) => writer.purged(fact),
+    TakersSet: (fact) => writer.recipientsSet(fact),
+    GroupCreated: (fact) => writer.groupCreated(fact),
   };
 }
 

@@ -15,7 +15,7 @@ import { pieceKinds } from './bodies/piece-facts.ts';
 import { type FactsOf, guid, id, type Kind, optionalString, uidOrZero } from './database/fact-fields.ts';
 import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
 import { importedKinds } from './imported/imported-facts.ts';
-import { keepingKinds } from './mailbox-settings/keeping-facts.ts';
+import { settingsKinds } from './mailbox-settings/settings-facts.ts';
 import { type AppendCommand, appendedByCommand, appendedWithoutCommand } from './messages/append-facts.ts';
 import { commandKinds } from './messages/command-facts.ts';
 import { messageKinds, newFolder } from './messages/message-facts.ts';
@@ -23,7 +23,7 @@ import { movingKinds } from './moves/moving-facts.ts';
 import { outgoingKinds } from './outbox/outgoing-facts.ts';
 import { accessKinds } from './recipients/access-facts.ts';
 import { accountKinds } from './recipients/account-facts.ts';
-import { peopleKinds } from './recipients/recipient-facts.ts';
+import { recipientKinds } from './recipients/recipient-facts.ts';
 import { retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
 
@@ -65,10 +65,10 @@ const kinds = {
   MessagesAppended: appendedWithoutCommand,
   ...messageKinds,
   ...retentionKinds,
-  ...keepingKinds,
+  ...settingsKinds,
   ...movingKinds,
   ...outgoingKinds,
-  ...peopleKinds,
+  ...recipientKinds,
   ...accountKinds,
   ...accessKinds,
   ...pieceKinds,

@@ -60,10 +60,10 @@ export const RETURN_WITHIN_MS = DELIVERY_MEMORY_MS - DAY_MS;
 export const DELIVERIES_PURGED_AT_ONCE = 8;
 
 /**
- * Ids of commands (command-memory.ts) are forgotten in two halves: each has so many, or those of so long. A session
+ * Ids of commands (command-history.ts) are forgotten in two halves: each has so many, or those of so long. A session
  * says nothing for half an hour at most, and counts on those since its last word.
  */
-export const COMMANDS_A_HALF = 50_000;
+export const COMMANDS_PER_HALF = 50_000;
 export const COMMAND_HALF_MS = HOUR_MS;
 /** Forgotten ids that one command clears away: more than come in. */
 export const COMMANDS_PURGED_AT_ONCE = 8;
@@ -103,7 +103,7 @@ export const MAX_DELEGATES = 1_000;
 export const MAX_APP_PASSWORDS = 25;
 export const MAX_PASSKEYS = 10;
 /** Notices to the owner of one mailbox, for each kind of change and each source. They bypass the quota. */
-export const MAX_NOTICES_A_DAY = 10;
+export const MAX_NOTICES_PER_DAY = 10;
 /** The changes that one notice lists. */
 export const MAX_NOTICE_LINES = 20;
 /** Of an app password or a passkey. */
@@ -114,7 +114,7 @@ export const MAX_SUBSCRIPTIONS_PER_MAILBOX = 20_000;
 export const MAX_MAILBOX_TEXT_BYTES = 4 * KIB;
 
 /** Of work that goes over all mailboxes, with a few statements for each: a few milliseconds. */
-export const MAILBOXES_A_TURN = 100;
+export const MAILBOXES_PER_TURN = 100;
 
 /** Folders of which the keywords in use are remembered. */
 export const FOLDERS_WITH_KNOWN_KEYWORDS = 10_000;
@@ -172,7 +172,7 @@ export const KNOWN_WORDS = { count: 131_072, bytes: MIB };
 /** Words that may contain a search text; with more of them, messages are read instead. */
 export const MAX_SEARCHED_WORDS = 20_000;
 /** Of a text that the content index keeps. To decompress each shorter one too makes a scan twice as long. */
-export const LEAST_COMPRESSED_CHARACTERS = 4_096;
+export const MIN_COMPRESSED_CHARACTERS = 4_096;
 /** More texts of one folder are not scanned within the time that the index has for an answer. */
 export const MAX_SCANNED_MESSAGES = 20_000;
 export const MAX_SCANNED_TEXT_BYTES = 128 * MIB;

@@ -18,9 +18,9 @@ import type { MailboxData } from './data/mailbox-data.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
 import type { FolderMatches, TextQuery } from './index/content-index.ts';
-import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
+import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
-import type { IdempotencyKey } from './messages/command-memory.ts';
+import type { IdempotencyKey } from './messages/command-history.ts';
 import type { FolderChanges } from './messages/folder-changes.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
 import type { RecentMarks } from './messages/recent-marks.ts';
@@ -134,18 +134,18 @@ export interface MailStore {
    * The LSN of the last change, to be kept for `IdempotencyKey.saidSinceLsn`. Undefined: commands are not noted,
    * because an earlier version of the software may have to lead.
    */
-  readonly commandsNotedAt: number | undefined;
+  readonly commandsRecordedAt: number | undefined;
   /** Of the cluster (base/format-levels.ts): what needs a higher one is not offered. */
   readonly formatLevel: number;
   /** What the command is answered when it was done before. Problem('CommandForgotten') */
-  answerTo(once: IdempotencyKey): CommandResponse | undefined;
+  responseTo(once: IdempotencyKey): CommandResponse | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
-  readonly people: Recipients;
+  readonly recipients: Recipients;
   /** Exports, restores and revokes a mailbox's data as it is declared. */
   readonly data: MailboxData;
   readonly scripts: Scripts;
-  readonly toldMessages: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
+  readonly recentMarks: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
   /** The UIDs and POP3 ids that mail has brought from another server. */
   readonly imported: ImportedMail;
@@ -233,12 +233,12 @@ export interface MailStore {
   /**
    * Many messages are copied, or moved, in several records: all of them, unless this copy stops serving in between.
    */
-  copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult>;
-  move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult>;
+  copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
+  move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
   /** One record for all recipients (250 for one message = all accepted recipients are in the log). Scripts run. */
-  deliver(delivery: Delivery, how?: DeliveryHow): Promise<readonly DeliveryResult[]>;
+  deliver(delivery: Delivery, how?: DeliveryOptions): Promise<readonly DeliveryResult[]>;
 
   /** False when it came back already. Problem('FolderNotFound' | 'MailboxFull' | …) */
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean>;
@@ -257,7 +257,7 @@ export interface MessagePlace {
   readonly uid: number;
 }
 
-export interface DeliveryHow {
+export interface DeliveryOptions {
   /** Absent: of each mailbox only its own domain is known to be ours. */
   readonly site?: MailSite | undefined;
   /** Hears where the message goes, before that is committed. */
@@ -270,7 +270,7 @@ export interface AppendResult {
   readonly uids: readonly number[];
 }
 
-export interface CopyHow {
+export interface CopyOptions {
   /** Flags that go along; all of them unless it is given. */
   readonly keeps?: FlagMask;
   readonly once?: IdempotencyKey | undefined;

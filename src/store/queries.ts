@@ -17,10 +17,9 @@ import { SCHEMA_VERSION } from './database/schema.ts';
 import { ImportedRows } from './imported/imported-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import { SettingRows } from './mailbox-settings/setting-rows.ts';
-import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
+import { encodeMailboxes, mailboxesServed } from './messages/delivery-history.ts';
 import { IdentityTable } from './messages/identity-table.ts';
 import { SaveDates } from './messages/save-dates.ts';
-import { type PresentRows, presentRows } from './present-rows.ts';
 import { AccessRows } from './recipients/access-rows.ts';
 import { AccountRows } from './recipients/account-rows.ts';
 import { AddressChanges } from './recipients/address-changes.ts';
@@ -28,6 +27,7 @@ import { IdentityRows } from './recipients/identity-rows.ts';
 import { inUse, isRemoved, MailboxRows, mailboxOf } from './recipients/mailbox-rows.ts';
 import type { RemovedMailbox } from './recipients/recipients.ts';
 import { SentCounts } from './recipients/sent-counts.ts';
+import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
 import { RuleRows } from './rules/rule-rows.ts';
 
 const MAILBOX = wholeRow('mailbox');
@@ -92,7 +92,7 @@ export class Queries {
   readonly saveDates: SaveDates;
   readonly imported: ImportedRows;
   readonly #database: Database;
-  readonly #presentRows: () => PresentRows;
+  readonly #rowsBySchema: () => RowsBySchema;
   readonly identities: IdentityRows;
   readonly #rows: CheckedRows;
   readonly #sql: Prepared<typeof SQL>;
@@ -109,7 +109,7 @@ export class Queries {
     this.saveDates = new SaveDates(database);
     this.imported = new ImportedRows(database);
     this.#rows = database.rows;
-    this.#presentRows = presentRows(database);
+    this.#rowsBySchema = rowsBySchema(database);
     this.identities = new IdentityRows(database);
     this.#sql = database.prepareAll(SQL);
   }
@@ -123,16 +123,16 @@ export class Queries {
     return this.#database.tally;
   }
 
-  get people(): PresentRows['people'] {
-    return this.#presentRows().people;
+  get recipients(): RowsBySchema['recipients'] {
+    return this.#rowsBySchema().recipients;
   }
 
-  get commands(): PresentRows['commands'] {
-    return this.#presentRows().commands;
+  get commands(): RowsBySchema['commands'] {
+    return this.#rowsBySchema().commands;
   }
 
-  get outgoing(): PresentRows['outgoing'] {
-    return this.#presentRows().outgoing;
+  get outgoing(): RowsBySchema['outgoing'] {
+    return this.#rowsBySchema().outgoing;
   }
 
   /** In one turn: not for a copy that serves (recipients/all-mailboxes.ts). */
@@ -162,7 +162,7 @@ export class Queries {
   }
 
   removedMailboxes(): RemovedMailbox[] {
-    return this.people.removals().flatMap(({ mailboxId, removedMs }) => {
+    return this.recipients.removals().flatMap(({ mailboxId, removedMs }) => {
       const row = this.#rows.get('mailbox', this.#sql.mailboxById, mailboxId);
       return row === undefined ? [] : { ...mailboxOf(row), removedMs };
     });
@@ -176,11 +176,11 @@ export class Queries {
     const keys = addressKeys(address);
     for (const addressKey of keys) {
       const row = this.#rows.get('mailbox', this.#sql.mailboxByKey, addressKey);
-      if (row !== undefined && row[3] !== addressKey) throw this.#misled('mailbox', row);
+      if (row !== undefined && row[3] !== addressKey) throw this.#wrongRow('mailbox', row);
       if (row !== undefined) return mailboxOf(row);
     }
     for (const addressKey of keys) {
-      const owner = this.people.ownerOf(addressKey);
+      const owner = this.recipients.ownerOf(addressKey);
       if (owner !== undefined) return this.mailboxById(owner);
     }
     return undefined;
@@ -188,7 +188,7 @@ export class Queries {
 
   folders(mailboxId: number): Folder[] {
     const rows = this.#rows.all('folder', this.#sql.folders, mailboxId);
-    for (const row of rows) if (row[1] !== mailboxId) throw this.#misled('folder', row);
+    for (const row of rows) if (row[1] !== mailboxId) throw this.#wrongRow('folder', row);
     return rows.map(folderOf);
   }
 
@@ -217,7 +217,7 @@ export class Queries {
 
   #folderSpelled(mailboxId: number, name: string): Folder | undefined {
     const row = this.#rows.get('folder', this.#sql.folderByName, mailboxId, name);
-    if (row !== undefined && (row[1] !== mailboxId || row[2] !== name)) throw this.#misled('folder', row);
+    if (row !== undefined && (row[1] !== mailboxId || row[2] !== name)) throw this.#wrongRow('folder', row);
     return optional(row, folderOf);
   }
 
@@ -366,7 +366,7 @@ export class Queries {
   }
 
   /** An index led to a row that does not have what was looked for. */
-  #misled(table: 'mailbox' | 'folder', row: Row): Problem {
+  #wrongRow(table: 'mailbox' | 'folder', row: Row): Problem {
     return this.#rows.damaged(`an index leads to the wrong row ${nameOfRow(table, row)}`);
   }
 }

@@ -5,7 +5,7 @@ import { FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 import { digestApplied } from './digest.ts';
-import { ALL_MAILBOXES } from './mailbox-keeping.ts';
+import { ALL_MAILBOXES } from './mailbox-state.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild } from './testing/store-world.ts';
 
 const isFull = (error: unknown) => isProblem(error, 'MailboxFull');

@@ -12,7 +12,7 @@ import { BODY_USES } from './database/schema.ts';
 import { digestApplied } from './digest.ts';
 import { DELETED_ITEM_RETENTION_MS } from './limits.ts';
 import type { FlagChange } from './mail-store.ts';
-import { ALL_MAILBOXES, ALL_RIGHTS, ANYONE, SHARED } from './mailbox-keeping.ts';
+import { ALL_MAILBOXES, ALL_RIGHTS, ANYONE, SHARED } from './mailbox-state.ts';
 import { checkSums } from './maintenance/check-sums.ts';
 import { Replayer } from './replay.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';

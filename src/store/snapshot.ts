@@ -48,15 +48,15 @@ export function takeImage(database: Database, packs: PackLengths): Snapshot & { 
 }
 
 /** Of a pack that still grows. */
-function endOf({ pack, packEnd, movePack, moveEnd, longPack, comingEnd }: Tally, asked: number): number | undefined {
-  if (asked === pack) return packEnd;
-  if (asked === longPack) return comingEnd;
-  return asked === movePack ? moveEnd : undefined;
+function endOf({ pack, packEnd, movePack, moveEnd, longPack, comingEnd }: Tally, wanted: number): number | undefined {
+  if (wanted === pack) return packEnd;
+  if (wanted === longPack) return comingEnd;
+  return wanted === movePack ? moveEnd : undefined;
 }
 
 function packsAt(tally: Tally, packs: PackLengths): Snapshot['packs'] {
-  const present = packs.list().filter(({ pack }) => pack <= tally.pack);
-  return present
+  const existing = packs.list().filter(({ pack }) => pack <= tally.pack);
+  return existing
     .map(({ pack, length }) => ({ pack, length: endOf(tally, pack) ?? length }))
     .sort((a, b) => a.pack - b.pack);
 }

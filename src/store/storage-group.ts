@@ -13,8 +13,8 @@ import type { MessageStructure } from '../mail/message/mime.ts';
 import type { UidSet } from '../mail/uid-set.ts';
 import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
 import type { Packs } from './bodies/packs.ts';
+import { createFolder, deleteFolder, renameFolder } from './change-folders.ts';
 import { ChangeRecorder } from './change-recorder.ts';
-import { createFolder, deleteFolder, renameFolder } from './changed-folders.ts';
 import type { Checkpoint } from './commit.ts';
 import { MailboxData } from './data/mailbox-data.ts';
 import type { ChangePort } from './database/change-port.ts';
@@ -30,10 +30,10 @@ import type { ContentIndex, FolderMatches, TextQuery } from './index/content-ind
 import { MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
 import type {
   AppendResult,
-  CopyHow,
+  CopyOptions,
   CopyResult,
   Delivery,
-  DeliveryHow,
+  DeliveryOptions,
   DeliveryResult,
   FlagChange,
   Folder,
@@ -46,15 +46,15 @@ import type {
   ReturnedMessage,
   SpecialUse,
 } from './mail-store.ts';
-import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
 import { StoredSettings } from './mailbox-settings/mailbox-settings.ts';
-import { MailboxStateQueries } from './mailbox-settings/mailbox-state-queries.ts';
-import { appendMessages } from './messages/appended-messages.ts';
-import { changeFlags } from './messages/changed-flags.ts';
+import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
+import { MailboxStateQueries } from './mailbox-state-queries.ts';
+import { appendMessages } from './messages/append-messages.ts';
+import { changeFlags } from './messages/change-flags.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
-import { type IdempotencyKey, knownAnswer } from './messages/command-memory.ts';
-import { copyOrMove } from './messages/copied-messages.ts';
-import { expungeMessages } from './messages/expunged-messages.ts';
+import { type IdempotencyKey, knownResponse } from './messages/command-history.ts';
+import { copyOrMove } from './messages/copy-messages.ts';
+import { expungeMessages } from './messages/expunge-messages.ts';
 import { type FolderChanges, StoredChanges } from './messages/folder-changes.ts';
 import { FolderKeywords } from './messages/folder-keywords.ts';
 import { LastChanges } from './messages/last-changes.ts';
@@ -97,10 +97,10 @@ export class StorageGroup implements MailStore {
   readonly stored: StoredMessages;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
-  readonly people: Recipients;
+  readonly recipients: Recipients;
   readonly data: MailboxData;
   readonly scripts: StoredScripts;
-  readonly toldMessages: RecentMarks;
+  readonly recentMarks: RecentMarks;
   readonly messageIdentities: MessageIdentities;
   readonly imported: ImportedMail;
   readonly outbox: Outbox;
@@ -114,7 +114,7 @@ export class StorageGroup implements MailStore {
   readonly #recorder: ChangeRecorder;
   readonly #listeners: Listeners;
   readonly #queries: Queries;
-  readonly #keeping: MailboxStateQueries;
+  readonly #mailboxState: MailboxStateQueries;
   readonly #plain: PlainMailboxes;
   readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
@@ -131,37 +131,37 @@ export class StorageGroup implements MailStore {
     this.#recorder = new ChangeRecorder({
       ...options,
       queries: this.#queries,
-      onEvents: (events) => this.#listeners.tell(events),
+      onEvents: (events) => this.#listeners.notify(events),
       onRecorded: (facts, lsn) => this.#onRecorded(facts, lsn),
     });
     this.stored = new StoredMessages(this.#queries, packs);
     this.#listeners = new Listeners(logger, this.stored.note);
-    this.#keeping = new MailboxStateQueries(database);
-    this.#plain = new PlainMailboxes(this.#queries, this.#keeping);
+    this.#mailboxState = new MailboxStateQueries(database);
+    this.#plain = new PlainMailboxes(this.#queries, this.#mailboxState);
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
     this.changes = new StoredChanges(database, this.#queries);
     const port: ChangePort = {
-      present: () => this.#present(),
-      change: (step) => this.#recorder.change(() => step(this.#present())),
+      state: () => this.#state(),
+      change: (step) => this.#recorder.change(() => step(this.#state())),
       bringIn: (messages, plan) => this.#large.bringIn(messages, plan),
       record: (facts, source) =>
-        this.#recorder.record(source ? withNotice(this.#present(), facts, source, this.scripts) : facts),
+        this.#recorder.record(source ? withNotice(this.#state(), facts, source, this.scripts) : facts),
       committed: (lsn) => journal.committed(lsn),
       yieldTurn: () => sleep(clock, 0),
     };
     this.#port = port;
     this.#large = new LargeMessages(port, options.pieceSizes ?? PIECE_SIZES);
-    this.deletedItems = new StoredDeletedItems(port, this.#keeping);
+    this.deletedItems = new StoredDeletedItems(port, this.#mailboxState);
     this.settings = new StoredSettings(port);
-    this.people = new StoredRecipients(port, random);
+    this.recipients = new StoredRecipients(port, random);
     this.data = new MailboxData(port);
     this.scripts = new StoredScripts(port);
-    this.toldMessages = new RecentMarks(port);
+    this.recentMarks = new RecentMarks(port);
     this.messageIdentities = new MessageIdentities(port, packs);
     this.imported = new ImportedMail(port);
-    this.departing = new DepartingMailboxes(port, packs, this.toldMessages);
-    this.arriving = new ArrivingMailboxes(port, this.people.claims);
+    this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
+    this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);
@@ -177,12 +177,12 @@ export class StorageGroup implements MailStore {
     return this.#recorder.formatLevel;
   }
 
-  get commandsNotedAt(): number | undefined {
+  get commandsRecordedAt(): number | undefined {
     return this.formatLevel < neededLevel.commandIds ? undefined : this.#database.appliedLsn;
   }
 
-  answerTo(once: IdempotencyKey): CommandResponse | undefined {
-    return knownAnswer(this.#present(), once);
+  responseTo(once: IdempotencyKey): CommandResponse | undefined {
+    return knownResponse(this.#state(), once);
   }
 
   /** This copy does not serve any more: changes, those that wait too, end in Problem('NotActive'). */
@@ -210,7 +210,7 @@ export class StorageGroup implements MailStore {
   }
 
   /** Work on the database that is no change of what it holds, in turn with the changes. It must be short. */
-  inTurn<T>(work: () => T): Promise<T> {
+  runExclusive<T>(work: () => T): Promise<T> {
     return this.#recorder.change(work);
   }
 
@@ -334,11 +334,11 @@ export class StorageGroup implements MailStore {
     return changeFlags(this.#port, { folderId, uids, change });
   }
 
-  copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult> {
+  copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult> {
     return copyOrMove(this.#port, 'MessagesCopied', { ...how, folderId, uids, targetFolderId });
   }
 
-  move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult> {
+  move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult> {
     return copyOrMove(this.#port, 'MessagesMoved', { ...how, folderId, uids, targetFolderId });
   }
 
@@ -346,13 +346,13 @@ export class StorageGroup implements MailStore {
     return expungeMessages(this.#port, folderId, uids);
   }
 
-  deliver(delivery: Delivery, how?: DeliveryHow): Promise<readonly DeliveryResult[]> {
+  deliver(delivery: Delivery, how?: DeliveryOptions): Promise<readonly DeliveryResult[]> {
     return new Deliverer({ port: this.#port, scripts: this.scripts, store: this }, delivery, how).deliver();
   }
 
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean> {
-    return this.#large.bringIn([message], (present) => {
-      const facts = planReturn(present, folderOrProblem(present, folderId), message);
+    return this.#large.bringIn([message], (state) => {
+      const facts = planReturn(state, folderOrProblem(state, folderId), message);
       return { facts: facts ?? [], result: facts !== undefined };
     });
   }
@@ -369,10 +369,10 @@ export class StorageGroup implements MailStore {
     return this.#listeners.addForOutline(mailboxId, listener);
   }
 
-  #present(): PlanContext {
+  #state(): PlanContext {
     return {
       queries: this.#queries,
-      keeping: this.#keeping,
+      mailboxState: this.#mailboxState,
       plain: this.#plain,
       tally: this.#database.tally,
       wallMs: this.#clock.wallMs(),
@@ -387,6 +387,6 @@ export class StorageGroup implements MailStore {
     this.scripts.note(facts);
     this.#lastChanges.note(facts, lsn);
     this.#queries.accounts.note(facts, lsn);
-    this.#listeners.tellOfOutlines(facts, lsn - facts.length + 1);
+    this.#listeners.notifyOutlines(facts, lsn - facts.length + 1);
   }
 }

@@ -27,7 +27,7 @@ async function forwarding(t: TestContext) {
   const rest = { user: null, password: null, requiresTls: false, isEnabled: true };
   await here.outbox.settings.set('connector/out', Buffer.from(JSON.stringify({ ...connector, ...rest })));
   for (const [address, to] of Object.entries({ [ANNA]: HOME, [BO]: PRIVATE }))
-    await here.people.forward(here.mailboxByAddress(address)?.id ?? 0, { to, elsewhere: [to] });
+    await here.recipients.forward(here.mailboxByAddress(address)?.id ?? 0, { to, elsewhere: [to] });
   await story.pass(2);
   /** What leaves because of it. */
   const send = async ({ sender = BANK, from = sender, to = [ANNA], ...facts }: Mail) => {
@@ -131,7 +131,7 @@ test('spam: for somebody who forwards, or a group with somebody outside: it stay
   const inJunk = (address: string) =>
     here.folders(here.mailboxByAddress(address)?.id ?? 0).find((each) => each.specialUse === '\\Junk')?.messageCount;
   assert.deepEqual(await send({ spam: SPAM }), []);
-  await here.people.createGroup({ address: 'all@example.test', displayName: '' }, [BO, HOME], [HOME]);
+  await here.recipients.createGroup({ address: 'all@example.test', displayName: '' }, [BO, HOME], [HOME]);
   assert.deepEqual(await send({ spam: SPAM, to: ['all@example.test'] }), []);
   assert.deepEqual([inJunk(ANNA), inJunk(BO)], [1, 1]);
   assert.equal((await send({ spam: 'No, score=1.0' })).length, 1);

@@ -30,7 +30,7 @@ const idOf = (store: StorageGroup, address: string): number => store.mailboxByAd
 
 test('groups across storage groups: each member has a message once, also who is named besides', async () => {
   const story = await serving();
-  await story.here.people.createGroup({ address: SALES, displayName: '' }, [ANNA, CARLA], [CARLA]);
+  await story.here.recipients.createGroup({ address: SALES, displayName: '' }, [ANNA, CARLA], [CARLA]);
   const people = [SALES, BO].map((address) => [address, FIRST] as const);
   assert.equal(await story.send('hello', [...people, [CARLA, SECOND]]), '250 250 250');
   await story.pass(5);
@@ -47,7 +47,7 @@ test('groups across storage groups: each member has a message once, also who is 
 
 test('groups across storage groups: one of them is away: its people are owed the message, whoever dies meanwhile', async () => {
   const story = await serving();
-  await story.here.people.createGroup({ address: SALES, displayName: '' }, [ANNA, CARLA], [CARLA]);
+  await story.here.recipients.createGroup({ address: SALES, displayName: '' }, [ANNA, CARLA], [CARLA]);
   story.groups[1].crash('node1');
   assert.equal(await story.send('hello', [[SALES, FIRST]]), '250');
   await story.pass(30);
@@ -65,7 +65,7 @@ test('groups across storage groups: one of them is away: its people are owed the
 test('forwarding across storage groups: with a copy and without, and in a circle that two made at once', async () => {
   const story = await serving();
   const forward = (to: string, keepsCopy?: boolean) =>
-    story.here.people.forward(idOf(story.here, ANNA), { to, elsewhere: [to], ...(keepsCopy && { keepsCopy }) });
+    story.here.recipients.forward(idOf(story.here, ANNA), { to, elsewhere: [to], ...(keepsCopy && { keepsCopy }) });
   await forward(CARLA);
   await story.send('one', [[ANNA, FIRST]]);
   await story.pass(5);
@@ -74,7 +74,7 @@ test('forwarding across storage groups: with a copy and without, and in a circle
   await story.send('two', [[ANNA, FIRST]]);
   await story.pass(5);
   assert.deepEqual(counts(story), [1, 0, 2]);
-  await story.there.people.forward(idOf(story.there, CARLA), { to: ANNA, elsewhere: [ANNA], keepsCopy: true });
+  await story.there.recipients.forward(idOf(story.there, CARLA), { to: ANNA, elsewhere: [ANNA], keepsCopy: true });
   await story.send('three', [[ANNA, FIRST]]);
   await story.pass(10);
   assert.deepEqual(counts(story), [2, 0, 3]);
@@ -89,8 +89,8 @@ test('forwarding across storage groups: whoever should have it is gone: the send
   const story = await serving();
   const { here, there } = story;
   await makeMailbox(there, 'dora@example.test');
-  await here.people.forward(idOf(here, ANNA), { to: CARLA, elsewhere: [CARLA] });
-  await there.people.remove(idOf(there, CARLA));
+  await here.recipients.forward(idOf(here, ANNA), { to: CARLA, elsewhere: [CARLA] });
+  await there.recipients.remove(idOf(there, CARLA));
   await story.pass(120);
   assert.equal(await story.send('lost', [[ANNA, FIRST]], 'dora@example.test'), '250');
   await story.pass(10);
@@ -120,7 +120,7 @@ test('mail to other domains: it fails when its sender has another storage group:
 
 test('large messages: they go on to another storage group in pieces, as they came', async () => {
   const story = await serving();
-  await story.here.people.createGroup({ address: SALES, displayName: '' }, [ANNA, CARLA], [CARLA]);
+  await story.here.recipients.createGroup({ address: SALES, displayName: '' }, [ANNA, CARLA], [CARLA]);
   const text = `big ${'x'.repeat(900)}\r\n`.repeat(6_000);
   const sent = story.send(text, [[SALES, FIRST]]);
   await story.pass(10);

@@ -47,7 +47,7 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
   const clock = new ManualClock();
   const passSource = async (): Promise<void> => {
     journals[1].startEpoch(2);
-    await there.toldMessages.begin();
+    await there.recentMarks.begin();
     void settle().then(() => clock.advance(1_000));
   };
   const port = { askSource: askOf(here), askTarget: askOf(there), passSource, clock };
@@ -164,15 +164,19 @@ test('move mailbox: groups and forwardings that lead to it, and where its own ma
   const { here, there, run } = await story();
   const [{ mailbox: bo }, { mailbox: cy }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
   const idOf = (address: string): number => here.mailboxByAddress(address)?.id ?? 0;
-  await here.people.forward(bo.id, { to: ANNA, keepsCopy: true });
-  await here.people.createGroup({ address: SALES, displayName: '' }, [BO, ANNA]);
-  await here.people.forward(idOf(ANNA), { to: CY, keepsCopy: true });
+  await here.recipients.forward(bo.id, { to: ANNA, keepsCopy: true });
+  await here.recipients.createGroup({ address: SALES, displayName: '' }, [BO, ANNA]);
+  await here.recipients.forward(idOf(ANNA), { to: CY, keepsCopy: true });
   await run();
   const leadsThere = { keepsCopy: true, recipientIds: [], elsewhere: [ANNA] };
-  assert.deepEqual(here.people.recipients(bo.id), leadsThere);
-  assert.deepEqual(here.people.recipients(idOf(SALES)), { keepsCopy: false, recipientIds: [bo.id], elsewhere: [ANNA] });
+  assert.deepEqual(here.recipients.recipients(bo.id), leadsThere);
+  assert.deepEqual(here.recipients.recipients(idOf(SALES)), {
+    keepsCopy: false,
+    recipientIds: [bo.id],
+    elsewhere: [ANNA],
+  });
   const anna = there.mailboxByAddress(ANNA)?.id ?? 0;
-  assert.deepEqual(there.people.recipients(anna), { keepsCopy: true, recipientIds: [], elsewhere: [cy.address] });
+  assert.deepEqual(there.recipients.recipients(anna), { keepsCopy: true, recipientIds: [], elsewhere: [cy.address] });
 });
 
 test('move mailbox: page by page: it says how many of all messages are there, and the time left', async () => {
@@ -229,8 +233,8 @@ test('interrupted move: the mailbox was connected again where it was, and remove
   const { here, there, mailbox, run, look } = await story(killer.onAsked, 130, 1_000);
   await assert.rejects(run(), { code: 'TimedOut' });
   killer.isOn = false;
-  await here.people.bringBack(mailbox.id, null);
-  await here.people.remove(mailbox.id);
+  await here.recipients.bringBack(mailbox.id, null);
+  await here.recipients.remove(mailbox.id);
   await look(1);
   assert.equal(there.mailboxByAddress(ANNA), undefined);
 });

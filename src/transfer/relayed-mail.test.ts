@@ -36,7 +36,7 @@ test('internal relay: some have moved: they get their mail here, the others by t
   assert.deepEqual([left?.sender, left?.recipients, more], ['x@outside.test', [OLD], []]);
   assert.equal(story.count(story.here, ANNA), 1);
   assert.equal((await story.hub.resolve('x@outside.test')).outcome, 'not-local');
-  await story.here.people.forward(story.here.mailboxByAddress(ANNA)?.id ?? 0, { to: OLD, elsewhere: [OLD] });
+  await story.here.recipients.forward(story.here.mailboxByAddress(ANNA)?.id ?? 0, { to: OLD, elsewhere: [OLD] });
   assert.deepEqual((await send([ANNA]))[0]?.recipients, [OLD]);
   story.relayDomains = [];
   assert.equal((await story.hub.resolve(OLD)).outcome, 'unknown');

@@ -6,7 +6,7 @@ import { withActive, withScript } from '../mail/sieve/script-set.ts';
 import { REQUIRE_ALL } from '../mail/sieve/testing/made-scripts.ts';
 import { encodeTrace } from '../mail/transit/delivery-trace.ts';
 import { holdQueue } from '../mailbox/outbox/outgoing-queues.ts';
-import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../store/mailbox-state.ts';
 import { makeMailbox } from '../store/testing/store-world.ts';
 import { ANNA, BO, CARLA, FIRST, SECOND, TwoStorageGroups } from './testing/two-storage-groups.ts';
 
@@ -74,9 +74,13 @@ const redirects = (addresses: readonly string[]): string => addresses.map((each)
 
 test('sending limits: nested groups and forwardings in two storage groups: refused at submission, counted once', async (t) => {
   const { story, find, send, reached } = await begin(t);
-  await story.here.people.forward(find(BO).id, { to: 'b@far.test', elsewhere: far('b') });
-  await story.there.people.createGroup({ address: PARTNERS, displayName: '' }, [...far('a'), BO], [...far('a'), BO]);
-  await story.here.people.createGroup({ address: TEAM, displayName: '' }, [PARTNERS], [PARTNERS]);
+  await story.here.recipients.forward(find(BO).id, { to: 'b@far.test', elsewhere: far('b') });
+  await story.there.recipients.createGroup(
+    { address: PARTNERS, displayName: '' },
+    [...far('a'), BO],
+    [...far('a'), BO],
+  );
+  await story.here.recipients.createGroup({ address: TEAM, displayName: '' }, [PARTNERS], [PARTNERS]);
   assert.equal(await send([TEAM, ...far('c', 'd')]), 550);
   assert.equal(await send([TEAM]), 250);
   assert.equal(await send([TEAM]), 451);
@@ -164,9 +168,9 @@ test('sending limits: the answer of the other server is lost in a failover: the 
 test('lock: a session that is still open: submits nothing, and neither does one of a removed account', async (t) => {
   const { story, find, send, inbox } = await begin(t);
   const login = find(ANNA);
-  await story.here.people.setLocked(login.id, true);
+  await story.here.recipients.setLocked(login.id, true);
   assert.deepEqual([await send([BO]), await send(far('a'))], [421, 421]);
-  await story.here.people.remove(login.id);
+  await story.here.recipients.remove(login.id);
   await makeMailbox(story.here, ANNA);
   assert.deepEqual([await send([BO], { login }), inbox(BO)], [421, []]);
 });
@@ -175,25 +179,25 @@ test('held mail: locked after a move: held in every outbox, whoever has her addr
   const { story, find, send, script, suspend, reached } = await begin(t);
   const { here, there } = story;
   await suspend(true);
-  await here.people.forward(find(BO).id, { to: 'forwarded@far.test', elsewhere: far('forwarded') });
+  await here.recipients.forward(find(BO).id, { to: 'forwarded@far.test', elsewhere: far('forwarded') });
   await send([BO, ...far('direct')], { sender: CARLA });
   await script(ANNA, 'vacation "Away."; redirect "thief@far.test";');
   await makeMailbox(here, DORA);
   await script(DORA, 'redirect "dora@far.test";');
   await send([ANNA, BO, DORA], { login: null, sender: 'stranger@far.test' });
   const id = await moveMailbox(find(ANNA).guid, here, there);
-  await there.people.setLocked(id, true);
-  await there.people.remove(id);
+  await there.recipients.setLocked(id, true);
+  await there.recipients.remove(id);
   await makeMailbox(here, ANNA);
   await suspend(false);
   await story.pass(4);
   assert.deepEqual(reached(), far('dora', 'forwarded'), "the stranger's mail, without her redirect and reply");
-  await there.people.bringBack(id, 'anna.old@example.test');
+  await there.recipients.bringBack(id, 'anna.old@example.test');
   await story.clock.advance(61_000);
   await story.pass(4);
   assert.deepEqual(reached(), []);
-  await there.people.setLocked(id, false);
-  await here.people.setLocked(find(ANNA).id, true);
+  await there.recipients.setLocked(id, false);
+  await here.recipients.setLocked(find(ANNA).id, true);
   await story.clock.advance(61_000);
   await story.pass(4);
   assert.deepEqual(reached(), far('direct', 'forwarded', 'stranger', 'thief'));
@@ -204,12 +208,12 @@ test('held mail: notifications: a lock holds the queued ones, and no more are qu
   await suspend(true);
   await script(BO, 'notify "mailto:thief@far.test";');
   await send([BO], { login: null });
-  await story.here.people.setLocked(find(BO).id, true);
+  await story.here.recipients.setLocked(find(BO).id, true);
   await send([BO], { login: null });
   await suspend(false);
   await story.pass(4);
   assert.deepEqual(reached(), []);
-  await story.here.people.setLocked(find(BO).id, false);
+  await story.here.recipients.setLocked(find(BO).id, false);
   await story.clock.advance(61_000);
   await story.pass(4);
   assert.deepEqual(reached(), far('thief'));

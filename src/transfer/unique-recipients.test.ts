@@ -130,7 +130,7 @@ test('source of a move: the target has lost the mailbox: -MoveSource restores it
   await connect();
   assert.deepEqual([owners(ANNA), owners(INFO)], [[GROUP], [GROUP]]);
   await hoster('Set-Mailbox', { Identity: ANNA, RemoveEmailAddress: [INFO] });
-  assert.equal(stores[GROUP]?.people.refusal(INFO, 1), 'MailboxUnknown', 'its mail is no longer sent after it');
+  assert.equal(stores[GROUP]?.recipients.refusal(INFO, 1), 'MailboxUnknown', 'its mail is no longer sent after it');
 });
 
 test('unique addresses: a mailbox is between two storage groups: nothing takes its addresses, and the move ends', async () => {
@@ -208,7 +208,7 @@ test('unique addresses: two commands want one address in two storage groups, in 
     const results = await Promise.allSettled(commands.map((command) => command()));
     const passed = results.filter(({ status }) => status === 'fulfilled').length;
     assert.deepEqual([passed, told.owners(BO).length], [1, 1], `seed ${seed}: ${oneName}, ${otherName}`);
-    for (const store of Object.values(told.stores)) assert.equal(store.people.claims.isClaimed(BO), false);
+    for (const store of Object.values(told.stores)) assert.equal(store.recipients.claims.isClaimed(BO), false);
   }
 });
 

@@ -38,8 +38,8 @@ async function story(t: TestContext) {
   const groups = [await storageGroup(network, 'First', 1), await storageGroup(network, 'Second', 2)] as const;
   const [first, second] = groups;
   const [anna, bo] = [await first.add(ANNA), await second.add(BO)];
-  await first.store.people.rename(anna.id, { added: [ALIAS] });
-  const { password } = await first.store.people.access.addAppPassword(anna.id, 'Phone');
+  await first.store.recipients.rename(anna.id, { added: [ALIAS] });
+  const { password } = await first.store.recipients.access.addAppPassword(anna.id, 'Phone');
   const machine = { clock, random: new SeededRandom(3), logger };
   const logins = new Authenticator({ finders: groups.map(({ finder }) => finder), ...machine });
   const hub = await startHub({
@@ -80,7 +80,7 @@ for (const place of ['first', 'second'] as const) {
     const { first, anna, client, send, ...others } = await story(t);
     assert.match(await send(ALIAS), /^250 /);
     await beginMessage(client, [BO], ALIAS);
-    await first.store.people.rename(anna.id, { removed: [ALIAS] });
+    await first.store.recipients.rename(anna.id, { removed: [ALIAS] });
     await { first, ...others }[place].add(ALIAS);
     assert.match(await client.ask(`From: ${ANNA}\r\n\r\nx\r\n.`), /^553 /, 'a message that she had begun');
     assert.match(await client.ask(`MAIL FROM:<${ALIAS}>`), /^553 /);
@@ -92,18 +92,18 @@ for (const place of ['first', 'second'] as const) {
 
 test('submission: she is renamed: the session follows her, and has no right of the newcomer at her old address', async (t) => {
   const { first, second, anna, bo, client, send } = await story(t);
-  await first.store.people.rename(anna.id, { address: NEW });
-  await first.store.people.rename(anna.id, { removed: [ALIAS] });
+  await first.store.recipients.rename(anna.id, { address: NEW });
+  await first.store.recipients.rename(anna.id, { removed: [ALIAS] });
   assert.match(await send(NEW), /^250 /);
-  await first.store.people.rename(anna.id, { removed: [ANNA] });
-  await second.store.people.setSenders(bo.id, [(await first.add(ANNA)).guid]);
+  await first.store.recipients.rename(anna.id, { removed: [ANNA] });
+  await second.store.recipients.setSenders(bo.id, [(await first.add(ANNA)).guid]);
   for (const sender of [ANNA, BO]) assert.match(await client.ask(`MAIL FROM:<${sender}>`), /^553 /);
   assert.match(await send(NEW), /^250 /);
 });
 
 test('submission: she is removed, and a newcomer has her address: the session ends at its next message', async (t) => {
   const { first, anna, client } = await story(t);
-  await first.store.people.remove(anna.id);
+  await first.store.recipients.remove(anna.id);
   await first.add(ANNA);
   assert.match(await client.ask(`MAIL FROM:<${ANNA}>`), /^421 /);
 });
@@ -113,7 +113,7 @@ test('submission: a failover: she goes on sending, but not from an alias that sh
   first.copies.crash('node1');
   await settle();
   assert.match(await send(ALIAS), /^250 /);
-  await first.store.people.rename(anna.id, { removed: [ALIAS] });
+  await first.store.recipients.rename(anna.id, { removed: [ALIAS] });
   await first.add(ALIAS);
   first.copies.activate('node2', first.store);
   await first.finder.whenActive(60_000);

@@ -12,7 +12,7 @@ import type { Promised } from '../../src/log/testing/crash-story.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
 import { FLAG_DELETED } from '../../src/mail/flags.ts';
 import { UidSet } from '../../src/mail/uid-set.ts';
-import { SHARED } from '../../src/store/mailbox-keeping.ts';
+import { SHARED } from '../../src/store/mailbox-state.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { makeMailbox, newMessage } from '../../src/store/testing/store-world.ts';
 import { leastOf } from '../support/sample.ts';

@@ -83,7 +83,7 @@ export const plantedFaults: readonly PlantedFault[] = [
         (original) =>
           async function (this: HostedGroup, formatLevel: number, epoch?: number) {
             await original.call(this, formatLevel, epoch);
-            replace(this.store.people.sending, 'find', (find) => (guid) => {
+            replace(this.store.recipients.sending, 'find', (find) => (guid) => {
               const account = find(guid);
               return account?.place === 'removed' ? { ...account, isLocked: false } : account;
             });

@@ -11,7 +11,7 @@ import { UidSet } from '../../src/mail/uid-set.ts';
 import type { StoredRecord } from '../../src/store/apply.ts';
 import { Packs } from '../../src/store/bodies/packs.ts';
 import { Database } from '../../src/store/database/database.ts';
-import { MailboxStateQueries } from '../../src/store/mailbox-settings/mailbox-state-queries.ts';
+import { MailboxStateQueries } from '../../src/store/mailbox-state-queries.ts';
 import { Queries } from '../../src/store/queries.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';

@@ -162,7 +162,7 @@ export class StorageOnMemoryDisk {
   /** Bodies of `pack` go into a pack of their own. */
   async empty(pack: number): Promise<void> {
     const count = { bodies: 0, bytes: 0, damaged: 0 };
-    await this.store.inTurn(() => {
+    await this.store.runExclusive(() => {
       const ids = this.database.connection.prepare('SELECT id FROM body WHERE pack = ? ORDER BY id').all(pack);
       const mover = new BodyMover(this, count);
       if (ids.length > 0)

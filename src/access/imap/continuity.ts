@@ -3,7 +3,7 @@
  * what of a client's words was said before, and by what state they go on (resume-state.ts).
  */
 import type { MailQueries } from '../../mailbox/account/account.ts';
-import { commandId, type IdempotencyKey } from '../../store/messages/command-memory.ts';
+import { commandId, type IdempotencyKey } from '../../store/messages/command-history.ts';
 import type { ImapResumeState, ReplayedInput, ReportedResumeState } from './resume-state.ts';
 import type { SessionContext } from './session-context.ts';
 
@@ -53,7 +53,7 @@ export class Continuity {
 
   /** Of the command that ends there. */
   get once(): IdempotencyKey | undefined {
-    if (this.#connectionId === undefined || this.#store.commandsNotedAt === undefined) return undefined;
+    if (this.#connectionId === undefined || this.#store.commandsRecordedAt === undefined) return undefined;
     const id = commandId(this.#connectionId, this.#position);
     if (!this.isReplayed) return { id };
     return this.#before && { id, saidSinceLsn: this.#before.lsn };
@@ -64,7 +64,7 @@ export class Continuity {
     const notify = notifier.resumeState();
     const folder = selected?.resumeState();
     if (selected !== undefined && folder === undefined) return undefined;
-    const notedAt = this.#connectionId && this.#store.commandsNotedAt;
+    const notedAt = this.#connectionId && this.#store.commandsRecordedAt;
     // What is still to be heard again may have been done since the rest before.
     const lsn = notedAt !== undefined && this.hasMoreToReplay ? this.#before?.lsn : notedAt;
     return {

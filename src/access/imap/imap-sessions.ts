@@ -82,7 +82,7 @@ export class ImapSessions implements SessionProtocol {
       recent: new RecentRegistry({ ...this.#options, store }),
       structures: new StructureCache(),
     };
-    store?.toldMessages.begin().catch((error: unknown) => {
+    store?.recentMarks.begin().catch((error: unknown) => {
       // The copy that leads next begins with it; what comes until then counts as told.
       this.#options.logger.warn({ reason: messageOf(error) }, 'imap: it was not noted from when on messages are new');
     });

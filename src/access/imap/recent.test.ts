@@ -58,12 +58,12 @@ test('recent: a takeover between two sessions: the second gets what came since, 
 test('recent: mail from before this was noted: told by an earlier version, and what came since is new', async () => {
   const world = await makeWorld();
   for (let count = 0; count < 5; count++) await arrive(world);
-  await world.store.toldMessages.begin();
+  await world.store.recentMarks.begin();
   assert.equal(await recent(world, 'STATUS'), '0');
   await arrive(world, '(\\Seen) ');
   await arrive(world);
   const later = await takenOver(world);
-  await later.store.toldMessages.begin();
+  await later.store.recentMarks.begin();
   assert.deepEqual([await recent(later, 'STATUS'), await recent(later), await recent(later)], ['2', '2', '0']);
 });
 

@@ -51,7 +51,7 @@ export class RecentRegistry {
   }
 
   #untoldFrom(folder: Folder): number {
-    const known = this.#untold.get(folder.id) ?? this.#options.store.toldMessages.untoldFrom(folder);
+    const known = this.#untold.get(folder.id) ?? this.#options.store.recentMarks.untoldFrom(folder);
     this.#untold.set(folder.id, known);
     return known;
   }
@@ -66,7 +66,7 @@ export class RecentRegistry {
     this.#toSave.delete(folderId);
     const { store, logger } = this.#options;
     try {
-      await store.toldMessages.note(folderId, this.#untold.get(folderId) ?? 1);
+      await store.recentMarks.note(folderId, this.#untold.get(folderId) ?? 1);
     } catch (error) {
       // The folder is gone, this copy no longer serves, or the log takes nothing now: the next news are noted again.
       if (!isProblem(error)) logger.error({ folderId, reason: messageOf(error) }, 'imap.recent.failed');

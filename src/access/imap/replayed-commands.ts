@@ -1,6 +1,6 @@
 /**
  * Commands that a client said to another copy, which may have done them before it died. Most can be done again. Of the
- * others the store knows whether they were done, and what their answer was (store/messages/command-memory.ts).
+ * others the store knows whether they were done, and what their answer was (store/messages/command-history.ts).
  */
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -30,7 +30,7 @@ function lookUp({ store, once }: SessionContext, definition: CommandDefinition):
   if (isRepeatable(definition)) return 'run';
   if (once === undefined) return 'unknown';
   try {
-    return store.answerTo(once)?.pairs.length === 0 ? 'done' : 'run';
+    return store.responseTo(once)?.pairs.length === 0 ? 'done' : 'run';
   } catch (error) {
     if (isProblem(error, 'CommandForgotten')) return 'unknown';
     throw error;
@@ -52,5 +52,5 @@ function mayRemoveMore({ store, selected, once }: SessionContext, definition: Co
 /** A command that was done and is refused now, because others have changed something since: NO would be wrong. */
 export function wasAlreadyExecuted({ store, once }: SessionContext, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
-  return once?.saidSinceLsn !== undefined && store.answerTo(once) !== undefined;
+  return once?.saidSinceLsn !== undefined && store.responseTo(once) !== undefined;
 }

@@ -37,7 +37,7 @@ export interface ImapResumeState extends Readonly<EnabledExtensions> {
   readonly idleTag: string | null;
   readonly folder: FolderResumeState | null;
   readonly notify?: NotifyResumeState;
-  /** Absent where commands are not noted (store/messages/command-memory.ts). */
+  /** Absent where commands are not noted (store/messages/command-history.ts). */
   readonly commands?: {
     /** Bytes that the client has said since its login. */
     readonly position: number;

@@ -50,7 +50,7 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
   };
   const [hers, his] = [await open(anna.mailbox.id), await open(bo.mailbox.id, bo.mailbox.guid)];
   assert.deepEqual([hers.isClosed, his.isClosed], [false, false]);
-  await store.people.remove(anna.mailbox.id);
+  await store.recipients.remove(anna.mailbox.id);
   await settle();
   assert.deepEqual([hers.isClosed, his.isClosed], [true, false]);
   await open(anna.mailbox.id);

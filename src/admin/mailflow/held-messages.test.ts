@@ -22,17 +22,17 @@ test('Get-Message: mail of a locked account: shows why it is held, also when the
   }
   const reasons = async (run = hoster) => (await run('Get-Message')).map((row) => row['HoldReason']);
   assert.deepEqual(await reasons(), [null, holdTexts.purged]);
-  await first.people.setLocked(mailbox.id, true);
+  await first.recipients.setLocked(mailbox.id, true);
   assert.equal((await reasons())[0], holdTexts.locked);
   // The target of a move must have a longer log than the source.
   await second.migrate();
   for (const name of 'abcd') await makeMailbox(second, `${name}@own.test`);
   const id = await moveMailbox(mailbox.guid, first, second);
   assert.equal((await reasons(customer))[0], holdTexts.locked);
-  await second.people.remove(id);
+  await second.recipients.remove(id);
   assert.equal((await reasons())[0], holdTexts.removed);
-  await second.people.bringBack(id, null);
-  await second.people.setLocked(id, false);
+  await second.recipients.bringBack(id, null);
+  await second.recipients.setLocked(id, false);
   assert.equal((await reasons())[0], null);
 });
 

@@ -10,8 +10,8 @@ test("last logon: her address passes to a colleague's mailbox: she keeps her log
   const login = { atMs: anna.createdMs + 1, from: '192.0.2.7', guid: anna.guid, address: anna.address };
   let known: Record<string, LastLogin> = { [anna.guid]: login, [anna.address]: login };
   cluster.answerHost = async (_host, _method, names) => (names as string[]).map((name) => known[name] ?? null);
-  await first.people.rename(anna.id, { address: 'berg@own.test', removed: [anna.address] });
-  await first.people.rename(bo.id, { added: [anna.address] });
+  await first.recipients.rename(anna.id, { address: 'berg@own.test', removed: [anna.address] });
+  await first.recipients.rename(bo.id, { added: [anna.address] });
   const places = async (run: typeof hoster) =>
     (await run('Get-MailboxStatistics')).map((row) => [row['PrimarySmtpAddress'], row['LastLogonAddress']]);
   const expected = [

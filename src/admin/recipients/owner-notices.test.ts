@@ -53,7 +53,7 @@ test('owner notices: commands: a reset, an app password and each new target are 
 test('owner notices: a rehash, an imported script and a move: none', async () => {
   const { first, second, anna, request } = await story();
   await first.setCredential(anna.id, 'hash');
-  await first.people.access.addAppPassword(anna.id, 'Phone');
+  await first.recipients.access.addAppPassword(anna.id, 'Phone');
   await request('set-login-keys', { address: ANNA, phc: 'hash', keys: 'keys' });
   await request('import-sieve-script', { owner: ANNA, name: 'old', text: `redirect "${BO}";`, isActive: true });
   assert.deepEqual([first.mailboxById(anna.id)?.credential, first.scripts.of(anna.id).length], ['hash keys', 1]);

@@ -31,7 +31,7 @@ async function changingHands(isPreviousRelease = false) {
     });
     return hoster(command, { ...parameters });
   };
-  const rename = () => first.people.rename(id, { address: 'berg@own.test', removed: [ANNA] });
+  const rename = () => first.recipients.rename(id, { address: 'berg@own.test', removed: [ANNA] });
   return { first, id, run, rename };
 }
 
@@ -45,7 +45,7 @@ test('pinned recipients: an address changes hands during a command: it acts on t
   ] as const;
   for (const [command, parameters] of commands) {
     const { first, id, run, rename } = await changingHands();
-    const { people, scripts } = first;
+    const { recipients: people, scripts } = first;
     const changes = (each: number): number =>
       [people.access.delegates(each), people.senders(each), people.access.appPasswords(each), scripts.of(each)].flat()
         .length + Number(first.mailboxById(each) === undefined);
@@ -56,7 +56,7 @@ test('pinned recipients: an address changes hands during a command: it acts on t
 
 test('pinned recipients: the mailbox is removed during a command: it is refused, and the newcomer stays', async () => {
   const { first, id, run } = await changingHands();
-  const removal = run('Remove-Mailbox', { Identity: ANNA }, () => first.people.remove(id));
+  const removal = run('Remove-Mailbox', { Identity: ANNA }, () => first.recipients.remove(id));
   await assert.rejects(removal, { code: 'MailboxNotFound', message: /while the command ran/ });
   assert.ok(first.mailboxByAddress(ANNA));
 });

@@ -48,23 +48,23 @@ type Story = Awaited<ReturnType<typeof story>>;
 const changes: readonly (readonly [string, number, (story: Story) => Promise<unknown>])[] = [
   ['a new password', 6, ({ store, id }) => store.setCredential(id, 'second')],
   ['its password taken away', 6, ({ store, id }) => store.setCredential(id, null)],
-  ['removed', 6, ({ store, id }) => store.people.remove(id)],
-  ['locked', 7, ({ store, id }) => store.people.setLocked(id, true)],
+  ['removed', 6, ({ store, id }) => store.recipients.remove(id)],
+  ['locked', 7, ({ store, id }) => store.recipients.setLocked(id, true)],
   [
     'unlinked from its directory entry',
     7,
-    ({ store: { people }, id }) =>
+    ({ store: { recipients: people }, id }) =>
       people.identities.bind(ADDRESS, 'x').then(() => people.change(id, { unbinds: true })),
   ],
   [
     'locked and unlocked',
     7,
-    ({ store: { people }, id }) => people.setLocked(id, true).then(() => people.setLocked(id, false)),
+    ({ store: { recipients: people }, id }) => people.setLocked(id, true).then(() => people.setLocked(id, false)),
   ],
   [
     'removed and brought back',
     7,
-    ({ store: { people }, id }) => people.remove(id).then(() => people.bringBack(id, null)),
+    ({ store: { recipients: people }, id }) => people.remove(id).then(() => people.bringBack(id, null)),
   ],
 ];
 
@@ -98,7 +98,7 @@ test('accounts: after a loss or a restore another mailbox has the id, and the sa
 test('accounts: keys for SCRAM and a new address: the session goes on, and leaves no timer', async () => {
   const { store, id, look, release, timers } = await story(7);
   await store.setCredential(id, 'first keys');
-  await store.people.rename(id, { address: 'berg@example.test' });
+  await store.recipients.rename(id, { address: 'berg@example.test' });
   assert.equal(await look(), false);
   release();
   assert.equal(timers.size, 0);
@@ -114,7 +114,7 @@ test('accounts: of a directory: a session outlasts its absence, and ends when it
 
 test('accounts: locked: mail comes, and the lock goes with the mailbox to another storage group', async () => {
   const { store, id } = await story(7);
-  await store.people.setLocked(id, true);
+  await store.recipients.setLocked(id, true);
   assert.equal((await store.deliver(newDelivery(1, [ADDRESS])))[0]?.outcome, 'delivered');
   const { mailbox } = store.departing.describe(store.mailboxById(id)?.guid ?? '');
   const { store: other } = makeWorld({ journal: new MemoryJournal({ formatLevel: 7, epoch: 2 }) });
@@ -122,7 +122,7 @@ test('accounts: locked: mail comes, and the lock goes with the mailbox to anothe
   await other.arriving.prepare(mailbox, 'first');
   await other.arriving.arrive(mailbox);
   assert.equal(
-    other.people.account(other.mailboxByAddress(ADDRESS)?.id ?? 0).lockedMs,
-    store.people.account(id).lockedMs,
+    other.recipients.account(other.mailboxByAddress(ADDRESS)?.id ?? 0).lockedMs,
+    store.recipients.account(id).lockedMs,
   );
 });

@@ -14,8 +14,8 @@ async function story() {
   const world = await loginWorld();
   const { store } = world.first;
   const anna = await makeUser(store, ANNA);
-  const { password: phone } = await store.people.access.addAppPassword(anna.id, 'Phone');
-  return { ...world, store, access: store.people.access, anna, phone };
+  const { password: phone } = await store.recipients.access.addAppPassword(anna.id, 'Phone');
+  return { ...world, store, access: store.recipients.access, anna, phone };
 }
 
 /** Cy is `clind` in the directory, and has no password here. */
@@ -23,7 +23,7 @@ async function storyWithDirectory() {
   const world = await story();
   world.directory.people.push({ id: 'clind', identity: 'cy', addresses: [CY], displayName: '' });
   const { id } = await world.store.createMailbox({ address: CY, displayName: '', credential: null });
-  await world.store.people.identities.bind(CY, 'cy');
+  await world.store.recipients.identities.bind(CY, 'cy');
   return { ...world, tablet: (await world.access.addAppPassword(id, 'Tablet')).password };
 }
 
@@ -46,7 +46,7 @@ test("app passwords: a login: says which one it was; it is nobody else's, and st
   assert.deepEqual([await logIn(ANNA, phone), await logIn(ANNA)], [{ ...own, appPassword: 'Phone' }, own]);
   const bo = await makeUser(store, 'bo@example.test');
   assert.equal(await opens(bo.address, phone), 'wrong');
-  await store.people.access.setDelegate(bo.id, anna.guid, true);
+  await store.recipients.access.setDelegate(bo.id, anna.guid, true);
   assert.equal(await opens(`${ANNA}/bo`, phone), bo.address);
   const log = Buffer.concat(first.journal.records.map(({ payload }) => payload)).toString('latin1');
   assert.ok(log.includes('Phone') && !log.replaceAll('-', '').includes(phone.replaceAll('-', '').slice(0, 10)));
@@ -69,9 +69,9 @@ test('app passwords: one is removed: its sessions end, also one that was just be
 
 test('app passwords: locked, or without any password: refused; they move with the mailbox', async () => {
   const { store, second, opens, anna, phone } = await story();
-  await store.people.setLocked(anna.id, true);
+  await store.recipients.setLocked(anna.id, true);
   assert.equal(await opens(ANNA, phone), 'wrong');
-  await store.people.setLocked(anna.id, false);
+  await store.recipients.setLocked(anna.id, false);
   const id = await moveMailbox(anna.guid, store, second.store);
   assert.equal(await opens(ANNA, phone), ANNA);
   await second.store.setCredential(id, null);

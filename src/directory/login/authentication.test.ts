@@ -70,7 +70,7 @@ test('authentication: by a further address: the same mailbox, until it is remove
   const { clock, copies, login } = await world();
   const { store } = makeWorld();
   const { id } = await store.createMailbox({ address: 'bo@example.com', displayName: '', credential: PHC });
-  await store.people.rename(id, { added: ['info@example.com'] });
+  await store.recipients.rename(id, { added: ['info@example.com'] });
   copies.activate('node2', store);
   await clock.advance(0);
   const result = await login('info@example.com', 'secret');
@@ -81,7 +81,7 @@ test('authentication: by a further address: the same mailbox, until it is remove
     others: ['info@example.com'],
     storageGroup: STORAGE_GROUP,
   });
-  await store.people.remove(id);
+  await store.recipients.remove(id);
   assert.equal((await login('info@example.com', 'secret')).outcome, 'wrong');
 });
 

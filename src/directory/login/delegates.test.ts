@@ -16,8 +16,8 @@ async function story() {
   const world = await loginWorld();
   const [here, there] = [world.first.store, world.second.store];
   const [anna, bo] = [await makeUser(here, ANNA), await makeUser(here, BO)];
-  const info = await there.people.access.createShared({ address: INFO, displayName: '' });
-  await there.people.access.setDelegate(info.id, anna.guid, true);
+  const info = await there.recipients.access.createShared({ address: INFO, displayName: '' });
+  await there.recipients.access.setDelegate(info.id, anna.guid, true);
   return { ...world, here, there, anna, bo, info };
 }
 
@@ -71,7 +71,7 @@ test('delegates: people of a directory: open it with that password, and nobody l
     directory.people.push({ id: name, identity: name, addresses: [`${name}@example.test`], displayName: '' });
   assert.deepEqual([await opens('cy'), await opens(INFO)], ['cy@example.test', 'wrong']);
   const cy = here.mailboxByAddress('cy@example.test') ?? there.mailboxByAddress('cy@example.test');
-  await there.people.access.setDelegate(info.id, cy?.guid ?? '', true);
+  await there.recipients.access.setDelegate(info.id, cy?.guid ?? '', true);
   const ends = session(await logIn('cy', PASSWORD, INFO));
   assert.equal(await ends(), 0);
   directory.disabled.add('cy');
@@ -80,33 +80,41 @@ test('delegates: people of a directory: open it with that password, and nobody l
 
 test('delegates: new addresses and moves of either side: the right stays, and is not that of her old address', async () => {
   const { opens, here, there, anna, info, first } = await story();
-  await here.people.rename(anna.id, { address: 'berg@example.test', removed: [ANNA] });
+  await here.recipients.rename(anna.id, { address: 'berg@example.test', removed: [ANNA] });
   await makeUser(here, ANNA);
-  await there.people.rename(info.id, { address: 'desk@example.test' });
+  await there.recipients.rename(info.id, { address: 'desk@example.test' });
   assert.deepEqual([await opens(`berg@example.test/${INFO}`), await opens(BOTH)], ['desk@example.test', 'wrong']);
   await moveMailbox(anna.guid, here, there);
   assert.equal(await opens('berg@example.test/desk'), 'desk@example.test');
   first.journal.startEpoch(3);
-  await here.toldMessages.begin();
+  await here.recentMarks.begin();
   const id = await moveMailbox(info.guid, there, here);
   assert.equal(await opens('berg@example.test/desk'), 'desk@example.test');
-  assert.ok(here.people.access.isShared(id));
+  assert.ok(here.recipients.access.isShared(id));
 });
 
 type Story = Awaited<ReturnType<typeof story>>;
 
 const changes: readonly (readonly [string, ends: number, (story: Story) => Promise<unknown>])[] = [
-  ['her right is removed', 1, ({ there, info, anna }) => there.people.access.setDelegate(info.id, anna.guid, false)],
+  [
+    'her right is removed',
+    1,
+    ({ there, info, anna }) => there.recipients.access.setDelegate(info.id, anna.guid, false),
+  ],
   ['she gets a new password', 1, ({ here, anna }) => here.setCredential(anna.id, 'another')],
-  ['she is locked', 1, ({ here, anna }) => here.people.setLocked(anna.id, true)],
-  ['her own mailbox becomes shared', 1, ({ here, anna }) => here.people.access.setShared(anna.id, true)],
-  ['both are removed', 1, (s) => Promise.all([s.here.people.remove(s.anna.id), s.there.people.remove(s.info.id)])],
-  ['the shared mailbox is removed', 1, ({ there, info }) => there.people.remove(info.id)],
-  ['the opened mailbox is locked', 0, ({ there, info }) => there.people.setLocked(info.id, true)],
+  ['she is locked', 1, ({ here, anna }) => here.recipients.setLocked(anna.id, true)],
+  ['her own mailbox becomes shared', 1, ({ here, anna }) => here.recipients.access.setShared(anna.id, true)],
+  [
+    'both are removed',
+    1,
+    (s) => Promise.all([s.here.recipients.remove(s.anna.id), s.there.recipients.remove(s.info.id)]),
+  ],
+  ['the shared mailbox is removed', 1, ({ there, info }) => there.recipients.remove(info.id)],
+  ['the opened mailbox is locked', 0, ({ there, info }) => there.recipients.setLocked(info.id, true)],
   [
     "somebody else's right is removed",
     0,
-    async ({ there: { people }, info, bo }) => {
+    async ({ there: { recipients: people }, info, bo }) => {
       for (const isGranted of [true, false]) await people.access.setDelegate(info.id, bo.guid, isGranted);
     },
   ],
@@ -125,13 +133,13 @@ for (const [what, expected, change] of changes) {
 
 test('shared mailboxes: converted from a regular one: it has no password, and takes none', async () => {
   const { here, bo, opens } = await story();
-  const { password } = await here.people.access.addAppPassword(bo.id, 'Phone');
-  await here.people.access.setShared(bo.id, true);
+  const { password } = await here.recipients.access.addAppPassword(bo.id, 'Phone');
+  await here.recipients.access.setShared(bo.id, true);
   await assert.rejects(here.setCredential(bo.id, 'any'), { code: 'MailboxIsShared' });
-  await assert.rejects(here.people.access.addAppPassword(bo.id, 'Phone'), { code: 'MailboxIsShared' });
-  await here.people.access.setShared(bo.id, false);
+  await assert.rejects(here.recipients.access.addAppPassword(bo.id, 'Phone'), { code: 'MailboxIsShared' });
+  await here.recipients.access.setShared(bo.id, false);
   assert.deepEqual([await opens(BO), await opens(BO, password)], ['wrong', 'wrong']);
-  assert.deepEqual(here.people.access.appPasswords(bo.id), []);
+  assert.deepEqual(here.recipients.access.appPasswords(bo.id), []);
 });
 
 test('delegates: below format level 7: her own mailbox opens, and no other', async () => {

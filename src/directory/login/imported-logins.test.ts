@@ -72,7 +72,7 @@ test('imported hash: the check fails, or the account is locked: nobody gets in, 
   checks.during = () => Promise.reject(temporaryProblem('Busy', 'Cannot check: no thread.'));
   assert.equal(await opens(ANNA, 'old'), 'unavailable');
   checks.during = async () => undefined;
-  await store.people.change(anna.id, { isLocked: true });
+  await store.recipients.change(anna.id, { isLocked: true });
   assert.equal(await opens(ANNA, 'old'), 'wrong');
   assert.equal(stored().phc, imported);
 });

@@ -8,7 +8,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
-import { ANYONE } from '../../store/mailbox-keeping.ts';
+import { ANYONE } from '../../store/mailbox-state.ts';
 import { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';

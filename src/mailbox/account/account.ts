@@ -35,8 +35,8 @@ import {
   type MailboxSettings,
   SHARED,
   WHOLE_MAILBOX,
-} from '../../store/mailbox-keeping.ts';
-import type { IdempotencyKey } from '../../store/messages/command-memory.ts';
+} from '../../store/mailbox-state.ts';
+import type { IdempotencyKey } from '../../store/messages/command-history.ts';
 import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing/other-users.ts';
 import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
 import type { SearchReader } from './large-message-search.ts';
@@ -64,8 +64,8 @@ export type MailQueries = Pick<
   | 'searchTexts'
   | 'messageIdentities'
   | 'formatLevel'
-  | 'commandsNotedAt'
-  | 'answerTo'
+  | 'commandsRecordedAt'
+  | 'responseTo'
 > & {
   readonly settings: Pick<MailboxSettings, 'quota' | 'rights' | 'inactiveRights'>;
   readonly imported: Pick<MailStore['imported'], 'rows'>;
@@ -162,7 +162,7 @@ export class Account {
   /** The mailbox that rights can be given to under this address. Another customer's: only where it has some already. */
   granteeId(folder: FolderRef, address: string): number | undefined {
     const id = this.#store.mailboxByAddress(address)?.id;
-    if (id === undefined || this.#store.people.isGroup(id)) return undefined;
+    if (id === undefined || this.#store.recipients.isGroup(id)) return undefined;
     const hasRights = this.#store.settings.rights(folder.id).some(({ granteeId }) => granteeId === id);
     return hasRights || !this.#isSeparatedFrom(id) ? id : undefined;
   }
@@ -231,7 +231,7 @@ export class Account {
   #hasFullAccess(mailboxId: number): boolean {
     this.#hasSeenOthers = true;
     const guid = this.#store.mailboxById(this.mailboxId)?.guid ?? '';
-    return !this.#isDelegate && this.#store.people.access.isDelegate(mailboxId, guid);
+    return !this.#isDelegate && this.#store.recipients.access.isDelegate(mailboxId, guid);
   }
 
   /** What a folder is used for is its owner's affair. */

@@ -12,7 +12,7 @@ const NOT_PERMITTED = { code: 'NotPermitted' };
 /** Anna has full access to info, and Bo to Anna's mailbox. */
 async function story() {
   const { store, clock } = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
-  const { access } = store.people;
+  const { access } = store.recipients;
   const [anna, bo] = [await makeMailbox(store, 'anna@example.test'), await makeMailbox(store, 'bo@example.test')];
   const info = await access.createShared({ address: 'info@example.test', displayName: '' });
   await access.setDelegate(info.id, anna.mailbox.guid, true);
@@ -59,8 +59,8 @@ test("full access: Bo in Anna's mailbox: he gets nothing that was given to her, 
 
 test('full access: the mailbox is removed and brought back: it leaves her list, and returns', async () => {
   const { store, anna, info, open } = await story();
-  await store.people.remove(info.id);
+  await store.recipients.remove(info.id);
   assert.deepEqual(ofInfo(open(anna.mailbox.id)), []);
-  await store.people.bringBack(info.id, null);
+  await store.recipients.bringBack(info.id, null);
   assert.ok(ofInfo(open(anna.mailbox.id)).includes(`${INFO}/INBOX`));
 });

@@ -7,7 +7,7 @@ import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { ANYONE } from '../../store/mailbox-keeping.ts';
+import { ANYONE } from '../../store/mailbox-state.ts';
 import { type CopyResponse, type CopyStore, committed, noMailbox } from '../committed.ts';
 import { listed } from './listed-mailboxes.ts';
 import { organisationEntries, ruleEntries, type Scope, scriptEntries } from './script-access.ts';
@@ -25,8 +25,8 @@ export const reviewHandlers: readonly CopyResponse[] = [
         ...organisationEntries(store, mailbox.address, request),
       ],
       hasPassword: mailbox.credential !== null,
-      isLocked: store.people.account(mailbox.id).lockedMs !== null,
-      isShared: store.people.access.isShared(mailbox.id),
+      isLocked: store.recipients.account(mailbox.id).lockedMs !== null,
+      isShared: store.recipients.access.isShared(mailbox.id),
     };
   }),
   committed(reviewMethods.grants, grantsTo),
@@ -40,7 +40,7 @@ export const reviewHandlers: readonly CopyResponse[] = [
   committed(reviewMethods.redirectTargets, async (store, { guids, ...scope }) => {
     const found = [];
     const ids = guids.flatMap((guid) => mailboxIn(store, { guid, ...scope })?.id ?? []);
-    for await (const { mailboxes } of store.people.all.among(ids, limits.scriptOwnersATurn)) {
+    for await (const { mailboxes } of store.recipients.all.among(ids, limits.scriptOwnersATurn)) {
       for (const mailbox of mailboxes) {
         const redirects = ruleEntries(store, mailbox, scope).filter(({ type }) => type !== 'AutoReply');
         if (redirects.length > 0)
@@ -51,14 +51,14 @@ export const reviewHandlers: readonly CopyResponse[] = [
   }),
 ];
 
-function mailboxIn({ people }: CopyStore, { guid, domains }: OfMailbox): Mailbox | undefined {
-  const mailbox = people.withGuid(guid);
-  return mailbox && !people.isGroup(mailbox.id) && isInDomains(domains, mailbox.address) ? mailbox : undefined;
+function mailboxIn({ recipients }: CopyStore, { guid, domains }: OfMailbox): Mailbox | undefined {
+  const mailbox = recipients.withGuid(guid);
+  return mailbox && !recipients.isGroup(mailbox.id) && isInDomains(domains, mailbox.address) ? mailbox : undefined;
 }
 
 /** Lists what can be set up with the user's password. */
 function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly AccessEntry[] {
-  const { access } = store.people;
+  const { access } = store.recipients;
   const credential =
     (type: 'AppPassword' | 'Passkey') =>
     ({ name, createdMs }: { name: string; createdMs: number }) => ({
@@ -105,13 +105,13 @@ function folderList(held: readonly { readonly folder: string; readonly rights: s
 }
 
 /** Lists the rights that administrators have granted on the mailbox. */
-function grantedEntries({ people }: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
+function grantedEntries({ recipients }: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
   const held = (type: 'FullAccess' | 'SendAs') => (guid: string) => ({ type, mailbox: address, name: guid, guid });
-  return [...people.access.delegates(id).map(held('FullAccess')), ...people.senders(id).map(held('SendAs'))];
+  return [...recipients.access.delegates(id).map(held('FullAccess')), ...recipients.senders(id).map(held('SendAs'))];
 }
 
 function forwardingEntries(store: CopyStore, mailbox: Mailbox, { ownDomains }: Scope): readonly AccessEntry[] {
-  const forwarding = store.people.recipients(mailbox.id) && listed(store, mailbox).forwarding;
+  const forwarding = store.recipients.recipients(mailbox.id) && listed(store, mailbox).forwarding;
   if (!forwarding) return [];
   const { to: name, keepsCopy, guid: targetGuid } = forwarding;
   const details = keepsCopy ? 'the mailbox keeps a copy' : 'the mailbox keeps no copy';
@@ -122,7 +122,7 @@ function forwardingEntries(store: CopyStore, mailbox: Mailbox, { ownDomains }: S
 /** A delegate can change a mailbox's scripts through ManageSieve, so their effects are listed with the right. */
 async function grantsTo(store: CopyStore, request: OfMailbox): Promise<readonly AccessEntry[]> {
   const { guid, domains } = request;
-  const { all, access } = store.people;
+  const { all, access } = store.recipients;
   const entries = [...openedFolderEntries(store, request)];
   const add = async (ids: readonly number[], entriesOf: (other: Mailbox) => readonly AccessEntry[]) => {
     for await (const { mailboxes } of all.among(ids, limits.scriptOwnersATurn))
@@ -144,7 +144,7 @@ function delegated(entry: AccessEntry): AccessEntry {
 
 /** Folder rights hold within one storage group. Those of `anyone` are listed with the mailbox that grants them. */
 function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly AccessEntry[] {
-  const suspension = store.people.withGuid(request.guid) === undefined && ({ suspendedBy: 'absence' } as const);
+  const suspension = store.recipients.withGuid(request.guid) === undefined && ({ suspendedBy: 'absence' } as const);
   const held = store.settings.rightsHeldBy(request.guid);
   return [...Map.groupBy(held, ({ folder }) => folder.mailboxId)].flatMap(([ownerId, rights]) => {
     const folders = rights.map((each) => ({ ...each, folder: each.folder.name }));
@@ -164,10 +164,10 @@ function openedFolderEntries(store: CopyStore, request: OfMailbox): readonly Acc
 
 async function externalForwardings(store: CopyStore, request: RequestOf<typeof reviewMethods.externalForwardings>) {
   const { after, domains } = request;
-  const groupIds = store.people.groupIds();
+  const groupIds = store.recipients.groupIds();
   const entries = after === 0 ? organisationEntries(store, '', request).filter(({ isExternal }) => isExternal) : [];
   let covered = 0;
-  for await (const { mailboxes, next = null } of store.people.all.byId(after, limits.scriptOwnersATurn)) {
+  for await (const { mailboxes, next = null } of store.recipients.all.byId(after, limits.scriptOwnersATurn)) {
     for (const mailbox of mailboxes) {
       if (groupIds.has(mailbox.id) || !isInDomains(domains, mailbox.address)) continue;
       const ways = [...forwardingEntries(store, mailbox, request), ...ruleEntries(store, mailbox, request)];

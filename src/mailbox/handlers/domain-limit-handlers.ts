@@ -21,9 +21,12 @@ import { type CopyStore, committed } from '../committed.ts';
 export const domainUseHandler = committed(domainUseMethod, useOf);
 
 /** Without groups, in turns. */
-export async function* mailboxesOfDomains({ people }: CopyStore, domains: readonly string[]): AsyncGenerator<Mailbox> {
-  const [wanted, groupIds] = [new Set(domains), people.groupIds()];
-  for await (const { mailboxes } of people.all.byId(0, directoryLimits.namesATurn))
+export async function* mailboxesOfDomains(
+  { recipients }: CopyStore,
+  domains: readonly string[],
+): AsyncGenerator<Mailbox> {
+  const [wanted, groupIds] = [new Set(domains), recipients.groupIds()];
+  for await (const { mailboxes } of recipients.all.byId(0, directoryLimits.namesATurn))
     yield* mailboxes.filter(({ id, address }) => !groupIds.has(id) && wanted.has(domainOf(address)));
 }
 
@@ -86,7 +89,7 @@ export function admitRenamed(
   { address, room }: Newcomer,
   rename: () => Promise<void>,
 ): Promise<void> {
-  if (mailbox === undefined || store.people.isGroup(mailbox.id) || domainOf(mailbox.address) === domainOf(address))
+  if (mailbox === undefined || store.recipients.isGroup(mailbox.id) || domainOf(mailbox.address) === domainOf(address))
     return rename();
   const [quotaBytes, usedBytes] = [
     store.settings.limits(mailbox.id).storageBytes,
@@ -109,7 +112,7 @@ export function changeWithin(
   const address = change.names?.address ?? mailbox.address;
   const isNewcomer = domainOf(address) !== domainOf(mailbox.address);
   const takesRoom = isNewcomer || change.limits?.storageBytes !== undefined;
-  if (room === undefined || !takesRoom || store.people.isGroup(id)) return store.people.change(id, change);
+  if (room === undefined || !takesRoom || store.recipients.isGroup(id)) return store.recipients.change(id, change);
   return inTurn(store, room, (use) => {
     const wanted = { ...store.settings.limits(id), ...change.limits };
     const storageBytes = wanted.storageBytes ?? room.limits.defaultQuotaBytes ?? null;
@@ -117,6 +120,6 @@ export function changeWithin(
     const spaceBytes = afterBytes === UNLIMITED ? UNLIMITED : afterBytes - (isNewcomer ? 0 : spaceOf(store, id));
     const cannot = isNewcomer ? `Cannot use ${address}` : `Cannot set the quota of ${address}`;
     mustFit(cannot, room.domain, room.limits, use, { mailboxes: Number(isNewcomer), spaceBytes });
-    return store.people.change(id, { ...change, limits: { ...change.limits, storageBytes } });
+    return store.recipients.change(id, { ...change, limits: { ...change.limits, storageBytes } });
   });
 }

@@ -13,17 +13,20 @@ import { shownNames } from './listed-mailboxes.ts';
 export const groupHandlers: readonly CopyResponse[] = [
   committed(recipientMethods.groups, async (store) => {
     const groups = [];
-    for await (const { mailboxes } of store.people.all.among([...store.people.groupIds()], limits.groupsATurn)) {
+    for await (const { mailboxes } of store.recipients.all.among(
+      [...store.recipients.groupIds()],
+      limits.groupsATurn,
+    )) {
       for (const group of mailboxes) {
         const { here, elsewhere } = await membersOf(store, group.id);
         const members = here.length + elsewhere.length;
-        groups.push({ ...shownNames(group), otherAddresses: store.people.addressesOf(group.id), members });
+        groups.push({ ...shownNames(group), otherAddresses: store.recipients.addressesOf(group.id), members });
       }
     }
     return groups;
   }),
   committed(recipientMethods.groupMembers, async (store, request) => {
-    const groupIds = store.people.groupIds();
+    const groupIds = store.recipients.groupIds();
     const group = groupNamed(store, request.address);
     const members = await membersOf(store, group.id);
     const here = members.here.map(({ id, guid, address, displayName }) => {
@@ -47,32 +50,32 @@ export const groupHandlers: readonly CopyResponse[] = [
       ({ address }) => isInDomains(domains, address) || addresses.has(canonicalAddress(address)),
     );
     const ids = new Set(known.map(({ id }) => id));
-    return [...store.people.groupIds()].flatMap((id) => {
-      const { recipientIds = [], elsewhere = [] } = store.people.recipients(id) ?? {};
+    return [...store.recipients.groupIds()].flatMap((id) => {
+      const { recipientIds = [], elsewhere = [] } = store.recipients.recipients(id) ?? {};
       const hasOne = recipientIds.some((each) => ids.has(each)) || elsewhere.some(isMeant);
       return hasOne ? (store.mailboxById(id)?.guid ?? []) : [];
     });
   }),
   committed(recipientMethods.createGroup, async (store, { members, elsewhere, domains, ...group }) => {
-    await store.people.createGroup(group, members, elsewhere, domains);
+    await store.recipients.createGroup(group, members, elsewhere, domains);
   }),
   committed(recipientMethods.changeMembers, async (store, { address, elsewhere = [], ...change }) => {
-    await store.people.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });
+    await store.recipients.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });
   }),
   committed(recipientMethods.removeGroup, async (store, { address }) => {
-    await store.people.removeGroup(groupNamed(store, address).id);
+    await store.recipients.removeGroup(groupNamed(store, address).id);
   }),
 ];
 
 /** Those that are there, and references to the others. */
-async function membersOf({ people }: CopyStore, groupId: number) {
-  const { recipientIds = [], elsewhere = [] } = people.recipients(groupId) ?? {};
-  const stretches = await Array.fromAsync(people.all.among(recipientIds, limits.namesATurn));
+async function membersOf({ recipients }: CopyStore, groupId: number) {
+  const { recipientIds = [], elsewhere = [] } = recipients.recipients(groupId) ?? {};
+  const stretches = await Array.fromAsync(recipients.all.among(recipientIds, limits.namesATurn));
   return { here: stretches.flatMap(({ mailboxes }) => mailboxes), elsewhere };
 }
 
 function groupNamed(store: CopyStore, wanted: string): Mailbox {
   const group = store.mailboxByAddress(wanted);
-  if (group !== undefined && store.people.isGroup(group.id)) return group;
+  if (group !== undefined && store.recipients.isGroup(group.id)) return group;
   throw new Problem('GroupNotFound', `Cannot find group ${JSON.stringify(wanted)}: there is none here.`);
 }

@@ -60,7 +60,7 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
   const { store, ask, turnsOf } = await crowd(context);
   const members = Array.from({ length: COUNT }, (_, at) => addressOf(at + 1));
   for (let from = 0; from < COUNT; from += 400)
-    await store.people.createGroup(
+    await store.recipients.createGroup(
       { address: `from${from}@example.test`, displayName: '' },
       members.slice(from, from + 400),
     );
@@ -89,8 +89,8 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
 
 test('many mailboxes: page after page: all in the order of their addresses, without groups and removed ones', async (context) => {
   const { store, ask } = await crowd(context);
-  await store.people.createGroup({ address: 'user0500a@example.test', displayName: '' }, []);
-  await store.people.remove(1);
+  await store.recipients.createGroup({ address: 'user0500a@example.test', displayName: '' }, []);
+  await store.recipients.remove(1);
   const listed = [];
   for (let after: string | null = ''; after !== null; ) {
     const request: { after: string; limit: number; isBrief: boolean } = { after, limit: 300, isBrief: false };
@@ -110,7 +110,7 @@ test('many mailboxes: page after page: all in the order of their addresses, with
 test('many mailboxes: one of them is named: by its address or GUID no other is read', async (context) => {
   const { store, ask, turnsOf } = await crowd(context);
   const { id = 0, guid = '' } = store.mailboxByAddress(addressOf(7)) ?? {};
-  await store.people.rename(id, { added: ['info@bücher.test'] });
+  await store.recipients.rename(id, { added: ['info@bücher.test'] });
   const found = async (name: string) =>
     (await ask(recipientMethods.namedMailboxes, { names: [name] })).map((each) => each.guid);
   for (const name of [addressOf(7).toUpperCase(), guid, 'USER0007', ' person  7', 'info@xn--bcher-kva.test'])
@@ -124,14 +124,14 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
 
 test('many mailboxes: most were removed: none of them is read before an unknown address is refused', async (context) => {
   const { store, ask, turnsOf } = await crowd(context);
-  for (let id = 1; id < COUNT; id++) await store.people.remove(id);
+  for (let id = 1; id < COUNT; id++) await store.recipients.remove(id);
   assert.deepEqual(await turnsOf(() => ask(mailMethods.confirmAddresses, undefined)), [1]);
 });
 
 test('many mailboxes: a further address becomes the primary one while the addresses are listed: both are there', async (context) => {
   const { store, ask, watch } = await crowd(context);
-  await store.people.rename(COUNT / 2, { added: ['a@example.test'] });
-  watch.betweenTurns = () => store.people.rename(COUNT / 2, { address: 'a@example.test' });
+  await store.recipients.rename(COUNT / 2, { added: ['a@example.test'] });
+  watch.betweenTurns = () => store.recipients.rename(COUNT / 2, { address: 'a@example.test' });
   const { addresses } = await ask(mailMethods.addresses, { digest: '' });
   assert.equal(new Set(addresses).size, COUNT + 1);
 });

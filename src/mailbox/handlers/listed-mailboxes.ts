@@ -32,10 +32,10 @@ export const describeAnswer = committed(recipientMethods.mailbox, (store, { addr
 
 async function pageOf(store: CopyStore, request: RequestOf<typeof recipientMethods.mailboxPage>) {
   const { after, limit, isBrief, domains } = request;
-  const { all } = store.people;
+  const { all } = store.recipients;
   const total =
     domains === undefined ? all.count() : (await Array.fromAsync(mailboxesOfDomains(store, domains))).length;
-  const groupIds = store.people.groupIds();
+  const groupIds = store.recipients.groupIds();
   const mailboxes: ListedMailbox[] = [];
   const rows = Math.min(limit, isBrief ? limits.namesATurn : limits.describedATurn);
   for await (const stretch of all.byAddress(after, rows)) {
@@ -51,7 +51,7 @@ async function pageOf(store: CopyStore, request: RequestOf<typeof recipientMetho
 async function called(store: CopyStore, names: readonly string[]): Promise<ListedMailbox[]> {
   const found = new Map<number, ListedMailbox>();
   const take = (mailbox: Mailbox): void => {
-    if (!store.people.isGroup(mailbox.id)) found.set(mailbox.id, listed(store, mailbox));
+    if (!store.recipients.isGroup(mailbox.id)) found.set(mailbox.id, listed(store, mailbox));
   };
   const open = new Set<string>();
   for (const name of names) {
@@ -59,14 +59,14 @@ async function called(store: CopyStore, names: readonly string[]): Promise<Liste
     else open.add(foldedName(name));
   }
   if (open.size === 0) return [...found.values()];
-  for await (const { mailboxes } of store.people.all.byId(0, limits.namesATurn))
+  for await (const { mailboxes } of store.recipients.all.byId(0, limits.namesATurn))
     for (const mailbox of mailboxes) if (namesOf(mailbox).some((name) => open.has(name))) take(mailbox);
   return [...found.values()];
 }
 
 function ownersOf(store: CopyStore, name: string): readonly Mailbox[] {
   if (name.includes('@')) return addressKeys(name).flatMap((key) => store.mailboxByAddress(key) ?? []);
-  const mailbox = store.people.withGuid(foldedName(name));
+  const mailbox = store.recipients.withGuid(foldedName(name));
   return mailbox === undefined ? [] : [mailbox];
 }
 
@@ -76,19 +76,19 @@ export function shownNames({ guid, address, displayName, createdMs }: ListedMail
 }
 
 function briefly(store: CopyStore, mailbox: Mailbox): ListedMailbox {
-  return { ...shownNames(mailbox), otherAddresses: store.people.addressesOf(mailbox.id) };
+  return { ...shownNames(mailbox), otherAddresses: store.recipients.addressesOf(mailbox.id) };
 }
 
 export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
-  const { lockedMs } = store.people.account(mailbox.id);
-  const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.people.recipients(mailbox.id) ?? {};
+  const { lockedMs } = store.recipients.account(mailbox.id);
+  const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.recipients.recipients(mailbox.id) ?? {};
   const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
   const importedScheme = importedSchemeOf(mailbox.credential);
   return {
     ...briefly(store, mailbox),
     ...(importedScheme !== undefined && { importedScheme }),
     ...(lockedMs !== null && { lockedMs }),
-    ...(store.people.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),
+    ...(store.recipients.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),
     ...typeOf(store, mailbox),
     quota: store.settings.quota(mailbox.id),
     settings: store.settings.of(mailbox.id),
@@ -97,7 +97,7 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
 }
 
 export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
-  const otherAddresses = store.people.addressesOf(mailbox.id);
+  const otherAddresses = store.recipients.addressesOf(mailbox.id);
   const aliases = otherAddresses.length > 0 && { otherAddresses };
   const { domainIds } = store.settings.of(mailbox.id);
   return {
@@ -111,5 +111,5 @@ export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
 }
 
 function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {
-  return store.people.access.isShared(id) ? { isShared: true } : {};
+  return store.recipients.access.isShared(id) ? { isShared: true } : {};
 }

@@ -17,7 +17,7 @@ export const mailHandlers: readonly CopyResponse[] = [
     known: addresses.map((address) => mailboxCalled(store, address) !== undefined),
   })),
   committed(mailMethods.addresses, listAddresses),
-  committed(mailMethods.confirmAddresses, ({ people }) => ({ isWhole: !people.expectsAny() })),
+  committed(mailMethods.confirmAddresses, ({ recipients }) => ({ isWhole: !recipients.expectsAny() })),
   // A login waits for the changes of its own mailbox only.
   handler(mailMethods.credential, async ({ address, userGuid }, { store }: Served) => {
     const mailbox = mailboxCalled(store, address);
@@ -25,7 +25,9 @@ export const mailHandlers: readonly CopyResponse[] = [
     await store.settled(mailbox?.id);
     return { found };
   }),
-  committed(mailMethods.loginKeys, ({ people }) => ({ isComplete: !people.all.hasPasswordWithout(BEFORE_KEYS) })),
+  committed(mailMethods.loginKeys, ({ recipients }) => ({
+    isComplete: !recipients.all.hasPasswordWithout(BEFORE_KEYS),
+  })),
   committed(mailMethods.setLoginKeys, async (store, { address, phc, keys }) => {
     const mailbox = store.mailboxByAddress(address);
     // Another password since: these keys are of the one before.
@@ -38,7 +40,7 @@ export const mailHandlers: readonly CopyResponse[] = [
     if (mailbox !== undefined && isRehashOf(mailbox.credential, phc)) await store.setCredential(mailbox.id, phc);
   }),
   committed(mailMethods.accounts, (store, { mailboxIds, userGuids = [] }) => ({
-    version: store.people.accountsVersion(),
+    version: store.recipients.accountsVersion(),
     accounts: mailboxIds.map((id, index) => {
       const userGuid = userGuids[index];
       return typeof userGuid === 'string' ? openToDelegate(store, id, userGuid) : openAccount(store, id);
@@ -46,44 +48,44 @@ export const mailHandlers: readonly CopyResponse[] = [
   })),
   committed(mailMethods.countSent, async (store, { address, recipients, limits }) => {
     const mailbox = store.mailboxByAddress(address);
-    if (mailbox !== undefined) return { verdict: await store.people.countSent(mailbox.id, recipients, limits) };
+    if (mailbox !== undefined) return { verdict: await store.recipients.countSent(mailbox.id, recipients, limits) };
     // The session is older than the mailbox's present addresses: nothing leaves uncounted.
     return { verdict: limits.recipientsPerHour || limits.recipientsPerDay ? 'later' : 'allowed' } as const;
   }),
-  committed(mailMethods.holders, ({ people: { identities } }, { identity, addresses }) => ({
+  committed(mailMethods.holders, ({ recipients: { identities } }, { identity, addresses }) => ({
     isKept: identities.isKept(),
     own: (identity === null ? undefined : identities.addressOf(identity)) ?? null,
     holders: addresses.flatMap((each) => identities.holderOf(each) ?? []),
   })),
   committed(mailMethods.changeIdentity, async (store, { change, address, identity, room }) => {
-    const { identities } = store.people;
+    const { identities } = store.recipients;
     const renamed = room && store.mailboxByAddress(identities.addressOf(identity) ?? '');
     await admitRenamed(store, renamed, { address, room }, () => identities[change](address, identity));
   }),
-  committed(mailMethods.unboundMailboxes, async ({ people: { identities } }, { afterId }) => ({
+  committed(mailMethods.unboundMailboxes, async ({ recipients: { identities } }, { afterId }) => ({
     mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,
   })),
 ];
 
 /** It takes many turns. Whoever follows the changes meanwhile, and applies them to it, has the present list. */
-export async function listAddresses({ people }: CopyStore, known: { readonly digest: string }) {
+export async function listAddresses({ recipients }: CopyStore, known: { readonly digest: string }) {
   const addresses: string[] = [];
-  for await (const { mailboxes } of people.all.byId(0, directoryLimits.namesATurn))
-    for (const mailbox of mailboxes) addresses.push(...people.listEntries(mailbox));
+  for await (const { mailboxes } of recipients.all.byId(0, directoryLimits.namesATurn))
+    for (const mailbox of mailboxes) addresses.push(...recipients.listEntries(mailbox));
   const digest = digestOf(addresses);
   return { digest, addresses: digest === known.digest ? null : addresses };
 }
 
 /** What an earlier version does not know is left out where it says nothing: that could not read the answer. */
-function credentialOf({ people, outbox }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
+function credentialOf({ recipients, outbox }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
   const { id, guid, address, credential } = mailbox;
-  const { generation, lockedMs } = people.account(id);
-  const others = people.addressesOf(id);
-  const access = people.access.isKept() && {
+  const { generation, lockedMs } = recipients.account(id);
+  const others = recipients.addressesOf(id);
+  const access = recipients.access.isKept() && {
     guid,
-    isShared: people.access.isShared(id),
-    appPasswords: people.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
-    isOpen: userGuid !== undefined && people.access.isDelegate(id, userGuid),
+    isShared: recipients.access.isShared(id),
+    appPasswords: recipients.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
+    isOpen: userGuid !== undefined && recipients.access.isDelegate(id, userGuid),
     ...(outbox.formatLevel >= neededLevel.loginGenerations && { generation }),
   };
   return {
@@ -101,25 +103,25 @@ type OpenAccount = ResponseOf<typeof mailMethods.accounts>['accounts'][number];
 /** The owner's password and lock are nothing to a delegate: the mailbox of somebody who has left is locked. */
 function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {
   const mailbox = store.mailboxById(mailboxId);
-  const isOpen = mailbox !== undefined && store.people.access.isDelegate(mailboxId, userGuid);
+  const isOpen = mailbox !== undefined && store.recipients.access.isDelegate(mailboxId, userGuid);
   return isOpen ? { guid: mailbox.guid, phc: null, generation: 0 } : null;
 }
 
 /** Null: nobody logs in as it. */
 export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   const mailbox = store.mailboxById(mailboxId);
-  const { generation, lockedMs } = store.people.account(mailboxId);
-  if (mailbox === undefined || lockedMs !== null || store.people.access.isShared(mailboxId)) return null;
+  const { generation, lockedMs } = store.recipients.account(mailboxId);
+  if (mailbox === undefined || lockedMs !== null || store.recipients.access.isShared(mailboxId)) return null;
   // Without the keys for SCRAM, which a login adds to the same password.
   const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
-  const appPasswords = store.people.access.appPasswords(mailboxId).map(({ hash }) => hash);
+  const appPasswords = store.recipients.access.appPasswords(mailboxId).map(({ hash }) => hash);
   return { guid: mailbox.guid, phc, generation, appPasswords };
 }
 
 /** Problem('Busy') for one that will be here in a moment: nobody must hear that it is not there. */
 function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
   const mailbox = store.mailboxByAddress(address);
-  if (mailbox !== undefined || !store.people.isExpected(address)) return mailbox;
+  if (mailbox !== undefined || !store.recipients.isExpected(address)) return mailbox;
   throw temporaryProblem('Busy', `Cannot say who ${address} is: the mailbox is just being moved here.`);
 }
 

@@ -30,9 +30,9 @@ export function ownerHandler(responses: readonly CopyResponse[]): CopyResponse {
 }
 
 function mailboxOf(store: CopyStore, { guid, phc, passkey }: Owner): Mailbox | undefined {
-  const mailbox = store.people.withGuid(guid);
+  const mailbox = store.recipients.withGuid(guid);
   const account = mailbox && openAccount(store, mailbox.id);
   if (mailbox === undefined || !account || !isSamePassword(account.phc, phc)) return undefined;
-  const hasKey = passkey === undefined || store.people.access.passkeys(mailbox.id).some(({ id }) => id === passkey);
+  const hasKey = passkey === undefined || store.recipients.access.passkeys(mailbox.id).some(({ id }) => id === passkey);
   return hasKey ? mailbox : undefined;
 }

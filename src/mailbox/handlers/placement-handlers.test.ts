@@ -14,11 +14,11 @@ test('census: mailboxes by domain in any form, without groups; a removed one tak
   await store.migrate();
   const make = (address: string) => store.createMailbox({ address, displayName: '', credential: null });
   for (const address of ['anna@Bücher.test', 'bo@xn--bcher-kva.test', '"c@y"@a.test']) await make(address);
-  await store.people.createGroup({ address: 'all@a.test', displayName: '' }, []);
+  await store.recipients.createGroup({ address: 'all@a.test', displayName: '' }, []);
   const { id } = await make('gone@a.test');
   await store.append(store.folderByName(id, 'INBOX')!.id, [newMessage('hello')]);
   const { usedBytes } = store.settings.quota(id);
-  await store.people.remove(id);
+  await store.recipients.remove(id);
   const response = await handlersOver(store)['census']!(Buffer.from('{}'), 'hub');
   assert.ok(usedBytes > 0);
   assert.deepEqual(placementMethods.census.answer.decode(Buffer.from(response)), {

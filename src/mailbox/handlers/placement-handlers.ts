@@ -8,16 +8,16 @@ import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
 
 export const placementHandlers: readonly CopyResponse[] = [
   committed(placementMethods.census, censusOf),
-  committed(claimMethods.claim, ({ people }, claim) => people.claims.claim(claim)),
-  committed(claimMethods.release, ({ people }, claim) => people.claims.release(claim)),
-  committed(claimMethods.stopExpecting, ({ people }, { address }) => people.claims.stopExpecting(address)),
+  committed(claimMethods.claim, ({ recipients }, claim) => recipients.claims.claim(claim)),
+  committed(claimMethods.release, ({ recipients }, claim) => recipients.claims.release(claim)),
+  committed(claimMethods.stopExpecting, ({ recipients }, { address }) => recipients.claims.stopExpecting(address)),
 ];
 
-async function censusOf({ people }: CopyStore): Promise<ResponseOf<typeof placementMethods.census>> {
-  const groupIds = people.groupIds();
+async function censusOf({ recipients }: CopyStore): Promise<ResponseOf<typeof placementMethods.census>> {
+  const groupIds = recipients.groupIds();
   const domains = new Map<string, number>();
   const total = { mailboxes: 0, usedBytes: 0 };
-  for await (const { mailboxes } of people.all.sizes(limits.sizesATurn)) {
+  for await (const { mailboxes } of recipients.all.sizes(limits.sizesATurn)) {
     for (const { id, addressKey, usedBytes } of mailboxes) {
       total.usedBytes += usedBytes;
       if (addressKey === null || groupIds.has(id)) continue;

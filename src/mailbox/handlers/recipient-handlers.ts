@@ -15,7 +15,7 @@ import { parseAddress } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
 import type { MailboxChange } from '../../store/recipients/plan-change.ts';
 import {
   type CopyResponse,
@@ -40,10 +40,12 @@ export const recipientHandlers: readonly CopyResponse[] = [
   }),
   committed(recipientMethods.senders, (store, { address }) => {
     const mailbox = store.mailboxByAddress(address);
-    return { found: mailbox === undefined ? null : { guid: mailbox.guid, senders: store.people.senders(mailbox.id) } };
+    return {
+      found: mailbox === undefined ? null : { guid: mailbox.guid, senders: store.recipients.senders(mailbox.id) },
+    };
   }),
   committed(recipientMethods.setSenders, (store, { address, senders }) =>
-    store.people.setSenders(mailboxAt(store, address).id, senders),
+    store.recipients.setSenders(mailboxAt(store, address).id, senders),
   ),
   committed(recipientMethods.createMailbox, async (store, { room, quotaBytes, ...mailbox }) => {
     checkAddress(mailbox.address);
@@ -52,7 +54,7 @@ export const recipientHandlers: readonly CopyResponse[] = [
   }),
   committed(recipientMethods.createSharedMailbox, async (store, { room, ...names }) => {
     checkAddress(names.address);
-    const made = await admit(store, { ...names, room }, () => store.people.access.createShared(names));
+    const made = await admit(store, { ...names, room }, () => store.recipients.access.createShared(names));
     return { ...shownNames(made), isShared: true };
   }),
   committed(recipientMethods.setCredential, async (store, { address, credential }, { source }) => {
@@ -60,7 +62,7 @@ export const recipientHandlers: readonly CopyResponse[] = [
   }),
   committed(recipientMethods.importCredential, async (store, { guid, address, credential }, { source }) => {
     const mailbox = resolvedMailbox(store, guid, address);
-    const holder = store.people.identities.holderOf(mailbox.address);
+    const holder = store.recipients.identities.holderOf(mailbox.address);
     const before = splitImported(mailbox.credential);
     const isFree = holder?.identity === null && !holder.isLocal;
     const isSet = before === undefined ? isFree : before.hash !== splitImported(credential)?.hash;
@@ -71,19 +73,19 @@ export const recipientHandlers: readonly CopyResponse[] = [
     await changeWithin(store, mailboxAt(store, address), room, { names: given(change) });
   }),
   committed(recipientMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }, { source }) => {
-    await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere }, source);
+    await store.recipients.forward(mailboxAt(store, address).id, { ...given(change), elsewhere }, source);
   }),
   committed(recipientMethods.removeMailbox, async (store, { address, domainIds }) => {
     const mailbox = mailboxAt(store, address);
     if (domainIds !== undefined) await recordDomainIds(store, mailbox, domainIds);
-    await store.people.remove(mailbox.id);
+    await store.recipients.remove(mailbox.id);
   }),
   committed(recipientMethods.removedMailboxes, (store) =>
-    store.people.removed().map((each) => listedAsRemoved(store, each)),
+    store.recipients.removed().map((each) => listedAsRemoved(store, each)),
   ),
   // A move that cannot be finished is undone by this method too.
   committed(recipientMethods.connectMailbox, async (store, { guid, address, room }) => {
-    const all = [...store.people.removed(), ...store.departing.all()];
+    const all = [...store.recipients.removed(), ...store.departing.all()];
     const removed = all.find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
     const { storageBytes } = store.settings.limits(removed.id);
     // Nobody can give a quota to one that is removed.
@@ -95,15 +97,15 @@ export const recipientHandlers: readonly CopyResponse[] = [
       usedBytes: store.settings.usedBytes(removed.id),
     };
     return {
-      address: (await admit(store, newcomer, () => store.people.bringBack(removed.id, address))).address,
+      address: (await admit(store, newcomer, () => store.recipients.bringBack(removed.id, address))).address,
     };
   }),
   committed(recipientMethods.lockAccount, async (store, { address, ...lock }) => {
-    await store.people.change(mailboxAt(store, address).id, lock);
+    await store.recipients.change(mailboxAt(store, address).id, lock);
   }),
-  committed(recipientMethods.limitedAccounts, (store) => ({ addresses: store.people.limitedAddresses() })),
+  committed(recipientMethods.limitedAccounts, (store) => ({ addresses: store.recipients.limitedAddresses() })),
   committed(recipientMethods.unbindMailbox, async (store, { address }) => {
-    await store.people.identities.unbind(address);
+    await store.recipients.identities.unbind(address);
   }),
   committed(recipientMethods.setSettings, async (store, { address, settings }) => {
     await store.settings.set(mailboxAt(store, address).id, given(settings));
@@ -159,7 +161,7 @@ function recordDomainIds(
   { id, address }: Mailbox,
   current: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const domains = new Set([address, ...store.people.addressesOf(id)].map(domainOf));
+  const domains = new Set([address, ...store.recipients.addressesOf(id)].map(domainOf));
   const ids = Object.entries(current).filter(([domain]) => domains.has(domain));
   return store.settings.set(id, { domainIds: ids.length === 0 ? null : Object.fromEntries(ids) });
 }

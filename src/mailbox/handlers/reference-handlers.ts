@@ -4,16 +4,16 @@ import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { type CopyResponse, committed } from '../committed.ts';
 
 export const referenceHandlers: readonly CopyResponse[] = [
-  committed(referenceMethods.find, ({ people }, { guids }) =>
-    guids.map((guid) => people.references.find(guid) ?? null),
+  committed(referenceMethods.find, ({ recipients }, { guids }) =>
+    guids.map((guid) => recipients.references.find(guid) ?? null),
   ),
-  committed(referenceMethods.targets, ({ people }, references) =>
-    references.map((reference) => people.references.targets(reference) ?? null),
+  committed(referenceMethods.targets, ({ recipients }, references) =>
+    references.map((reference) => recipients.references.targets(reference) ?? null),
   ),
-  committed(referenceMethods.page, ({ people }, { after }) =>
-    people.references.page(after, directoryLimits.referencesAPage),
+  committed(referenceMethods.page, ({ recipients }, { after }) =>
+    recipients.references.page(after, directoryLimits.referencesAPage),
   ),
-  committed(referenceMethods.migrate, async ({ people }, owners) => {
-    for (const { guid, references } of owners) await people.references.migrate(guid, references);
+  committed(referenceMethods.migrate, async ({ recipients }, owners) => {
+    for (const { guid, references } of owners) await recipients.references.migrate(guid, references);
   }),
 ];

@@ -18,7 +18,7 @@ import {
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { isInSite } from '../../mail/transit/site.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
 import type { ChangeSource } from '../../store/notices/notice-text.ts';
 import {
   type CopyResponse,
@@ -84,12 +84,12 @@ function idOf(store: CopyStore, owner: string | null): number {
 /** A group has no scripts. */
 function personAt(store: CopyStore, address: string): Mailbox {
   const mailbox = mailboxAt(store, address);
-  return store.people.isGroup(mailbox.id) ? noMailbox(address) : mailbox;
+  return store.recipients.isGroup(mailbox.id) ? noMailbox(address) : mailbox;
 }
 
 /** Colleagues are those of the mailbox's own domains: at a hoster the other accepted domains are strangers. */
-function domainsOf({ people }: CopyStore, { id, address }: Mailbox): readonly string[] {
-  return [...new Set([address, ...people.addressesOf(id)].map(domainOf))].slice(0, simpleRuleLimits.domains);
+function domainsOf({ recipients }: CopyStore, { id, address }: Mailbox): readonly string[] {
+  return [...new Set([address, ...recipients.addressesOf(id)].map(domainOf))].slice(0, simpleRuleLimits.domains);
 }
 
 function checked(absence: Absence): Absence {

@@ -5,7 +5,7 @@ import { isInDomains } from '../../mail/domains.ts';
 import { includedActions, type OutgoingAction, outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
 import { readSimpleRules, simpleScriptName } from '../../mail/sieve/simple-rules.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { ALL_MAILBOXES } from '../../store/mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
 import type { CopyStore } from '../committed.ts';
 
 /** See review-methods.ts. */
@@ -20,7 +20,7 @@ export function ruleEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): r
   if (personal.length === 0) return [];
   const sets = { personal, global: store.scripts.of(ALL_MAILBOXES) };
   const simple = simpleScriptName(personal);
-  const isLocked = store.people.account(mailbox.id).lockedMs !== null;
+  const isLocked = store.recipients.account(mailbox.id).lockedMs !== null;
   const entryOf = (action: OutgoingAction): AccessEntry => {
     const isSimple = !action.isGlobal && action.script === simple;
     const base = { mailbox: mailbox.address, ...(!isSimple && { details: originOf(action, scope) }) };

@@ -36,42 +36,42 @@ async function begin(formatLevel: number) {
 test('held mail: an account is locked: its mail waits, whoever gets its address, until it is back and unlocked', async () => {
   for (const level of [neededLevel.accounts, HIGHEST_LEVEL]) {
     const { store, clock, anna, ids } = await begin(level);
-    await store.people.setLocked(anna.id, true);
-    await store.people.rename(anna.id, { address: 'berg@example.test' });
-    await store.people.access.setShared(anna.id, true);
-    await store.people.remove(anna.id);
+    await store.recipients.setLocked(anna.id, true);
+    await store.recipients.rename(anna.id, { address: 'berg@example.test' });
+    await store.recipients.access.setShared(anna.id, true);
+    await store.recipients.remove(anna.id);
     clock.nowMs += 1;
     const { mailbox: newcomer } = await makeMailbox(store, ANNA);
     assert.deepEqual(await ids(), [3]);
-    await store.people.bringBack(anna.id, 'berg@example.test');
-    await store.people.setLocked(newcomer.id, true);
-    await store.people.setLocked(anna.id, false);
+    await store.recipients.bringBack(anna.id, 'berg@example.test');
+    await store.recipients.setLocked(newcomer.id, true);
+    await store.recipients.setLocked(anna.id, false);
     assert.deepEqual(await ids(), [1, 2, 3]);
   }
 });
 
 test('held mail: an account without a lock is removed: its mail leaves, although the newcomer is locked', async () => {
   const { store, clock, anna, ids } = await begin(HIGHEST_LEVEL);
-  await store.people.remove(anna.id);
+  await store.recipients.remove(anna.id);
   clock.nowMs += 1;
-  await store.people.setLocked((await makeMailbox(store, ANNA)).mailbox.id, true);
+  await store.recipients.setLocked((await makeMailbox(store, ANNA)).mailbox.id, true);
   assert.deepEqual(await ids(), [1, 2, 3]);
 });
 
 test('held mail: the account gives up its address and is purged: the hub must find it before it sends', async () => {
   const { store, clock, anna, taken, ids } = await begin(HIGHEST_LEVEL);
-  await store.people.setLocked(anna.id, true);
+  await store.recipients.setLocked(anna.id, true);
   for (let round = 0; round < 2; round++) assert.deepEqual(await ids(), [3]);
-  await store.people.rename(anna.id, { address: 'berg@example.test' });
-  await store.people.rename(anna.id, { removed: [ANNA] });
-  await store.people.remove(anna.id);
+  await store.recipients.rename(anna.id, { address: 'berg@example.test' });
+  await store.recipients.rename(anna.id, { removed: [ANNA] });
+  await store.recipients.remove(anna.id);
   assert.deepEqual(await ids(), [3]);
   for (const days of [1, 31]) {
     clock.nowMs += days * DAY_MS;
     await store.deletedItems.timePassed(days * DAY_MS);
     while ((await store.deletedItems.purgeExpired()) > 0);
   }
-  assert.deepEqual(store.people.removed(), []);
+  assert.deepEqual(store.recipients.removed(), []);
   assert.deepEqual(
     (await taken()).map(({ checks }) => checks?.accounts),
     [[anna.guid], [anna.guid], undefined],
@@ -81,7 +81,7 @@ test('held mail: the account gives up its address and is purged: the hub must fi
 test('held mail: a locked account moves while hubs cannot ask for it: its mail stays held', async () => {
   const { store, anna, ids } = await begin(neededLevel.accounts);
   const journal = new MemoryJournal({ epoch: 2, formatLevel: neededLevel.accounts });
-  await store.people.setLocked(anna.id, true);
+  await store.recipients.setLocked(anna.id, true);
   await moveMailbox(anna.guid, store, makeWorld({ seed: 2, journal }).store);
   assert.deepEqual(await ids(), [3]);
 });

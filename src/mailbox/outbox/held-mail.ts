@@ -18,7 +18,7 @@ import { guidIn } from '../../mail/transit/recipient-reference.ts';
 import { trackingIdOf } from '../../mail/transit/tracking.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 
-type Store = Pick<MailStore, 'outbox' | 'people'>;
+type Store = Pick<MailStore, 'outbox' | 'recipients'>;
 
 /** As transport/reception/trace.ts writes it, in the first line. */
 const LOGIN = /^from \S* \(\[[^\]]*\], logged in as ([^()\n]*)\)/;
@@ -107,7 +107,7 @@ export class HeldMail {
   }
 
   #localHold(guid: string): HoldReason | undefined {
-    const account = this.#store.people.sending.find(guid);
+    const account = this.#store.recipients.sending.find(guid);
     // Where hubs cannot ask, the lock that the mailbox had when it left is the best that is known.
     if (account === undefined || !account.isLocked || (account.place === 'moved' && this.#hubsCheck)) return undefined;
     return account.place === 'removed' ? 'removed' : 'locked';
@@ -118,7 +118,7 @@ export class HeldMail {
   }
 
   #elsewhere(guids: readonly string[]): readonly string[] {
-    return guids.filter((guid) => (this.#store.people.sending.find(guid)?.place ?? 'moved') === 'moved');
+    return guids.filter((guid) => (this.#store.recipients.sending.find(guid)?.place ?? 'moved') === 'moved');
   }
 
   get #hubsCheck(): boolean {
@@ -135,7 +135,7 @@ function formerOwner(store: Store, trace: string, { sender, acceptedMs }: Outgoi
   const login = store.outbox.formatLevel < neededLevel.accounts ? undefined : LOGIN.exec(trace)?.[1];
   if (login === undefined) return undefined;
   // A trace has '?' for brackets in an address.
-  return store.people.sending.ownerAt(login.includes('?') ? sender : login, acceptedMs);
+  return store.recipients.sending.ownerAt(login.includes('?') ? sender : login, acceptedMs);
 }
 
 /**
@@ -151,7 +151,7 @@ export function originatorsOf(store: Store, id: number): readonly string[] {
   const addresses =
     message.originalId === undefined
       ? [LOGIN.exec(traceOf(store, id))?.[1]]
-      : guids.map((guid) => guid && store.people.sending.find(guid)?.address);
+      : guids.map((guid) => guid && store.recipients.sending.find(guid)?.address);
   return addresses.includes(undefined) ? [] : distinct(addresses);
 }
 

@@ -54,7 +54,7 @@ function withAddresses(message: OutgoingMessage): OutgoingMessage {
   return { ...message, recipients: message.recipients.map((each) => ({ ...each, address: addressIn(each.address) })) };
 }
 
-type Store = Pick<MailStore, 'outbox' | 'people'>;
+type Store = Pick<MailStore, 'outbox' | 'recipients'>;
 
 export class OutgoingQueues {
   readonly #store: Store;

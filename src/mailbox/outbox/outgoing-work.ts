@@ -49,7 +49,7 @@ import { heldDomains, OutgoingQueues } from './outgoing-queues.ts';
 /** What a store says of a mailbox that it does not have. */
 const NOT_HERE = new Set(['MailboxUnknown', MAILBOX_MOVED]);
 
-export type OutgoingStore = Pick<MailStore, 'outbox' | 'deliver' | 'people' | 'mailboxByAddress'>;
+export type OutgoingStore = Pick<MailStore, 'outbox' | 'deliver' | 'recipients' | 'mailboxByAddress'>;
 
 export interface OutgoingWorkOptions {
   readonly store: OutgoingStore;

@@ -10,8 +10,8 @@ import type { Delivery, DeliveryResult, RemoteBytes } from '../../mail/transit/d
 import { UNLIMITED } from '../../settings/setting.ts';
 import { DELIVERY_MEMORY_MS, DUPLICATE_WINDOW_MS } from '../../store/limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../../store/mail-store.ts';
-import type { DeletedItems, MailboxQuota, MailboxSettings } from '../../store/mailbox-keeping.ts';
-import { deliveryProblem } from '../../store/messages/room.ts';
+import type { DeletedItems, MailboxQuota, MailboxSettings } from '../../store/mailbox-state.ts';
+import { deliveryProblem } from '../../store/messages/quota.ts';
 import type { Recipients } from '../../store/recipients/recipients.ts';
 import type { CopyStore } from '../committed.ts';
 import { MemoryOutbox } from './memory-outbox.ts';
@@ -57,7 +57,7 @@ export class MemoryStore implements CopyStore {
     setAnnotations: async () => undefined,
   };
   /** Of this store a mailbox has one address, and stays. */
-  readonly people: Recipients = {
+  readonly recipients: Recipients = {
     all: {
       byId: () => inOneStretch(this.#mailboxes),
       byAddress: () => inOneStretch(this.#mailboxes),

@@ -9,7 +9,7 @@ test("open sessions: listed for the user and for the opened mailbox, until they 
   const world = await loginWorld();
   const { store } = world.first;
   const [anna, info] = [await makeUser(store, ANNA), await makeUser(world.second.store, INFO)];
-  await world.second.store.people.access.setDelegate(info.id, anna.guid, true);
+  await world.second.store.recipients.access.setDelegate(info.id, anna.guid, true);
   const sessions = new OpenSessions(world.authenticator, world.clock);
   const closed = [Promise.withResolvers<void>(), Promise.withResolvers<void>()] as const;
   const open = async (user: string, protocol: string, end: () => void = assert.fail) => {
@@ -29,7 +29,7 @@ test("open sessions: listed for the user and for the opened mailbox, until they 
   assert.deepEqual(listed(info), [['POP3', ANNA, INFO, 1]]);
   logOut();
   assert.equal(listed(anna)[0]?.[3], 1);
-  await store.people.setLocked(anna.id, true);
+  await store.recipients.setLocked(anna.id, true);
   await world.done(Promise.all(closed.map(({ promise }) => promise)));
   assert.deepEqual([listed(anna), listed(info)], [[], []]);
 });

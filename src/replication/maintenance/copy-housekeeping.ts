@@ -138,7 +138,7 @@ export class CopyHousekeeping {
       throw temporaryProblem('CopyNotOpen', `Cannot work on this copy of ${storageGroup}: ${reason}.`);
     }
     const store = mounted();
-    return store === undefined ? files.inTurn(work) : store.inTurn(() => work(files.openStore));
+    return store === undefined ? files.inTurn(work) : store.runExclusive(() => work(files.openStore));
   }
 
   /** Does the disk I/O of a change, unless the copy is failed or seeding. Problem('DiskFailed' | 'FileMissing') */

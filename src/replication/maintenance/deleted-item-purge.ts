@@ -5,7 +5,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { DeletedItems } from '../../store/mailbox-keeping.ts';
+import type { DeletedItems } from '../../store/mailbox-state.ts';
 import { replicationLimits } from '../limits.ts';
 
 export class DeletedItemPurge {

@@ -47,7 +47,7 @@ test('room: a disk that tells nothing, or fails to, has room', async () => {
 
 test('room: the log found its disk full: it is made to look each time, and is full until it has found room', async () => {
   let looks = 0;
-  const log = { isDiskFull: true, lookForRoom: () => (looks += 1) };
+  const log = { isDiskFull: true, checkFreeSpace: () => (looks += 1) };
   const room = watch(undefined, { isOpen: true, log, epochs });
   await room.look();
   await room.look();

@@ -15,7 +15,7 @@ import { replicationLimits } from '../limits.ts';
 export interface WatchedFiles {
   readonly isOpen: boolean;
   readonly epochs: Pick<EpochFile, 'tryAgain'>;
-  readonly log: Pick<TransactionLog, 'isDiskFull' | 'lookForRoom'>;
+  readonly log: Pick<TransactionLog, 'isDiskFull' | 'checkFreeSpace'>;
 }
 
 export interface DiskSpaceMonitorOptions {
@@ -69,7 +69,7 @@ export class DiskSpaceMonitor {
   async look(): Promise<void> {
     const { isOpen } = this.#files;
     this.#isLogFull = isOpen && this.#files.log.isDiskFull;
-    if (isOpen) this.#files.log.lookForRoom();
+    if (isOpen) this.#files.log.checkFreeSpace();
     await this.#files.epochs.tryAgain();
     this.#freeBytes = await this.#ask();
     const before = this.#shortage;

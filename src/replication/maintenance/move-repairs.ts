@@ -1,7 +1,7 @@
 /**
- * What `restore-cluster` has left for a copy to do about mailboxes that were moving (store/moves/torn-moves.ts). The
- * restore writes no records itself: the old site has used the LSNs behind the restored log. So the copy does it in its
- * first epoch, before it has clients or followers.
+ * What `restore-cluster` has left for a copy to do about mailboxes that were moving (store/moves/interrupted-moves.ts).
+ * The restore writes no records itself: the old site has used the LSNs behind the restored log. So the copy does it in
+ * its first epoch, before it has clients or followers.
  */
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -10,7 +10,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { planMigrations } from '../../store/database/migrations.ts';
 import { encodeFact } from '../../store/facts.ts';
-import { type MoveRepair, planMoveRepair } from '../../store/moves/torn-moves.ts';
+import { type MoveRepair, planMoveRepair } from '../../store/moves/interrupted-moves.ts';
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles } from '../copy-files.ts';
 

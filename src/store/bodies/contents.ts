@@ -100,7 +100,7 @@ export class Contents {
   }
 
   /** The bytes [start, end), cut to what is there. Not to be changed by the caller. Problem('BodyDamaged') */
-  read(packs: { readonly read: Packs['glance'] }, start = 0, end = this.sizeBytes): Buffer {
+  read(packs: { readonly read: Packs['readBodyUnchecked'] }, start = 0, end = this.sizeBytes): Buffer {
     const { headBytes } = this;
     const body =
       end <= headBytes ? [] : [packs.read(this.#body.place, Math.max(0, start - headBytes), end - headBytes)];
@@ -111,16 +111,17 @@ export class Contents {
   }
 
   /** Its beginning, as Packs.glance gives it: at least its header, or IDENTIFYING_BYTES. */
-  uncheckedHeader(packs: Pick<Packs, 'glance'>): Buffer {
-    const beginning = (length: number) => this.read({ read: (...range) => packs.glance(...range) }, 0, length);
+  uncheckedHeader(packs: Pick<Packs, 'readBodyUnchecked'>): Buffer {
+    const beginning = (length: number) =>
+      this.read({ read: (...range) => packs.readBodyUnchecked(...range) }, 0, length);
     const first = beginning(FIRST_READ_BYTES);
     const isEnough = first.length === this.sizeBytes || first.includes('\r\n\r\n');
     return isEnough ? first : beginning(IDENTIFYING_BYTES);
   }
 
   /** As of Packs. */
-  checkOn(packs: Pick<Packs, 'checkOn'>, check: LongCheck): boolean {
-    return packs.checkOn(this.#body.place, check);
+  checkOn(packs: Pick<Packs, 'checkNextPiece'>, check: LongCheck): boolean {
+    return packs.checkNextPiece(this.#body.place, check);
   }
 
   /** Gives `take` the bytes [start, end), in pieces to be copied at once. Problem('BodyDamaged') */

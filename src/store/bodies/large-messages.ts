@@ -67,12 +67,12 @@ export class LargeMessages {
    * Records what `plan` says of the present state. `messages`: all that it may bring in. Problem('FormatLevelTooLow')
    * for one that is not here.
    */
-  async bringIn<T>(messages: readonly Incoming[], plan: (present: PlanContext) => Plan<T>): Promise<T> {
+  async bringIn<T>(messages: readonly Incoming[], plan: (state: PlanContext) => Plan<T>): Promise<T> {
     const isToCome = messages.some(({ coming }) => coming !== undefined);
-    const isAllowed = this.#port.present().formatLevel >= neededLevel.pieces;
+    const isAllowed = this.#port.state().formatLevel >= neededLevel.pieces;
     if (isToCome && !isAllowed) throw levelTooLow();
     if (!isAllowed || !messages.some((message) => this.#isLarge(message)))
-      return this.#port.change((present) => this.#take(plan(present)));
+      return this.#port.change((state) => this.#take(plan(state)));
     return this.#mutex.run(() => this.#inPieces(messages, plan));
   }
 
@@ -86,9 +86,9 @@ export class LargeMessages {
     return result;
   }
 
-  async #inPieces<T>(messages: readonly Incoming[], plan: (present: PlanContext) => Plan<T>): Promise<T> {
-    const { facts, result, firstId } = await this.#port.change((present) => {
-      return { ...plan(present), firstId: present.tally.nextBodyId };
+  async #inPieces<T>(messages: readonly Incoming[], plan: (state: PlanContext) => Plan<T>): Promise<T> {
+    const { facts, result, firstId } = await this.#port.change((state) => {
+      return { ...plan(state), firstId: state.tally.nextBodyId };
     });
     if (facts.length === 0) return result;
     const large = new Map(messages.filter((message) => this.#isLarge(message)).map((each) => [each.bytes, each]));
@@ -99,9 +99,9 @@ export class LargeMessages {
       if (message !== undefined) coming.set(nextBodyId + bodyId - firstId, message);
     }
     await this.#send(coming);
-    return await this.#port.change((present) => {
-      if (present.tally.nextBodyId > nextBodyId) throw overtaken();
-      const planned = plan({ ...present, tally: { ...present.tally, nextBodyId } });
+    return await this.#port.change((state) => {
+      if (state.tally.nextBodyId > nextBodyId) throw overtaken();
+      const planned = plan({ ...state, tally: { ...state.tally, nextBodyId } });
       const marked = planned.facts.map((fact) =>
         withBytes(fact, ({ bodyId, bytes }) => {
           if (!large.has(bytes)) return bytes;
@@ -115,7 +115,7 @@ export class LargeMessages {
 
   /** Behind everything that has an id, and what is given up now. */
   #roomFrom(): number {
-    const { nextBodyId, comingBodyId } = this.#port.present().tally;
+    const { nextBodyId, comingBodyId } = this.#port.state().tally;
     return Math.max(nextBodyId, comingBodyId + 1);
   }
 

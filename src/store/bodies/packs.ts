@@ -73,7 +73,7 @@ const LONGEST_KEPT_BYTES = BODY_CACHE_BYTES / 4;
 export class Packs {
   readonly #device: PackDevice;
   /** Oldest use first. */
-  readonly #kept = new BoundedMap<number, Buffer>(BODY_CACHE_BYTES, {
+  readonly #cache = new BoundedMap<number, Buffer>(BODY_CACHE_BYTES, {
     weightOf: (bytes) => bytes.length,
     onEvict: (bodyId) => this.#pieceChecksums.delete(bodyId),
   });
@@ -147,7 +147,7 @@ export class Packs {
    * Takes one piece of the check that the first read of a long body would do all at once. False: none is left.
    * Problem('BodyDamaged')
    */
-  checkOn(place: BodyPlace, check: LongCheck): boolean {
+  checkNextPiece(place: BodyPlace, check: LongCheck): boolean {
     if (place.sizeBytes <= LONGEST_KEPT_BYTES || this.#pieceChecksums.has(place.bodyId)) return false;
     return this.#guarded(place, () => this.#checkPiece(place, check));
   }
@@ -165,16 +165,16 @@ export class Packs {
   #read(place: BodyPlace, { start, end, isLook }: Wanted): Buffer {
     const last = Math.min(end, place.sizeBytes);
     if (start >= last) return Buffer.alloc(0);
-    const kept = this.#kept.get(place.bodyId);
+    const kept = this.#cache.get(place.bodyId);
     if (kept !== undefined) {
-      this.#keep(place.bodyId, kept);
+      this.#addToCache(place.bodyId, kept);
       return kept.subarray(start, last);
     }
     if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
     // Who has all of it seldom comes again.
     if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
     const whole = this.#readWhole(place);
-    this.#keep(place.bodyId, whole);
+    this.#addToCache(place.bodyId, whole);
     return whole.subarray(start, last);
   }
 
@@ -184,7 +184,7 @@ export class Packs {
   }
 
   /** The bytes [start, end) of a body as they lie there, for whoever gives none of them out. Problem('BodyDamaged') */
-  glance(place: BodyPlace, start: number, end: number): Buffer {
+  readBodyUnchecked(place: BodyPlace, start: number, end: number): Buffer {
     const length = Math.max(0, Math.min(end, place.sizeBytes) - start);
     return this.#guarded(place, () => {
       const bytes = this.readUnchecked(place, HEAD_BYTES + start, length);
@@ -218,7 +218,7 @@ export class Packs {
   /** Cuts away what the committed database does not know. */
   returnTo(tally: Tally): void {
     this.#cuts += 1;
-    this.#kept.clear();
+    this.#cache.clear();
     this.#pieceChecksums.clear();
     for (const { pack } of this.#device.list()) if (pack > tally.pack) this.#device.remove(pack);
     this.#device.truncate(tally.pack, tally.packEnd);
@@ -252,13 +252,13 @@ export class Packs {
     return (isLook ? this.#device.look?.(...where) : undefined) ?? this.#device.read(...where);
   }
 
-  #keep(bodyId: number, bytes: Buffer): void {
+  #addToCache(bodyId: number, bytes: Buffer): void {
     this.#forget(bodyId);
-    this.#kept.set(bodyId, bytes);
+    this.#cache.set(bodyId, bytes);
   }
 
   #forget(bodyId: number): void {
-    this.#kept.delete(bodyId);
+    this.#cache.delete(bodyId);
     this.#pieceChecksums.delete(bodyId);
   }
 

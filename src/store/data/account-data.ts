@@ -33,7 +33,14 @@ export const names: DataKind = {
         createdMs: count,
       },
       read: ({ queries }, { id, guid, address, displayName, credential, createdMs }: Mailbox) => {
-        return { guid, address, otherAddresses: queries.people.addressesOf(id), displayName, credential, createdMs };
+        return {
+          guid,
+          address,
+          otherAddresses: queries.recipients.addressesOf(id),
+          displayName,
+          credential,
+          createdMs,
+        };
       },
       plan: (_state, { id: mailboxId }, { address, otherAddresses, displayName, credential }) => {
         const named = (each: string) => ({ address: each, key: canonicalAddress(each) });
@@ -85,7 +92,7 @@ export const limits: DataKind = {
       fields: {
         limits: v.strictObject({ retentionMs: limit, warningBytes: limit, storageBytes: limit, messages: limit }),
       },
-      read: ({ keeping }, { id }: Mailbox) => ({ limits: keeping.limits(id) }),
+      read: ({ mailboxState }, { id }: Mailbox) => ({ limits: mailboxState.limits(id) }),
       plan: (_state, { id }, moved) => [{ type: 'MailboxLimitsSet', mailboxId: id, limits: moved.limits }],
     }),
   },
@@ -197,7 +204,7 @@ export const forwarding: DataKind = {
       fields: { keepsCopy: v.boolean(), ties: v.strictObject({ sendsOnTo: v.array(text), sharedFolders: count }) },
       read: (source, mailbox: Mailbox) => {
         const [{ queries }, { id }] = [source, mailbox];
-        const { keepsCopy = false, recipientIds = [], elsewhere = [] } = queries.people.recipientsOf(id) ?? {};
+        const { keepsCopy = false, recipientIds = [], elsewhere = [] } = queries.recipients.recipientsOf(id) ?? {};
         const sendsOnTo = [...referencesTo(queries, recipientIds), ...elsewhere];
         return { keepsCopy, ties: { sendsOnTo, sharedFolders: tiedFolderCount(source, mailbox) } };
       },

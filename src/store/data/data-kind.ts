@@ -10,7 +10,7 @@ import type { Folder, Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 
 /** A mounted storage group, or a copy that was made from a backup. */
-export type DataSource = Pick<PlanContext, 'queries' | 'keeping'>;
+export type DataSource = Pick<PlanContext, 'queries' | 'mailboxState'>;
 
 export type FolderPlace = Pick<Folder, 'id' | 'mailboxId'>;
 

@@ -5,9 +5,9 @@ import { count, matching } from '../../base/wire/schemas.ts';
 import type { Fact } from '../facts.ts';
 import { isOf } from '../imported/imported-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
-import { sendersNote } from '../recipients/recipient-annotations.ts';
+import { ANYONE, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
+import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
+import { sendersAnnotation } from '../recipients/recipient-annotations.ts';
 import { grantsOn, planRevocations } from '../sharing/folder-rights.ts';
 import {
   BY_MAILBOX,
@@ -121,8 +121,8 @@ export const folderRights: DataKind = {
   move: {
     folder: part({
       fields: { rights: text },
-      read: ({ keeping }, { id }: FolderPlace) => ({
-        rights: keeping.rights(id).find(({ granteeId }) => granteeId === ANYONE)?.rights ?? '',
+      read: ({ mailboxState }, { id }: FolderPlace) => ({
+        rights: mailboxState.rights(id).find(({ granteeId }) => granteeId === ANYONE)?.rights ?? '',
       }),
       plan: (_state, { id: folderId }, { rights }) =>
         rights === '' ? [] : [{ type: 'RightsSet', folderId, granteeId: ANYONE, rights }],
@@ -172,13 +172,15 @@ export const annotations: DataKind = {
     mailbox: part({
       fields: { annotations: annotationList },
       read: (source, { id }: Mailbox) => ({
-        annotations: [...annotationsOf(source.keeping, id, WHOLE_MAILBOX), ...sendersOf(source, id)],
+        annotations: [...annotationsOf(source.mailboxState, id, WHOLE_MAILBOX), ...sendersOf(source, id)],
       }),
       plan: (_state, { id }, moved) => planAnnotations(id, WHOLE_MAILBOX, moved.annotations),
     }),
     folder: part({
       fields: { annotations: annotationList },
-      read: ({ keeping }, { id, mailboxId }: FolderPlace) => ({ annotations: annotationsOf(keeping, mailboxId, id) }),
+      read: ({ mailboxState }, { id, mailboxId }: FolderPlace) => ({
+        annotations: annotationsOf(mailboxState, mailboxId, id),
+      }),
       plan: (_state, { id, mailboxId }, moved) => planAnnotations(mailboxId, id, moved.annotations),
     }),
   },
@@ -186,19 +188,19 @@ export const annotations: DataKind = {
 };
 
 /** The shared ones and the owner's own. What other users have noted for themselves ends with their rights. */
-function annotationsOf(keeping: MailboxStateQueries, mailboxId: number, folderId: number): Annotations {
-  const owners = keeping.annotationOwners(mailboxId, folderId);
+function annotationsOf(mailboxState: MailboxStateQueries, mailboxId: number, folderId: number): Annotations {
+  const owners = mailboxState.annotationOwners(mailboxId, folderId);
   return owners
     .filter((owner) => owner === SHARED || owner === mailboxId)
     .flatMap((owner) =>
-      keeping.annotations({ mailboxId, folderId, owner }).map(({ name, value }) => {
+      mailboxState.annotations({ mailboxId, folderId, owner }).map(({ name, value }) => {
         return { owner: owner === mailboxId ? null : owner, name, value: value.toString('base64') };
       }),
     );
 }
 
 function sendersOf({ queries }: DataSource, mailboxId: number): Annotations {
-  const { ownerId: owner, values } = sendersNote(mailboxId, queries.people.sendersOf(mailboxId));
+  const { ownerId: owner, values } = sendersAnnotation(mailboxId, queries.recipients.sendersOf(mailboxId));
   return values.flatMap(({ name, value }) => (value === null ? [] : { owner, name, value: value.toString('base64') }));
 }
 

@@ -7,7 +7,7 @@ import { withActive, withScript } from '../../mail/sieve/script-set.ts';
 import { TABLES, type Table } from '../database/schema.ts';
 import { CHANGE_SLICE_MESSAGES, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { ANYONE, SHARED } from '../mailbox-keeping.ts';
+import { ANYONE, SHARED } from '../mailbox-state.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, letter, outboxOf } from '../testing/rules-world.ts';
 import { move } from '../testing/store-moves.ts';
@@ -23,13 +23,13 @@ async function worldOf(epoch: number, formatLevel = HIGHEST_LEVEL): Promise<Worl
   const world = makeWorld({ seed: epoch, packBytes: 1 << 24, journal: new MemoryJournal({ epoch, formatLevel }) });
   const { store } = world;
   await store.migrate();
-  await store.toldMessages.begin();
+  await store.recentMarks.begin();
   const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
   await store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(connector)));
   // The same mailbox gets another id in each storage group.
   for (let count = 1; count < epoch; count++) await makeMailbox(store, `other${count}@example.test`);
   const { mailbox } = await makeMailbox(store, BO);
-  await store.people.access.addAppPassword(mailbox.id, 'phone');
+  await store.recipients.access.addAppPassword(mailbox.id, 'phone');
   await store.scripts.change(mailbox.id, () => [{ name: 'main', text: 'keep;', isActive: true }]);
   return world;
 }
@@ -37,7 +37,7 @@ async function worldOf(epoch: number, formatLevel = HIGHEST_LEVEL): Promise<Worl
 /** Anna gets data of every kind. A new kind adds its lines here. */
 async function fill(world: World): Promise<Mailbox> {
   const { store } = world;
-  const { people, settings } = store;
+  const { recipients: people, settings } = store;
   const { mailbox, inbox } = await makeMailbox(store, ANNA);
   const { id } = mailbox;
   await people.identities.bind(ANNA, 'uid=anna');
@@ -115,9 +115,9 @@ test('mailbox data: moved: the target has the same rows, the sending limit still
   await move(here.store, there.store, guid);
   assert.deepEqual(ownRows(there, ANNA), before);
   const id = idOf(there, ANNA);
-  await there.store.people.setLocked(id, false);
-  await there.store.people.forward(id, { to: null });
-  assert.equal(await there.store.people.countSent(id, 1, LIMITS), 'later');
+  await there.store.recipients.setLocked(id, false);
+  await there.store.recipients.forward(id, { to: null });
+  assert.equal(await there.store.recipients.countSent(id, 1, LIMITS), 'later');
   await there.store.deliver(letter(2));
   assert.equal(outboxOf(there).length, 0);
   await there.store.deliver(letter(3, { sender: 'dora@elsewhere.test' }));
@@ -142,7 +142,7 @@ test('mailbox data: sending and automatic replies during a move do not keep the 
   const { id, guid } = await fill(world);
   const { digest } = world.store.departing.describe(guid);
   world.clock.nowMs += 2 * 3_600_000;
-  assert.equal(await world.store.people.countSent(id, 1, LIMITS), 'allowed');
+  assert.equal(await world.store.recipients.countSent(id, 1, LIMITS), 'allowed');
   assert.equal(await world.store.departing.leave(guid, digest, 'there'), true);
 });
 
@@ -157,11 +157,11 @@ test('mailbox data: removed and connected: it has the same rows; purged after a 
     const empty = all();
     const { id, guid } = await fill(world);
     const { account: _generation, ...before } = ownRows(world, ANNA);
-    await store.people.remove(id);
-    await store.people.bringBack(id, null);
+    await store.recipients.remove(id);
+    await store.recipients.bringBack(id, null);
     assert.partialDeepStrictEqual(ownRows(world, ANNA), before);
     if (isMoved) await move(store, (await worldOf(2)).store, guid);
-    else await store.people.remove(id);
+    else await store.recipients.remove(id);
     await store.deletedItems.timePassed(86_400_000);
     world.clock.nowMs += 2 * REMOVED_MAILBOX_RETENTION_MS;
     await store.deletedItems.timePassed(2 * REMOVED_MAILBOX_RETENTION_MS);
@@ -180,7 +180,7 @@ test('mailbox data: revoked: what the password can set up ends, scripts stay ina
   const world = await worldOf(1);
   const { store } = world;
   const { id } = await fill(world);
-  const [before, ofBo, { generation }] = [ownRows(world, ANNA), ownRows(world, BO), store.people.account(id)];
+  const [before, ofBo, { generation }] = [ownRows(world, ANNA), ownRows(world, BO), store.recipients.account(id)];
   const ended = await store.data.revoke(id);
   assert.partialDeepStrictEqual(
     ended.map(({ kind, name }) => `${kind} ${name}`),
@@ -191,7 +191,7 @@ test('mailbox data: revoked: what the password can set up ends, scripts stay ina
   assert.deepEqual(changed.sort(), ['account', 'app_password', 'passkey', 'sieve_script']);
   assert.deepEqual([after['app_password'], after['passkey']], [[], []]);
   assert.deepEqual(store.scripts.of(id), [{ name: 'away', text: SCRIPT, isActive: false }]);
-  assert.ok(store.people.account(id).generation > generation);
+  assert.ok(store.recipients.account(id).generation > generation);
   assert.deepEqual(store.settings.rights(store.folderByName(id, 'INBOX')?.id ?? 0), []);
   assert.equal(store.settings.sharedFolders(id).length, 1, 'what Bo has granted to her stays');
   assert.deepEqual(ownRows(world, BO), ofBo);

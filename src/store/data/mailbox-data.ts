@@ -110,7 +110,7 @@ export class MailboxData {
   }
 
   files(mailboxId: number): readonly ExportedFile[] {
-    const state = this.#port.present();
+    const state = this.#port.state();
     return exportedFiles(state, mailboxOrProblem(state, mailboxId));
   }
 

@@ -32,10 +32,10 @@ const restore: Restorer<{ readonly scripts?: ScriptSet }> = {
   },
 };
 
-function freeName(present: ScriptSet, name: string): string {
+function freeName(state: ScriptSet, name: string): string {
   for (let number = 1; ; number++) {
     const candidate = `${name} (restored${number === 1 ? '' : ` ${number}`})`;
-    if (findScript(present, candidate) === undefined) return candidate;
+    if (findScript(state, candidate) === undefined) return candidate;
   }
 }
 

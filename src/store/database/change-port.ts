@@ -9,11 +9,11 @@ import type { PlanContext } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 
 export interface ChangePort {
-  present(): PlanContext;
+  state(): PlanContext;
   /** Runs `step` when the database does not commit just now. Problem('NotActive') */
-  change<T>(step: (present: PlanContext) => T): Promise<T>;
+  change<T>(step: (state: PlanContext) => T): Promise<T>;
   /** Records what `plan` says. It may bring in `messages`: large ones go ahead of it, in pieces. */
-  bringIn<T>(messages: readonly Incoming[], plan: (present: PlanContext) => Plan<T>): Promise<T>;
+  bringIn<T>(messages: readonly Incoming[], plan: (state: PlanContext) => Plan<T>): Promise<T>;
   /**
    * Within a step: all of the facts or, when the journal does not admit them, none. Returns the last one's LSN.
    * With `source`, the owner of the mailbox is notified of a new credential or forwarding among them.

@@ -54,8 +54,8 @@ export interface Tally {
   countedFromLsn: number;
   agedLsn: number;
   /**
-   * Commands that were noted from `commandsFromLsn` on are remembered (command-memory.ts): in two halves, the later one
-   * of which began at `commandHalfLsn`.
+   * Commands that were noted from `commandsFromLsn` on are remembered (command-history.ts): in two halves, the later
+   * one of which began at `commandHalfLsn`.
    */
   commandsFromLsn: number;
   commandHalfLsn: number;
@@ -168,7 +168,7 @@ export class Database {
    * There is something to commit: a record, or places that changed without one. The counters may move on without a row:
    * a record that changes none is applied all the same.
    */
-  get hasNews(): boolean {
+  get hasChanges(): boolean {
     const names = Object.keys(EMPTY) as (keyof Tally)[];
     return this.connection.isTransaction || names.some((name) => this.tally[name] !== this.#committed[name]);
   }
@@ -236,7 +236,7 @@ export class Database {
 
   /** Writes nothing when nothing has changed. Problem('DiskFull' | 'DiskFailed') */
   commit(): void {
-    if (!this.hasNews) return;
+    if (!this.hasChanges) return;
     try {
       this.begin();
       this.writeTally();

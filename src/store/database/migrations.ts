@@ -62,7 +62,7 @@ const created = (name: MigratedTable, columns: string): string =>
   `CREATE TABLE ${name} (${columns}, ${checksumOf(name)}, PRIMARY KEY (${MIGRATED_TABLES[name].key.join(', ')}))
   STRICT, WITHOUT ROWID;`;
 
-/** The step that also moves rows: from `annotation` into its tables (legacy-rows/leave-annotations.ts). */
+/** The step that also moves rows: from `annotation` into its tables (legacy-rows/migrate-annotations.ts). */
 export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
 /** The step that moves users' rights out of `folder_right` (sharing/granted-rights.ts). */
 export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;

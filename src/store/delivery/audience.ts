@@ -10,7 +10,7 @@ import type { Fact } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { checkUidsLeft } from '../messages/room.ts';
+import { checkUidsLeft } from '../messages/quota.ts';
 import { type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { Fate } from '../rules/plan-actions.ts';
 import type { DeliveryTarget } from './delivery-facts.ts';
@@ -83,12 +83,12 @@ export class Audience {
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 
-  facts(present: PlanContext, delivery: Delivery): readonly Fact[] {
-    const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(present, delivery, each, hops));
-    const facts = [...planLeaving(present, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
-    const bodyId = present.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
+  facts(state: PlanContext, delivery: Delivery): readonly Fact[] {
+    const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(state, delivery, each, hops));
+    const facts = [...planLeaving(state, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
+    const bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
     const marks = [...this.#shares.values()].flatMap(({ fate }) => fate.marks);
-    if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(present.wallMs), marks });
+    if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
     const targets = this.#targets(bodyId + 1);
     if (targets.length === 0) return facts;
     const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
@@ -147,7 +147,7 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
  * An id that follows from who is to have it: an attempt that comes again finds what the first one has left. One that
  * has been redirected since is another. `moreHops`: 1 for a redirect.
  */
-function onwardOf(present: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
+function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
   const { names, ruleOwners } = onward;
   if (names.size === 0) return [];
   const recipients = [...names.keys()].sort();
@@ -158,7 +158,7 @@ function onwardOf(present: PlanContext, delivery: Delivery, onward: Onward, more
   const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
   const byAddress = new Map(names.entries().map(([reference, via]) => [addressIn(reference), via]));
   const trace = encodeTrace({ ...before, names: byAddress, redirects });
-  const fallbacks = present.formatLevel >= neededLevel.recipientGuids ? onward.fallbacks : undefined;
+  const fallbacks = state.formatLevel >= neededLevel.recipientGuids ? onward.fallbacks : undefined;
   return [
     {
       delivery: { ...delivery, deliveryId, recipients, trace },

@@ -15,7 +15,7 @@ import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/t
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
-import type { DeliveryHow, Mailbox, MailStore } from '../mail-store.ts';
+import type { DeliveryOptions, Mailbox, MailStore } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { DeliveryScripts } from '../rules/delivery-scripts.ts';
 import { planActions, unruledFate } from '../rules/plan-actions.ts';
@@ -41,7 +41,7 @@ interface Failure {
 export class Deliverer {
   readonly #parts: DeliveryParts;
   readonly #delivery: Delivery;
-  readonly #how: DeliveryHow;
+  readonly #how: DeliveryOptions;
   readonly #site: MailSite;
   readonly #scripts: DeliveryScripts;
   /** By mailbox and name. */
@@ -49,7 +49,7 @@ export class Deliverer {
   readonly #triedFolders = new Set<string>();
   readonly #failures = new Map<number, Failure>();
 
-  constructor(parts: DeliveryParts, delivery: Delivery, how: DeliveryHow = {}) {
+  constructor(parts: DeliveryParts, delivery: Delivery, how: DeliveryOptions = {}) {
     this.#parts = parts;
     this.#delivery = delivery;
     this.#how = how;
@@ -59,9 +59,9 @@ export class Deliverer {
 
   async deliver(): Promise<readonly DeliveryResult[]> {
     for (let plans = 0; plans < MAX_DELIVERY_PLANS; plans++) {
-      const results = await this.#parts.port.bringIn([this.#delivery], (present) => this.#plan(present));
+      const results = await this.#parts.port.bringIn([this.#delivery], (state) => this.#plan(state));
       if (results !== undefined) {
-        for (const failure of this.#failures.values()) await this.#tellOwner(failure);
+        for (const failure of this.#failures.values()) await this.#notifyOwner(failure);
         return results;
       }
       await this.#scripts.runPutOff();
@@ -70,9 +70,9 @@ export class Deliverer {
     throw temporaryProblem('Busy', 'Cannot deliver the message: its recipients keep changing. Try again.');
   }
 
-  #plan(present: PlanContext) {
+  #plan(state: PlanContext) {
     this.#failures.clear();
-    const { facts, results, destinations } = planDelivery(present, this.#delivery, this.#fateOf(present));
+    const { facts, results, destinations } = planDelivery(state, this.#delivery, this.#fateOf(state));
     if (this.#scripts.hasPutOff || this.#wantedFolders.size > 0) return { facts: [], result: undefined };
     this.#how.onPlanned?.(destinations);
     return { facts, result: results };
@@ -107,11 +107,11 @@ export class Deliverer {
     for (const [key, { mailboxId, folder, specialUse }] of this.#wantedFolders) {
       this.#triedFolders.add(key);
       try {
-        const place = new ScriptFolders(port.present(), this.#site, mailboxId).placeForNew(folder);
+        const place = new ScriptFolders(port.state(), this.#site, mailboxId).placeForNew(folder);
         if (place === undefined) continue;
         const use = place.mailboxId === mailboxId ? specialUseCalled(specialUse) : undefined;
         const made = await store.createFolder(place.mailboxId, place.name, undefined, use);
-        await store.setSubscribed(mailboxId, nameOfFolder(port.present().queries, mailboxId, made), true);
+        await store.setSubscribed(mailboxId, nameOfFolder(port.state().queries, mailboxId, made), true);
       } catch (error) {
         // The next plan finds the folder, or tells its owner that it cannot be created.
         if (!isProblem(error) || error.temporary) throw error;
@@ -122,9 +122,9 @@ export class Deliverer {
   }
 
   /** Once a day: the id of the notice follows from the date. */
-  async #tellOwner({ mailbox, about, reason }: Failure): Promise<void> {
+  async #notifyOwner({ mailbox, about, reason }: Failure): Promise<void> {
     const { store, port } = this.#parts;
-    const { wallMs: nowMs, queries } = port.present();
+    const { wallMs: nowMs, queries } = port.state();
     const words = Buffer.from(`script failed\n${mailbox.guid}\n${Math.floor(nowMs / DAY_MS)}`);
     const returnId = sha256(words).subarray(0, deliveryLimits.idBytes);
     const inbox = store.folderByName(mailbox.id, INBOX);

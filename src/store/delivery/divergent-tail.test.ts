@@ -47,7 +47,7 @@ async function parting(): Promise<{ lost: World; won: World; tail: () => Diverge
 
 /** The two worlds have one seed. After this they give out different GUIDs, as real ones do. */
 async function drawRandomBytes({ store }: World): Promise<void> {
-  await store.people.access.addAppPassword(1, 'phone');
+  await store.recipients.access.addAppPassword(1, 'phone');
 }
 
 function statesOf(tail: DivergentTail, queries: Queries): TailMessageState['state'][] {
@@ -187,8 +187,8 @@ test('divergent tail: everything else: is listed in words, with whose it was', a
 
 test('divergent tail: what the server notes for itself: is nothing for people to do again', async () => {
   const { lost, tail } = await parting();
-  await lost.store.toldMessages.begin();
-  await lost.store.toldMessages.note(inboxOf(lost), 2);
+  await lost.store.recentMarks.begin();
+  await lost.store.recentMarks.note(inboxOf(lost), 2);
   assert.deepEqual(tail().changes, []);
 });
 
@@ -241,7 +241,7 @@ test('divergent tail: the address has changed hands since: mail goes to its own 
   const [ADA, RENAMED] = ['ada@example.test', 'lovelace@example.test'];
   const replace = async ({ store }: World, isRenamed: boolean) => {
     const { id } = present(store.mailboxByAddress(ADA), 'The mailbox is there');
-    await (isRenamed ? store.people.rename(id, { address: RENAMED, removed: [ADA] }) : store.people.remove(id));
+    await (isRenamed ? store.recipients.rename(id, { address: RENAMED, removed: [ADA] }) : store.recipients.remove(id));
     await makeMailbox(store, ADA);
   };
   for (const change of ['renamed', 'removed', 'replaced in the tail', 'replaced in both']) {
@@ -254,7 +254,7 @@ test('divergent tail: the address has changed hands since: mail goes to its own 
     const reached = tail().messages.map((message) => {
       const state = tail().stateOf(message, queries());
       if (state.state !== 'missing') return undefined;
-      return state.place === undefined ? state.recipients[0] : won.store.people.withGuid(state.place.guid)?.address;
+      return state.place === undefined ? state.recipients[0] : won.store.recipients.withGuid(state.place.guid)?.address;
     });
     const expected = { renamed: RENAMED, 'replaced in both': ADA }[change];
     assert.deepEqual(reached, [expected, expected], change);

@@ -14,9 +14,9 @@ import type { Fact, FactOf } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
-import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
+import { mailboxesServed, remembersSince } from '../messages/delivery-history.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
-import { isAboutToldMessages } from '../messages/recent-marks.ts';
+import { isRecentMark } from '../messages/recent-marks.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { Queries } from '../queries.ts';
 import type { AccessFact } from '../recipients/access-facts.ts';
@@ -126,7 +126,7 @@ export class DivergentTail {
     if (fact.type === 'EpochStarted' && fact.uidJump > 0) this.skipsUids = true;
     if (isSilent(fact)) return;
     for (const folderId of foldersOf(fact)) this.#changedFolders.add(folderId);
-    if (fact.type === 'AnnotationsSet' && isAboutToldMessages(fact)) return;
+    if (fact.type === 'AnnotationsSet' && isRecentMark(fact)) return;
     if (fact.type === 'SendingSet' && fact.name === VERSION_SETTING) return;
     if (fact.type === 'MessageDelivered') return this.#delivered(lsn, fact);
     if (fact.type === 'MessagesAppended' || fact.type === 'MessagesMerged') {
@@ -270,12 +270,12 @@ export class DivergentTail {
    */
   stateOf(message: TailMessage, queries: Queries): TailMessageState {
     if (message.isRemoved) return { state: 'removed' };
-    const asked =
+    const wanted =
       message.folderId === undefined ? this.#recipientsAsked(message, queries) : this.#placeAsked(message, queries);
-    if (asked === undefined || 'state' in asked) return asked ?? { state: 'there' };
+    if (wanted === undefined || 'state' in wanted) return wanted ?? { state: 'there' };
     const isForgotten =
       !remembersSince(queries, message.lsn) && message.acceptedMs < queries.newestAcceptedMs() - RETURN_WITHIN_MS;
-    return isForgotten ? { state: 'too-old' } : { state: 'missing', ...asked };
+    return isForgotten ? { state: 'too-old' } : { state: 'missing', ...wanted };
   }
 
   /** Undefined when everybody has it who was to get it. */

@@ -41,7 +41,7 @@ function assertReplays(world: World): void {
 
 test('groups: nested: each person has a message once, whoever else is named beside the group', async () => {
   const world = await worldOf('anna', 'bo', 'cy');
-  const { people } = world.store;
+  const { recipients: people } = world.store;
   await people.createGroup({ address: at('inner'), displayName: '' }, [at('bo'), at('cy')]);
   await people.createGroup({ address: at('all'), displayName: 'All' }, [at('anna'), at('inner'), at('bo')]);
   assert.deepEqual(await send(world, ['anna', 'all', 'inner'], ['anna', 'bo', 'cy']), {
@@ -60,7 +60,7 @@ test('groups: nested: each person has a message once, whoever else is named besi
 
 test('groups: circles, strangers, members that are there already, too many: refused as a whole', async () => {
   const world = await worldOf('anna', 'bo');
-  const { people } = world.store;
+  const { recipients: people } = world.store;
   await people.createGroup({ address: at('a'), displayName: '' }, [at('anna')]);
   await people.createGroup({ address: at('b'), displayName: '' }, [at('a')]);
   const records = world.journal.records.length;
@@ -87,7 +87,7 @@ test('groups: circles, strangers, members that are there already, too many: refu
 
 test('groups: somebody is full: gets the message all the same; when everybody is, the sender hears of it', async () => {
   const world = await worldOf('anna', 'bo');
-  const { people, settings } = world.store;
+  const { recipients: people, settings } = world.store;
   await people.createGroup({ address: at('all'), displayName: '' }, [at('anna'), at('bo')]);
   await settings.setLimits(idOf(world, 'bo'), { messages: 0 });
   assert.deepEqual(await send(world, ['all'], ['anna', 'bo']), { told: ['delivered'], got: [1, 1] });
@@ -99,7 +99,7 @@ test('groups: somebody is full: gets the message all the same; when everybody is
 
 test('forwarding: to somebody else, with and without a copy, and never into nothing', async () => {
   const world = await worldOf('anna', 'bo', 'cy');
-  const { people } = world.store;
+  const { recipients: people } = world.store;
   const [anna, bo] = [idOf(world, 'anna'), idOf(world, 'bo')];
   await assert.rejects(people.forward(anna, { keepsCopy: true }), hasCode('NotForwarded'));
   await people.forward(anna, { to: at('bo') });
@@ -121,7 +121,7 @@ test('forwarding: to somebody else, with and without a copy, and never into noth
 test('groups: a thousand people: one record, and no more than that', async () => {
   const names = Array.from({ length: 1_001 }, (_, index) => `p${index}`);
   const world = await worldOf(...names);
-  const { people } = world.store;
+  const { recipients: people } = world.store;
   const group = { address: at('all'), displayName: '' };
   await assert.rejects(people.createGroup(group, names.map(at)), hasCode('GroupTooLarge'));
   await people.createGroup(group, names.slice(1).map(at));
@@ -134,7 +134,7 @@ test('groups: ten thousand people at format level 7: each gets the message, and 
   const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
   const names = Array.from({ length: 10_000 }, (_, index) => `p${index}`);
   for (const name of [...names, 'late']) await makeMailbox(world.store, at(name));
-  const { people } = world.store;
+  const { recipients: people } = world.store;
   const { id } = await people.createGroup({ address: at('all'), displayName: '' }, names.map(at));
   await assert.rejects(people.changeMembers(id, { added: [at('late')], removed: [] }), hasCode('GroupTooLarge'));
   assert.deepEqual((await send(world, ['all', 'late'], ['p0', 'p9999', 'late'])).got, [1, 1, 1]);

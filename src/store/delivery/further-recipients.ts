@@ -67,8 +67,8 @@ export function recipientsOf(
   for (const id of seen) {
     const mailbox = queries.mailboxById(id);
     if (mailbox === undefined) continue;
-    const isGroup = queries.people.isGroup(id);
-    const recipients = (isSpam && !isGroup ? undefined : queries.people.recipientsOf(id)) ?? NO_RECIPIENTS;
+    const isGroup = queries.recipients.isGroup(id);
+    const recipients = (isSpam && !isGroup ? undefined : queries.recipients.recipientsOf(id)) ?? NO_RECIPIENTS;
     const targets = targetsOf(queries, recipients);
     const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets);
     const isKept = relied?.length === 0;
@@ -106,7 +106,7 @@ export function idFor(queries: Queries, reference: string): number | undefined {
   const guid = guidIn(reference);
   if (guid === undefined) return mailboxFor(queries, reference)?.id;
   const found = queries.mailboxByGuid(guid);
-  const isMoving = found?.isRemoved === true && queries.people.moveOf(found.mailbox.id).storageGroup !== undefined;
+  const isMoving = found?.isRemoved === true && queries.recipients.moveOf(found.mailbox.id).storageGroup !== undefined;
   return isMoving ? undefined : found?.mailbox.id;
 }
 
@@ -116,8 +116,8 @@ function onlyElsewhere(queries: Queries, targets: Targets): readonly string[] | 
   const seen = new Set(targets.ids);
   for (const id of seen) {
     if (queries.mailboxById(id) === undefined) continue;
-    if (!queries.people.isGroup(id)) return undefined;
-    const members = targetsOf(queries, queries.people.recipientsOf(id) ?? NO_RECIPIENTS);
+    if (!queries.recipients.isGroup(id)) return undefined;
+    const members = targetsOf(queries, queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS);
     for (const member of members.ids) seen.add(member);
     for (const reference of members.away) away.add(reference);
   }
@@ -129,7 +129,7 @@ export function leadsTo(queries: Queries, from: readonly number[], to: number): 
   const seen = new Set(from);
   for (const each of seen) {
     if (each === to) return true;
-    for (const id of targetsOf(queries, queries.people.recipientsOf(each) ?? NO_RECIPIENTS).ids) seen.add(id);
+    for (const id of targetsOf(queries, queries.recipients.recipientsOf(each) ?? NO_RECIPIENTS).ids) seen.add(id);
   }
   return false;
 }

@@ -13,7 +13,7 @@ async function known() {
   const { store } = makeWorld({ journal: Object.assign(new MemoryJournal(), { formatLevel: 5 }) });
   const [anna, bernd] = [await makeMailbox(store, ANNA), await makeMailbox(store, BERND)];
   const onChange = mock.fn();
-  assert.ok(store.people.takesEverything(ANNA, onChange));
+  assert.ok(store.recipients.takesEverything(ANNA, onChange));
   await store.deliver(newDelivery(1, [ANNA]));
   assert.equal(onChange.mock.callCount(), 0, 'mail changes nothing of it');
   const counts = () => [anna, bernd].map(({ inbox }) => store.uids(inbox.id).length);
@@ -25,8 +25,8 @@ type Known = Awaited<ReturnType<typeof known>>;
 const CHANGES: readonly [string, (known: Known) => Promise<unknown>, outcome: string, counts: number[]][] = [
   ['a limit of its own', ({ store, id }) => store.settings.setLimits(id, { messages: 1 }), 'refused', [1, 0]],
   ['a limit for all', ({ store }) => store.settings.setLimits(0, { storageBytes: 10 }), 'refused', [1, 0]],
-  ['a forwarding', ({ store, id }) => store.people.forward(id, { to: BERND }), 'delivered', [1, 1]],
-  ['its removal', ({ store, id }) => store.people.remove(id), 'refused', [1, 0]],
+  ['a forwarding', ({ store, id }) => store.recipients.forward(id, { to: BERND }), 'delivered', [1, 1]],
+  ['its removal', ({ store, id }) => store.recipients.remove(id), 'refused', [1, 0]],
 ];
 
 for (const [name, change, outcome, counts] of CHANGES) {
@@ -34,7 +34,7 @@ for (const [name, change, outcome, counts] of CHANGES) {
     const world = await known();
     await change(world);
     assert.equal(world.onChange.mock.callCount(), 1);
-    assert.equal(world.store.people.takesEverything(ANNA, assert.fail), false);
+    assert.equal(world.store.recipients.takesEverything(ANNA, assert.fail), false);
     const [result] = await world.store.deliver(newDelivery(2, [ANNA]));
     assert.deepEqual([present(result, 'One for each').outcome, world.counts()], [outcome, counts]);
   });
@@ -43,6 +43,6 @@ for (const [name, change, outcome, counts] of CHANGES) {
 test('plain mailboxes: a stranger tries address after address: they are forgotten, and so is what hubs were told', async () => {
   const { store, onChange } = await known();
   for (let number = 0; number < PLAIN_ADDRESSES_KEPT; number++)
-    assert.equal(store.people.takesEverything(`${number}@example.test`, assert.fail), false);
+    assert.equal(store.recipients.takesEverything(`${number}@example.test`, assert.fail), false);
   assert.equal(onChange.mock.callCount(), 1);
 });

@@ -8,7 +8,7 @@ import { UNLIMITED } from '../../settings/setting.ts';
 import type { Fact, FactType } from '../facts.ts';
 import { PLAIN_ADDRESSES_KEPT } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import { mailboxFor } from './further-recipients.ts';
 
@@ -35,14 +35,14 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
 
 export class PlainMailboxes {
   readonly #queries: Queries;
-  readonly #keeping: MailboxStateQueries;
+  readonly #mailboxState: MailboxStateQueries;
   /** By the address or reference as it was asked for. Undefined: it is none. */
   readonly #known = new Map<string, Mailbox | undefined>();
   readonly #listeners = new Set<() => void>();
 
-  constructor(queries: Queries, keeping: MailboxStateQueries) {
+  constructor(queries: Queries, mailboxState: MailboxStateQueries) {
     this.#queries = queries;
-    this.#keeping = keeping;
+    this.#mailboxState = mailboxState;
   }
 
   /** Undefined: there is more to this address, or nothing. */
@@ -73,8 +73,8 @@ export class PlainMailboxes {
   #find(address: string): Mailbox | undefined {
     const queries = this.#queries;
     const mailbox = mailboxFor(queries, address);
-    if (mailbox === undefined || queries.people.recipientsOf(mailbox.id) !== undefined) return undefined;
-    const { storageBytes, messages } = this.#keeping.quota(mailbox.id) ?? {};
+    if (mailbox === undefined || queries.recipients.recipientsOf(mailbox.id) !== undefined) return undefined;
+    const { storageBytes, messages } = this.#mailboxState.quota(mailbox.id) ?? {};
     const isUnlimited = storageBytes === UNLIMITED && messages === UNLIMITED;
     return isUnlimited && queries.folderByName(mailbox.id, INBOX) !== undefined ? mailbox : undefined;
   }

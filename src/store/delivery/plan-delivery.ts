@@ -33,10 +33,10 @@ import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.t
 import type { Fact } from '../facts.ts';
 import { MAX_MESSAGE_BYTES } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
-import { mailboxesServed } from '../messages/delivery-memory.ts';
+import { mailboxesServed } from '../messages/delivery-history.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { messageTooLarge } from '../messages/plan-messages.ts';
-import { deliveryProblem, quotaOf } from '../messages/room.ts';
+import { deliveryProblem, quotaOf } from '../messages/quota.ts';
 import { outboxRefusal } from '../outbox/plan-outgoing.ts';
 import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
@@ -74,7 +74,7 @@ export interface Destination {
 /** What the scripts of a mailbox make of the message. */
 export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>) => Fate;
 
-export function planDelivery(present: PlanContext, delivery: Delivery, fateOf: FateOf): DeliveryPlan {
+export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: FateOf): DeliveryPlan {
   const { deliveryId, acceptedMs, sender, trace, recipients, bytes } = delivery;
   assert(deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(recipients.length <= deliveryLimits.maxRecipients, 'The hub splits a longer list of recipients');
@@ -87,19 +87,19 @@ export function planDelivery(present: PlanContext, delivery: Delivery, fateOf: F
       results: recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message })),
     };
   }
-  const served = mailboxesServed(present.queries.delivery(deliveryId), acceptedMs);
+  const served = mailboxesServed(state.queries.delivery(deliveryId), acceptedMs);
   const audience = new Audience();
   const { received, names, redirects: hops = 0, ...found } = decodeTrace(trace);
-  const withHeads = present.formatLevel >= deliveredWithHeads.level;
-  const about = { sender, received, ...(present.formatLevel >= neededLevel.findings && found) };
+  const withHeads = state.formatLevel >= deliveredWithHeads.level;
+  const about = { sender, received, ...(state.formatLevel >= neededLevel.findings && found) };
   const isJunk = saysSpam(about.spam ?? '');
   const results = recipients.map((recipient) => {
     const name = names.get(addressIn(recipient)) ?? addressIn(recipient);
     const fields = withHeads ? printTraceHeader(traceFields({ ...about, recipient: name }), bytes) : undefined;
     const sizeBytes = messageBytes + (fields?.length ?? 0);
-    return planRecipient(present, { recipient, name, fields, sizeBytes, isJunk, hops, fateOf }, served, audience);
+    return planRecipient(state, { recipient, name, fields, sizeBytes, isJunk, hops, fateOf }, served, audience);
   });
-  return { facts: audience.facts(present, delivery), results, destinations: audience.destinations };
+  return { facts: audience.facts(state, delivery), results, destinations: audience.destinations };
 }
 
 interface Incoming {
@@ -127,35 +127,33 @@ const NO_HEAD = Buffer.alloc(0);
  * all names are told that it was delivered.
  */
 function planRecipient(
-  present: PlanContext,
+  state: PlanContext,
   incoming: Incoming,
   served: ReadonlySet<number>,
   audience: Audience,
 ): DeliveryResult {
   const { recipient, name, sizeBytes, isJunk } = incoming;
-  const plain = present.plain.byAddress(recipient);
-  const named = plain ?? mailboxFor(present.queries, recipient);
+  const plain = state.plain.byAddress(recipient);
+  const named = plain ?? mailboxFor(state.queries, recipient);
   const isFinal = named !== undefined && (named === plain || isKeeper(recipient));
-  const planner = new SharePlanner(present, incoming, named, audience.room());
-  const found = isFinal
-    ? withInboxes(present, [named])
-    : recipientsWithInbox(present, named, isJunk, planner.mayForward);
+  const planner = new SharePlanner(state, incoming, named, audience.room());
+  const found = isFinal ? withInboxes(state, [named]) : recipientsWithInbox(state, named, isJunk, planner.mayForward);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
   const { recipients, away } = found;
-  if (recipients.length + away.length === 0) return withoutMailbox(present, recipient, served);
+  if (recipients.length + away.length === 0) return withoutMailbox(state, recipient, served);
   const missing = recipients.filter(({ mailbox }) => !served.has(mailbox.id));
   const forwarding = planner.onlyForwarding.filter(({ mailbox: { id } }) => !served.has(id) && !audience.has(id, true));
   if (missing.length + away.length === 0) {
-    if (audience.hasRoom(present, forwarding.length, [])) audience.add(forwarding, [], name, []);
+    if (audience.hasRoom(state, forwarding.length, [])) audience.add(forwarding, [], name, []);
     return { recipient, outcome: 'duplicate' };
   }
   const added = missing.filter(({ mailbox }) => !audience.has(mailbox.id));
-  if (!audience.hasRoom(present, added.length + forwarding.length, away))
+  if (!audience.hasRoom(state, added.length + forwarding.length, away))
     return refused(recipient, 'TooManyAtOnce', WHY.TooManyAtOnce);
   const isForAll = added.length === recipients.length && away.length === 0;
-  const problem = isForAll && plain === undefined ? problemOfAll(present, added, sizeBytes) : undefined;
+  const problem = isForAll && plain === undefined ? problemOfAll(state, added, sizeBytes) : undefined;
   if (problem !== undefined) return refused(recipient, problem, WHY[problem]);
-  const whyNot = away.length === 0 ? undefined : outboxRefusal(present, sizeBytes);
+  const whyNot = away.length === 0 ? undefined : outboxRefusal(state, sizeBytes);
   if (whyNot !== undefined) return { recipient, outcome: 'refused', ...whyNot };
   const shares = added.map((each) => planner.shareOf(each));
   const reason = isForAll ? refusalBy(shares) : undefined;
@@ -174,13 +172,8 @@ class SharePlanner {
   readonly #named: Mailbox | undefined;
   readonly #room: ReturnType<Audience['room']>;
 
-  constructor(
-    present: PlanContext,
-    incoming: Incoming,
-    named: Mailbox | undefined,
-    room: ReturnType<Audience['room']>,
-  ) {
-    this.#present = present;
+  constructor(state: PlanContext, incoming: Incoming, named: Mailbox | undefined, room: ReturnType<Audience['room']>) {
+    this.#present = state;
     this.#incoming = incoming;
     this.#named = named;
     this.#room = room;
@@ -197,11 +190,11 @@ class SharePlanner {
   shareOf(each: Recipient, forwarding?: Landing['forwarding']): Share {
     const known = this.#shares.get(each.mailbox.id);
     if (known !== undefined) return known;
-    const [present, room] = [this.#present, this.#room];
+    const [state, room] = [this.#present, this.#room];
     const { recipient, name, fields, sizeBytes, isJunk, hops, fateOf } = this.#incoming;
-    const { mailbox, inbox: folder } = isJunk ? withJunkFolder(present, each) : each;
+    const { mailbox, inbox: folder } = isJunk ? withJunkFolder(state, each) : each;
     const isNamed = mailbox.id === this.#named?.id;
-    const namedAs = isNamed && isOwnName(present, mailbox, name) ? name : undefined;
+    const namedAs = isNamed && isOwnName(state, mailbox, name) ? name : undefined;
     const landing = {
       mailbox,
       folder,
@@ -216,7 +209,7 @@ class SharePlanner {
     const fate = fateOf(landing, { name, head: fields ?? NO_HEAD, isKeeper: landing.isKeeper });
     room.redirects -= fate.redirects.length;
     room.replies -= (fate.reply === undefined ? 0 : 1) + (fate.notifications?.length ?? 0);
-    const recorded = recordedAs(present, mailbox, isNamed ? recipient : mailbox.address);
+    const recorded = recordedAs(state, mailbox, isNamed ? recipient : mailbox.address);
     const share = { mailbox, fate, recipient: recorded, name, fields };
     this.#shares.set(mailbox.id, share);
     return share;
@@ -244,7 +237,7 @@ function fallbacksOf({ recipients, away, fallbacks }: Found): readonly Fallback<
 /** Mail that a group of another storage group has sent on names the member, and is still called by the group. */
 function isOwnName({ queries }: PlanContext, mailbox: Mailbox, name: string): boolean {
   const isSame = (address: string): boolean => isTaggedForm(name, address);
-  return name === mailbox.address || isSame(mailbox.address) || queries.people.addressesOf(mailbox.id).some(isSame);
+  return name === mailbox.address || isSame(mailbox.address) || queries.recipients.addressesOf(mailbox.id).some(isSame);
 }
 
 /**
@@ -262,8 +255,8 @@ function refusalBy(shares: readonly Share[]): string | undefined {
 /** A mailbox that went to another storage group: what it has from here it has there, and the rest goes after it. */
 function withoutMailbox({ queries }: PlanContext, recipient: string, served: ReadonlySet<number>): DeliveryResult {
   const [address, guid] = [addressIn(recipient), guidIn(recipient)];
-  const departure = guid === undefined ? queries.people.departureOf(address) : departureByGuid(queries, guid);
-  if ((guid === undefined || departure !== undefined) && queries.people.isExpected(address))
+  const departure = guid === undefined ? queries.recipients.departureOf(address) : departureByGuid(queries, guid);
+  if ((guid === undefined || departure !== undefined) && queries.recipients.isExpected(address))
     throw temporaryProblem('Busy', `Cannot deliver to ${address}: the mailbox is just being moved here.`);
   if (departure === undefined) return refused(recipient, 'MailboxUnknown', WHY.MailboxUnknown);
   if (served.has(departure.mailboxId)) return { recipient, outcome: 'duplicate' };
@@ -272,24 +265,24 @@ function withoutMailbox({ queries }: PlanContext, recipient: string, served: Rea
 
 function departureByGuid(queries: PlanContext['queries'], guid: string) {
   const found = queries.mailboxByGuid(guid);
-  const storageGroup = found?.isRemoved === true ? queries.people.moveOf(found.mailbox.id).storageGroup : undefined;
+  const storageGroup = found?.isRemoved === true ? queries.recipients.moveOf(found.mailbox.id).storageGroup : undefined;
   return found && storageGroup !== undefined ? { mailboxId: found.mailbox.id, storageGroup } : undefined;
 }
 
 /** What a recipient would hear of a message of this size now; undefined when it would be taken. */
 export function planRefusal(
-  present: PlanContext,
+  state: PlanContext,
   recipient: string,
   sizeBytes: number,
 ): 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  const found = recipientsWithInbox(present, mailboxFor(present.queries, recipient));
+  const found = recipientsWithInbox(state, mailboxFor(state.queries, recipient));
   if (found === undefined || found.away.length > 0) return undefined;
-  if (found.recipients.length === 0) return isElsewhere(present, addressIn(recipient)) ? undefined : 'MailboxUnknown';
-  return problemOfAll(present, found.recipients, sizeBytes);
+  if (found.recipients.length === 0) return isElsewhere(state, addressIn(recipient)) ? undefined : 'MailboxUnknown';
+  return problemOfAll(state, found.recipients, sizeBytes);
 }
 
 function isElsewhere({ queries }: PlanContext, recipient: string): boolean {
-  return queries.people.isExpected(recipient) || queries.people.departureOf(recipient) !== undefined;
+  return queries.recipients.isExpected(recipient) || queries.recipients.departureOf(recipient) !== undefined;
 }
 
 interface Found {
@@ -301,15 +294,15 @@ interface Found {
 
 /** Undefined: they are too many. Most mail goes nowhere else: that costs one look. */
 function recipientsWithInbox(
-  present: PlanContext,
+  state: PlanContext,
   named: Mailbox | undefined,
   isJunk = false,
   mayForward?: ForwardingGate,
 ): Found | undefined {
-  if (named === undefined) return withInboxes(present, []);
-  if (present.queries.people.recipientsOf(named.id) === undefined) return withInboxes(present, [named]);
-  const found = recipientsOf(present.queries, [named.id], isJunk, mayForward);
-  return found && { ...withInboxes(present, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
+  if (named === undefined) return withInboxes(state, []);
+  if (state.queries.recipients.recipientsOf(named.id) === undefined) return withInboxes(state, [named]);
+  const found = recipientsOf(state.queries, [named.id], isJunk, mayForward);
+  return found && { ...withInboxes(state, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
 }
 
 function withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): Found {
@@ -330,11 +323,11 @@ function withJunkFolder({ queries }: PlanContext, { mailbox, inbox }: Recipient)
  * limits, because nobody would send it to them again.
  */
 function problemOfAll(
-  present: PlanContext,
+  state: PlanContext,
   recipients: readonly Recipient[],
   sizeBytes: number,
 ): 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  const problems = recipients.map(({ mailbox }) => deliveryProblem(quotaOf(present, mailbox.id), sizeBytes));
+  const problems = recipients.map(({ mailbox }) => deliveryProblem(quotaOf(state, mailbox.id), sizeBytes));
   return problems.every((problem) => problem !== undefined) ? problems[0] : undefined;
 }
 

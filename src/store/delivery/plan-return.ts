@@ -7,30 +7,30 @@
 import { present as mustBe } from '../../base/assert.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Folder, ReturnedMessage } from '../mail-store.ts';
-import { planFirstCount, rememberedFromMs } from '../messages/delivery-memory.ts';
+import { planFirstCount, rememberedFromMs } from '../messages/delivery-history.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { planAppend } from '../messages/plan-messages.ts';
-import type { Growth } from '../messages/room.ts';
+import type { Growth } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import type { DeliveryTarget } from './delivery-facts.ts';
 
 /** Undefined when it came back already. Problem('MailboxFull' | 'FolderFull' | 'MessageTooLarge') */
 export function planReturn(
-  present: PlanContext,
+  state: PlanContext,
   folder: Folder,
   message: ReturnedMessage,
   freed?: Growth,
 ): readonly Fact[] | undefined {
-  const { queries } = present;
+  const { queries } = state;
   const { returnId: deliveryId, source } = message;
   if (queries.delivery(deliveryId) !== undefined) return undefined;
-  const [planned] = planAppend(present, folder, [message], freed).messages;
+  const [planned] = planAppend(state, folder, [message], freed).messages;
   const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes } = mustBe(planned, 'One message was planned');
   const mailbox = mustBe(queries.mailboxById(folder.mailboxId), 'A folder has a mailbox');
   const delivered: Fact = {
     type: 'MessageDelivered',
     deliveryId,
-    acceptedMs: rememberedFromMs(present),
+    acceptedMs: rememberedFromMs(state),
     sender: source?.sender ?? '',
     trace: source?.trace ?? '',
     targets: [{ mailboxId: mailbox.id, folderId: folder.id, uid, recipient: mailbox.address }],
@@ -42,7 +42,7 @@ export function planReturn(
   const groups = [{ ranges: [{ first: uid, last: uid }], flags, keywords }];
   const marks: Fact[] =
     flags === 0 && keywords.length === 0 ? [] : [{ type: 'FlagsChanged', folderId: folder.id, groups }];
-  return [...planFirstCount(present), delivered, ...marks, ...planSaved(present, folder, 1, [internalDateMs])];
+  return [...planFirstCount(state), delivered, ...marks, ...planSaved(state, folder, 1, [internalDateMs])];
 }
 
 /**

@@ -15,11 +15,11 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { IMPORTED_IDS } from '../limits.ts';
 import type { Folder, MessageRow, NewMessage } from '../mail-store.ts';
-import { sortedKeywords } from '../messages/changed-flags.ts';
+import { sortedKeywords } from '../messages/change-flags.ts';
 import { folderOrProblem, type PlanContext, planRenewal } from '../messages/plan-folders.ts';
 import { movePairs, planAppend, planRemoval } from '../messages/plan-messages.ts';
-import { toldNote } from '../messages/recent-marks.ts';
-import { checkUidsLeft } from '../messages/room.ts';
+import { checkUidsLeft } from '../messages/quota.ts';
+import { recentMarkFact } from '../messages/recent-marks.ts';
 import type { IdRefusal, ImportedMessage } from './imported-facts.ts';
 import { type FolderImport, type ImportedRows, isOf, type ValidFolder } from './imported-rows.ts';
 
@@ -55,17 +55,17 @@ export class ImportedMail {
   }
 
   get rows(): Pick<ImportedRows, 'shownBy' | 'ownValidity' | 'message' | 'uidl'> {
-    return this.#port.present().queries.imported;
+    return this.#port.state().queries.imported;
   }
 
   /** Null: the folder keeps the UIDs of `old`, from now on or still. Problem('FormatLevelTooLow' | 'FolderNotFound') */
   begin(folderId: number, old: OldFolderIds): Promise<IdRefusal | null> {
-    return this.#port.change((present) => {
-      const folder = folderOrProblem(present, folderId);
-      const row = currentImport(present, folder, old.uidValidity);
+    return this.#port.change((state) => {
+      const folder = folderOrProblem(state, folderId);
+      const row = currentImport(state, folder, old.uidValidity);
       if (row !== undefined && old.uidNext <= IMPORTED_IDS.maxUidNext) return null;
-      const refusal = refusalOf(present, folder, old);
-      const facts = refusal === null ? planBeginning(present, folder, old) : planEnd(present, folder, old.uidValidity);
+      const refusal = refusalOf(state, folder, old);
+      const facts = refusal === null ? planBeginning(state, folder, old) : planEnd(state, folder, old.uidValidity);
       if (facts.length > 0) this.#port.record(facts);
       return refusal;
     });
@@ -73,24 +73,24 @@ export class ImportedMail {
 
   /** Local mail has a UID that the old server has used too: the folder shows its own UIDVALIDITY again. */
   end(folderId: number, oldValidity: number): Promise<void> {
-    return this.#port.change((present) => {
-      const facts = planEnd(present, folderOrProblem(present, folderId), oldValidity);
+    return this.#port.change((state) => {
+      const facts = planEnd(state, folderOrProblem(state, folderId), oldValidity);
       if (facts.length > 0) this.#port.record(facts);
     });
   }
 
   /** Problem('UidTaken'), which is temporary, and those of an APPEND. */
   append(folderId: number, messages: readonly (NewMessage & { readonly ids: WantedIds | undefined })[]): Promise<void> {
-    return this.#port.bringIn(messages, (present) => {
-      const folder = folderOrProblem(present, folderId);
+    return this.#port.bringIn(messages, (state) => {
+      const folder = folderOrProblem(state, folderId);
       const uids = assignUids(folder, messages);
-      const planned = planAppend(present, folder, messages);
+      const planned = planAppend(state, folder, messages);
       const added = planned.messages.map((message, index) => ({ ...message, uid: uids[index] ?? 0 }));
       const rows = added.flatMap(({ uid, flags, keywords }, index): ImportedMessage[] => {
         const ids = messages[index]?.ids;
         return ids === undefined ? [] : [{ ...ids, uid, flags, keywords }];
       });
-      const runs = [{ first: uids[0] ?? 1, last: uids.at(-1) ?? 1, savedSeconds: Math.floor(present.wallMs / 1_000) }];
+      const runs = [{ first: uids[0] ?? 1, last: uids.at(-1) ?? 1, savedSeconds: Math.floor(state.wallMs / 1_000) }];
       const facts: Fact[] = [
         { ...planned, messages: added } as Fact,
         { type: 'MessagesImported', folderId, messages: rows },
@@ -105,9 +105,9 @@ export class ImportedMail {
    * all others stay. `removed`: ascending; they become deleted items.
    */
   amend(folderId: number, messages: readonly ImportedMessage[], removed: readonly Outdated[]): Promise<void> {
-    return this.#port.change((present) => {
-      const { queries } = present;
-      const folder = folderOrProblem(present, folderId);
+    return this.#port.change((state) => {
+      const { queries } = state;
+      const folder = folderOrProblem(state, folderId);
       const amended = messages.flatMap((message) => {
         const { uid } = message;
         const held = queries.message(folderId, uid);
@@ -117,7 +117,7 @@ export class ImportedMail {
         return { now, group: { ranges: [{ first: uid, last: uid }], ...mergedFlags(held, before, now) } };
       });
       // The user may have given the name to another folder since the import compared.
-      const outdated = removed.filter(({ uid }) => isOfOldServer(present, folderId, uid));
+      const outdated = removed.filter(({ uid }) => isOfOldServer(state, folderId, uid));
       const gone = runsOf(outdated.map(({ uid }) => uid));
       // The flags are recorded even if they stay: a move that is under way copies only what has a new MODSEQ.
       const changes: Fact[] = [
@@ -126,8 +126,8 @@ export class ImportedMail {
       ];
       const facts = [
         ...(amended.length > 0 ? changes : []),
-        ...outdated.flatMap((each) => planSuccession(present, folderId, each)),
-        ...(gone.length > 0 ? [planRemoval(present, folder, gone)] : []),
+        ...outdated.flatMap((each) => planSuccession(state, folderId, each)),
+        ...(gone.length > 0 ? [planRemoval(state, folder, gone)] : []),
       ];
       if (facts.length > 0) this.#port.record(facts);
     });
@@ -135,13 +135,13 @@ export class ImportedMail {
 
   /** Problem('UidTaken'), which is temporary: the folder has changed since the import looked at it. */
   finish(folderId: number, { uidValidity, uidNext, lastUid, displaced }: ImportEnd): Promise<void> {
-    return this.#port.change((present) => {
-      const folder = folderOrProblem(present, folderId);
-      const row = currentImport(present, folder, uidValidity);
-      if (row === undefined || present.queries.messages(folderId, lastUid + 1, uidNext - 1, 1).length > 0)
+    return this.#port.change((state) => {
+      const folder = folderOrProblem(state, folderId);
+      const row = currentImport(state, folder, uidValidity);
+      if (row === undefined || state.queries.messages(folderId, lastUid + 1, uidNext - 1, 1).length > 0)
         throw uidTaken(folder);
       const facts: Fact[] = uidNext > folder.uidNext ? [{ type: 'FolderContinued', folderId, uidNext }] : [];
-      facts.push(...planNewUids(present, { ...folder, uidNext: Math.max(uidNext, folder.uidNext) }, row, displaced));
+      facts.push(...planNewUids(state, { ...folder, uidNext: Math.max(uidNext, folder.uidNext) }, row, displaced));
       if (!row.isShown) facts.push(importFact(folder, { ...row, isShown: true }));
       if (facts.length > 0) this.#port.record(facts);
     });
@@ -156,10 +156,10 @@ function importFact({ mailboxId }: ValidFolder, row: FolderImport, isEnded = fal
   return { type: 'FolderImported', mailboxId, ...row, isEnded };
 }
 
-function refusalOf(present: PlanContext, folder: Folder, old: OldFolderIds): IdRefusal | null {
-  const { queries, keeping, tally } = present;
+function refusalOf(state: PlanContext, folder: Folder, old: OldFolderIds): IdRefusal | null {
+  const { queries, mailboxState, tally } = state;
   if (old.uidNext > IMPORTED_IDS.maxUidNext) return 'UidsTooHigh';
-  if (folder.messageCount > 0 || queries.hasRemovals(folder.id) || keeping.itemsOf(folder.id).length > 0)
+  if (folder.messageCount > 0 || queries.hasRemovals(folder.id) || mailboxState.itemsOf(folder.id).length > 0)
     return 'HeldMail';
   const earlier = queries.imported.withValidity(folder.mailboxId, old.uidValidity);
   if (earlier.some(({ name, isShown }) => isShown && name === folder.name)) return 'UsedBefore';
@@ -170,29 +170,29 @@ function refusalOf(present: PlanContext, folder: Folder, old: OldFolderIds): IdR
 }
 
 /** A takeover may have moved UIDNEXT on, and a folder made in the same second as the old one has its UIDVALIDITY. */
-function planBeginning(present: PlanContext, folder: Folder, { uidValidity: oldValidity }: OldFolderIds): Fact[] {
+function planBeginning(state: PlanContext, folder: Folder, { uidValidity: oldValidity }: OldFolderIds): Fact[] {
   const { id: folderId, mailboxId, name } = folder;
-  const isFresh = folder.uidNext === 1 && present.queries.imported.shownBy(folder) === undefined;
+  const isFresh = folder.uidNext === 1 && state.queries.imported.shownBy(folder) === undefined;
   const row = { name, oldValidity, folderId, isShown: false };
   if (isFresh && folder.uidValidity !== oldValidity)
     return [importFact(folder, { ...row, ownValidity: folder.uidValidity })];
-  const { uidValidity } = planRenewal(present, folder, [oldValidity]);
+  const { uidValidity } = planRenewal(state, folder, [oldValidity]);
   return [
     { type: 'FolderRestarted', folderId, uidValidity },
-    toldNote(mailboxId, folderId, 1),
+    recentMarkFact(mailboxId, folderId, 1),
     importFact(folder, { ...row, ownValidity: uidValidity }),
   ];
 }
 
 /** Afterwards the folder does not show `oldValidity`, and no later folder of the mailbox gets it from the counter. */
-function planEnd(present: PlanContext, folder: Folder, oldValidity: number): Fact[] {
-  const row = currentImport(present, folder, oldValidity);
+function planEnd(state: PlanContext, folder: Folder, oldValidity: number): Fact[] {
+  const row = currentImport(state, folder, oldValidity);
   if (row !== undefined) return [importFact(folder, row, true)];
-  const isKnown = present.queries.imported.withValidity(folder.mailboxId, oldValidity).length > 0;
+  const isKnown = state.queries.imported.withValidity(folder.mailboxId, oldValidity).length > 0;
   const avoided = { name: folder.name, oldValidity, folderId: 0, ownValidity: 0, isShown: false };
   return [
     ...(isKnown ? [] : [importFact(folder, avoided)]),
-    ...(folder.uidValidity === oldValidity ? [planRenewal(present, folder, [oldValidity])] : []),
+    ...(folder.uidValidity === oldValidity ? [planRenewal(state, folder, [oldValidity])] : []),
   ];
 }
 
@@ -209,8 +209,8 @@ function assignUids(folder: Folder, messages: readonly { readonly ids: WantedIds
 }
 
 /** Moves messages to the end of their folder. They keep their POP3 ids. */
-function planNewUids(present: PlanContext, folder: Folder, row: FolderImport, wanted: readonly number[]): Fact[] {
-  const { imported } = present.queries;
+function planNewUids(state: PlanContext, folder: Folder, row: FolderImport, wanted: readonly number[]): Fact[] {
+  const { imported } = state.queries;
   const { id: folderId } = folder;
   const moved = wanted.flatMap((uid) => imported.message(folderId, uid) ?? []);
   if (moved.length === 0) return [];
@@ -231,9 +231,9 @@ function isOfOldServer({ queries }: PlanContext, folderId: number, uid: number):
 }
 
 /** The successor gets the flag changes that were made here. Clients set \Deleted on a message that they have copied. */
-function planSuccession(present: PlanContext, folderId: number, { uid, successor }: Outdated): Fact[] {
-  if (successor === undefined || !isOfOldServer(present, successor.folderId, successor.uid)) return [];
-  const { queries } = present;
+function planSuccession(state: PlanContext, folderId: number, { uid, successor }: Outdated): Fact[] {
+  if (successor === undefined || !isOfOldServer(state, successor.folderId, successor.uid)) return [];
+  const { queries } = state;
   const [before, now] = [queries.imported.message(folderId, uid), queries.message(folderId, uid)];
   const held = queries.message(successor.folderId, successor.uid);
   if (before === undefined || now === undefined || held === undefined) return [];

@@ -9,7 +9,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { constants, inflateRawSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
-import { LEAST_COMPRESSED_CHARACTERS, MAX_SCANNED_TEXT_BYTES } from '../limits.ts';
+import { MAX_SCANNED_TEXT_BYTES, MIN_COMPRESSED_CHARACTERS } from '../limits.ts';
 import type { TextField, TextQuery } from './content-index.ts';
 
 /** In the order of the columns of text_index, and then the whole header. */
@@ -55,7 +55,7 @@ export class DocumentTexts {
   /** `folded`: one for each of FIELDS, with line feeds between its parts. No folded text has one. */
   add(id: number, folded: readonly string[]): void {
     const kept = (text: string): Kept =>
-      text.length < LEAST_COMPRESSED_CHARACTERS ? text : zstdCompressSync(text, QUICKEST);
+      text.length < MIN_COMPRESSED_CHARACTERS ? text : zstdCompressSync(text, QUICKEST);
     this.#insert.run(id, ...folded.map(kept));
   }
 

@@ -1,11 +1,11 @@
 /**
  * How long the content index needs for its backlog. It rests more on a busy machine, so only the last minute counts.
  */
-const PACE_MS = 60_000;
+const WINDOW_MS = 60_000;
 /** One stretch of work says nothing of the rests between them. */
-const LEAST_PACE_MS = 1_000;
+const MIN_WINDOW_MS = 1_000;
 
-export interface PaceLook {
+export interface RateSample {
   readonly atMs: number;
   /** Since the thread began. */
   readonly indexed: number;
@@ -14,18 +14,18 @@ export interface PaceLook {
 
 export class IndexRate {
   /** Since the backlog began, oldest first. */
-  #looks: PaceLook[] = [];
+  #looks: RateSample[] = [];
 
   /** Null while the pace is not known. Mail that is still to come is not counted. */
-  secondsLeft(now: PaceLook): number | null {
+  secondsLeft(now: RateSample): number | null {
     if (now.backlog === 0) {
       this.#looks = [];
       return 0;
     }
     this.#looks.push(now);
-    while (now.atMs - (this.#looks[1] ?? now).atMs >= PACE_MS) this.#looks.shift();
+    while (now.atMs - (this.#looks[1] ?? now).atMs >= WINDOW_MS) this.#looks.shift();
     const [first = now] = this.#looks;
     const [passedMs, indexed] = [now.atMs - first.atMs, now.indexed - first.indexed];
-    return passedMs < LEAST_PACE_MS || indexed <= 0 ? null : Math.ceil((now.backlog * passedMs) / indexed / 1_000);
+    return passedMs < MIN_WINDOW_MS || indexed <= 0 ? null : Math.ceil((now.backlog * passedMs) / indexed / 1_000);
   }
 }

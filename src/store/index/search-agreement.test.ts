@@ -7,7 +7,7 @@ import { findHeaderEnd } from '../../mail/message/header.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { matches, type SearchableMessage, type TextKey } from '../../mail/search/search.ts';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
-import { LEAST_COMPRESSED_CHARACTERS } from '../limits.ts';
+import { MIN_COMPRESSED_CHARACTERS } from '../limits.ts';
 import { SearchIndex } from './search-index.ts';
 
 const ALL = { first: 0, last: Number.MAX_SAFE_INTEGER };
@@ -86,10 +86,10 @@ test('search: any mails, any text: the index never says anything else than the m
     fc.property(
       fc.array(mails, { minLength: 1, maxLength: 4 }),
       fc.array(keys, { minLength: 1, maxLength: 6 }),
-      (messages, asked) => {
+      (messages, request) => {
         const index = makeIndex(messages);
         const partial = new Set(index.partial(ALL));
-        for (const key of asked) {
+        for (const key of request) {
           const { found, open } = index.find(key.key, key.text, ALL);
           if (open === 'all') continue;
           messages.forEach((bytes, id) => {
@@ -112,17 +112,15 @@ test('search: any mails, any text: the index never says anything else than the m
 test('search: any mails, any text: a scan of their texts never says anything else than the mails themselves', () => {
   const padded = fc
     .tuple(mails, fc.boolean())
-    .map(([bytes, isLong]) =>
-      Buffer.concat([bytes, Buffer.from(' z'.repeat(isLong ? LEAST_COMPRESSED_CHARACTERS : 0))]),
-    );
+    .map(([bytes, isLong]) => Buffer.concat([bytes, Buffer.from(' z'.repeat(isLong ? MIN_COMPRESSED_CHARACTERS : 0))]));
   fc.assert(
     fc.property(
       fc.array(padded, { minLength: 1, maxLength: 4 }),
       fc.array(keys, { minLength: 1, maxLength: 6 }),
-      (messages, asked) => {
-        const requests = asked.map((key) => ({ field: key.key, text: key.text }));
+      (messages, request) => {
+        const requests = request.map((key) => ({ field: key.key, text: key.text }));
         const responses = makeIndex(messages).texts.scan([...messages.keys()], requests);
-        for (const [at, key] of asked.entries()) {
+        for (const [at, key] of request.entries()) {
           const { found, open } = responses?.[at] ?? assert.fail('The texts are short');
           if (key.key !== 'header' && key.text !== '') assert.deepEqual(open, []);
           for (const [id, bytes] of messages.entries().filter(([each]) => !open.includes(each)))

@@ -169,21 +169,21 @@ export class SearchIndexer {
     const { messages, range } = folder;
     // While it is rebuilt, only the former one's words can spare a large folder from being read.
     if (former !== undefined && messages > MAX_UNLIKELY_READ) return new Map();
-    const asked = requests.filter(({ field }) => {
+    const scanned = requests.filter(({ field }) => {
       const words = index.wordsWalked(field) + (former?.wordsWalked(field) ?? 0);
       return isScanCheaper({ field, words, documents: range.last - range.first, messages });
     });
-    if (asked.length === 0) return new Map();
+    if (scanned.length === 0) return new Map();
     const rows = JSON.parse(String(this.#messages.get(folder.id)?.[0])) as readonly MessageRow[];
     const uidsAt = (places: readonly number[]) => Uint32Array.from(places, (place) => rows[place]?.[0] ?? 0).sort();
     const responses =
       index.texts.scan(
         rows.map(([, bodyId]) => bodyId),
-        asked,
+        scanned,
       ) ?? [];
     return new Map(
       responses.map(({ found, open }, at) => [
-        present(asked[at], 'Each answer has its question'),
+        present(scanned[at], 'Each answer has its question'),
         { found: uidsAt(found), open: uidsAt(open), unlikely: new Uint32Array() },
       ]),
     );

@@ -30,7 +30,7 @@ export class AnnotatedCommands implements CommandRows {
     this.#forgetAt = database.prepareLater(`DELETE FROM ${rows} AND substr(value, 1, ${LSN_BYTES}) = ?`);
   }
 
-  answerTo(key: CommandKey): Uint8Array | undefined {
+  responseTo(key: CommandKey): Uint8Array | undefined {
     return this.#commands.get(0, nameOf(key))?.subarray(LSN_BYTES);
   }
 

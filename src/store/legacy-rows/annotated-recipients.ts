@@ -33,12 +33,12 @@ export interface RecipientsHere {
 }
 
 export class AnnotatedRecipients extends RecipientRows {
-  readonly people: OwnersRows;
+  readonly recipients: OwnersRows;
   readonly senders: OwnersRows;
 
   constructor(database: Database) {
     super();
-    this.people = new OwnersRows(database, RECIPIENTS_OWNER);
+    this.recipients = new OwnersRows(database, RECIPIENTS_OWNER);
     this.senders = new OwnersRows(database, SENDERS);
   }
 
@@ -47,11 +47,11 @@ export class AnnotatedRecipients extends RecipientRows {
   }
 
   addressesOf(mailboxId: number): string[] {
-    return this.people.beginningWith(mailboxId, 'address').map(({ value }) => value.toString());
+    return this.recipients.beginningWith(mailboxId, 'address').map(({ value }) => value.toString());
   }
 
   removals(): Removal[] {
-    const rows = this.people.beginningWith(0, 'removed');
+    const rows = this.recipients.beginningWith(0, 'removed');
     return rows.map(({ name, value }) => ({
       mailboxId: Number(wordsOf(name)[1]),
       removedMs: Number(value.toString()),
@@ -59,28 +59,28 @@ export class AnnotatedRecipients extends RecipientRows {
   }
 
   isGroup(id: number): boolean {
-    return this.people.get(0, `group ${id}`) !== undefined;
+    return this.recipients.get(0, `group ${id}`) !== undefined;
   }
 
   groupIds(): ReadonlySet<number> {
-    return new Set(this.people.beginningWith(0, 'group').map(({ name }) => Number(wordsOf(name)[1])));
+    return new Set(this.recipients.beginningWith(0, 'group').map(({ name }) => Number(wordsOf(name)[1])));
   }
 
   recipientsOf(id: number): FurtherRecipients | undefined {
-    const here = parsed<RecipientsHere>(this.people.get(id, RECIPIENTS));
-    const there = parsed<RecipientsElsewhere>(this.people.get(id, ELSEWHERE));
+    const here = parsed<RecipientsHere>(this.recipients.get(id, RECIPIENTS));
+    const there = parsed<RecipientsElsewhere>(this.recipients.get(id, ELSEWHERE));
     const keepsCopy = (here ?? there)?.keepsCopy;
     if (keepsCopy === undefined) return undefined;
     return { keepsCopy, recipientIds: here?.takerIds ?? [], elsewhere: there?.addresses ?? [] };
   }
 
   whoSendOnTo(id: number): number[] {
-    const rows = this.people.all(RECIPIENTS);
+    const rows = this.recipients.all(RECIPIENTS);
     return rows.filter(({ value }) => parsed<RecipientsHere>(value)?.takerIds.includes(id)).map((row) => row.mailboxId);
   }
 
   whoSendElsewhere(): number[] {
-    return this.people.all(ELSEWHERE).map(({ mailboxId }) => mailboxId);
+    return this.recipients.all(ELSEWHERE).map(({ mailboxId }) => mailboxId);
   }
 
   sendersOf(id: number): readonly string[] {
@@ -93,8 +93,8 @@ export class AnnotatedRecipients extends RecipientRows {
   }
 
   moveOf(mailboxId: number): Move {
-    const storageGroup = this.people.get(mailboxId, MOVED_TO)?.toString();
-    return { storageGroup, isArriving: this.people.get(mailboxId, ARRIVING) !== undefined };
+    const storageGroup = this.recipients.get(mailboxId, MOVED_TO)?.toString();
+    return { storageGroup, isArriving: this.recipients.get(mailboxId, ARRIVING) !== undefined };
   }
 
   arrivingFolder(mailboxId: number, sourceFolderId: number): number | undefined {
@@ -106,49 +106,49 @@ export class AnnotatedRecipients extends RecipientRows {
   }
 
   #number(mailboxId: number, name: string): number | undefined {
-    const value = this.people.get(mailboxId, name);
+    const value = this.recipients.get(mailboxId, name);
     return value === undefined ? undefined : Number(value.toString());
   }
 
   setAddresses(mailboxId: number, addresses: readonly NamedAddress[]): void {
-    for (const name of this.#freeAddresses(mailboxId)) this.people.set(mailboxId, name, null);
-    this.people.set(0, `removed ${mailboxId}`, null);
+    for (const name of this.#freeAddresses(mailboxId)) this.recipients.set(mailboxId, name, null);
+    this.recipients.set(0, `removed ${mailboxId}`, null);
     for (const { key, address } of addresses) {
-      this.people.set(mailboxId, `address ${key}`, Buffer.from(address));
-      this.people.set(0, `address ${key}`, Buffer.from(String(mailboxId)));
+      this.recipients.set(mailboxId, `address ${key}`, Buffer.from(address));
+      this.recipients.set(0, `address ${key}`, Buffer.from(String(mailboxId)));
     }
   }
 
   setRemoved({ mailboxId, removedMs }: Removal): void {
     this.#freeAddresses(mailboxId);
-    this.people.set(0, `removed ${mailboxId}`, Buffer.from(String(removedMs)));
+    this.recipients.set(0, `removed ${mailboxId}`, Buffer.from(String(removedMs)));
   }
 
   /** Returns the names of their rows. Somebody else may have an address since the mailbox was removed. */
   #freeAddresses(mailboxId: number): readonly string[] {
-    const names = this.people.beginningWith(mailboxId, 'address').map(({ name }) => name);
-    for (const name of names) if (this.#number(0, name) === mailboxId) this.people.set(0, name, null);
+    const names = this.recipients.beginningWith(mailboxId, 'address').map(({ name }) => name);
+    for (const name of names) if (this.#number(0, name) === mailboxId) this.recipients.set(0, name, null);
     return names;
   }
 
   setRecipients({ mailboxId, keepsCopy, recipientIds: takerIds }: FactOf<'TakersSet'>): void {
     const value = takerIds.length === 0 ? null : Buffer.from(JSON.stringify({ keepsCopy, takerIds }));
-    this.people.set(mailboxId, RECIPIENTS, value);
+    this.recipients.set(mailboxId, RECIPIENTS, value);
   }
 
   addGroup(id: number): void {
-    this.people.set(0, `group ${id}`, Buffer.alloc(0));
+    this.recipients.set(0, `group ${id}`, Buffer.alloc(0));
   }
 
   note({ mailboxId, ownerId, values }: FactOf<'AnnotationsSet'>): void {
     for (const { name, value } of values)
-      (ownerId === RECIPIENTS_OWNER ? this.people : this.senders).set(mailboxId, name, value);
+      (ownerId === RECIPIENTS_OWNER ? this.recipients : this.senders).set(mailboxId, name, value);
   }
 
   forget(mailboxId: number): void {
-    const moving = ['moved', 'expected'].flatMap((kind) => this.people.beginningWith(0, kind));
+    const moving = ['moved', 'expected'].flatMap((kind) => this.recipients.beginningWith(0, kind));
     const its = moving.filter(({ value }) => value.toString() === String(mailboxId)).map(({ name }) => name);
-    for (const name of [...its, `removed ${mailboxId}`, `group ${mailboxId}`]) this.people.set(0, name, null);
+    for (const name of [...its, `removed ${mailboxId}`, `group ${mailboxId}`]) this.recipients.set(0, name, null);
   }
 }
 

@@ -9,8 +9,8 @@ import type {
   MailboxLimits,
   MailboxQuota,
   MailboxSettings,
-} from '../mailbox-keeping.ts';
-import { quotaOf } from '../messages/room.ts';
+} from '../mailbox-state.ts';
+import { quotaOf } from '../messages/quota.ts';
 import {
   activeRights,
   inactiveRights,
@@ -19,7 +19,7 @@ import {
   rightsHeldBy,
   rightsOf,
 } from '../sharing/folder-rights.ts';
-import { planAnnotations, planLimits } from './plan-keeping.ts';
+import { planAnnotations, planLimits } from './plan-settings.ts';
 import { planMailboxSettings } from './setting-rows.ts';
 
 export class StoredSettings implements MailboxSettings {
@@ -30,7 +30,7 @@ export class StoredSettings implements MailboxSettings {
   }
 
   of(mailboxId: number): ReturnType<MailboxSettings['of']> {
-    return this.#port.present().queries.settings.of(mailboxId);
+    return this.#port.state().queries.settings.of(mailboxId);
   }
 
   set(mailboxId: number, change: object): Promise<void> {
@@ -42,7 +42,7 @@ export class StoredSettings implements MailboxSettings {
   }
 
   limits(mailboxId: number): MailboxLimits {
-    return this.#port.present().keeping.limits(mailboxId);
+    return this.#port.state().mailboxState.limits(mailboxId);
   }
 
   setLimits(mailboxId: number, change: Partial<MailboxLimits>): Promise<void> {
@@ -50,33 +50,33 @@ export class StoredSettings implements MailboxSettings {
   }
 
   quota(mailboxId: number): MailboxQuota {
-    return quotaOf(this.#port.present(), mailboxId);
+    return quotaOf(this.#port.state(), mailboxId);
   }
 
   usedBytes(mailboxId: number): number {
-    return this.#port.present().keeping.quota(mailboxId)?.usedBytes ?? 0;
+    return this.#port.state().mailboxState.quota(mailboxId)?.usedBytes ?? 0;
   }
 
   rights(folderId: number): readonly FolderRights[] {
-    return activeRights(this.#port.present(), folderId);
+    return activeRights(this.#port.state(), folderId);
   }
 
   inactiveRights(folderId: number): ReturnType<MailboxSettings['inactiveRights']> {
-    return inactiveRights(this.#port.present(), folderId);
+    return inactiveRights(this.#port.state(), folderId);
   }
 
   removeRights(folderId: number, guid: string): Promise<void> {
-    return this.#port.change(({ keeping }) => {
-      if (keeping.granted.rightsOf(folderId, guid) !== '') this.#port.record([removalOf({ folderId, guid })]);
+    return this.#port.change(({ mailboxState }) => {
+      if (mailboxState.granted.rightsOf(folderId, guid) !== '') this.#port.record([removalOf({ folderId, guid })]);
     });
   }
 
   rightsHeldBy(guid: string): ReturnType<MailboxSettings['rightsHeldBy']> {
-    return rightsHeldBy(this.#port.present(), guid);
+    return rightsHeldBy(this.#port.state(), guid);
   }
 
   rightsOf(folderId: number, mailboxId: number, isAnyone = true): string {
-    return rightsOf(this.#port.present(), folderId, mailboxId, isAnyone);
+    return rightsOf(this.#port.state(), folderId, mailboxId, isAnyone);
   }
 
   setRights(folderId: number, rights: FolderRights): Promise<void> {
@@ -87,12 +87,12 @@ export class StoredSettings implements MailboxSettings {
   }
 
   sharedFolders(mailboxId: number): readonly Folder[] {
-    const { keeping, queries } = this.#port.present();
+    const { mailboxState, queries } = this.#port.state();
     const guid = queries.mailboxById(mailboxId)?.guid ?? '';
-    const granted = keeping.granted
+    const granted = mailboxState.granted
       .heldBy(guid)
       .flatMap(({ folderId, rights }) => (rights.includes('l') ? folderId : []));
-    const ids = new Set([...keeping.foldersSharedWith(mailboxId), ...granted]);
+    const ids = new Set([...mailboxState.foldersSharedWith(mailboxId), ...granted]);
     const folders = [...ids].flatMap((id) => queries.folderById(id) ?? []);
     const isThere = (id: number): boolean => queries.mailboxById(id) !== undefined;
     const whole = queries.access.openTo(guid).filter(isThere);
@@ -101,7 +101,7 @@ export class StoredSettings implements MailboxSettings {
   }
 
   annotations(place: AnnotationPlace): readonly Annotation[] {
-    return this.#port.present().keeping.annotations(place);
+    return this.#port.state().mailboxState.annotations(place);
   }
 
   setAnnotations(changes: readonly AnnotationChange[]): Promise<void> {

@@ -8,7 +8,7 @@ import { FLAG_SEEN } from '../../mail/flags.ts';
 import { readTally, schemaVersionOf } from '../database/database.ts';
 import { type MigratedTable, ownerOf, strayRows } from '../database/migrations.ts';
 import { BODY_USES, nextBodyOf, UID_TOTAL_MASK } from '../database/schema.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import type { Finding } from './finding.ts';
 import { MAX_DATABASE_ERRORS } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';

@@ -37,7 +37,7 @@ async function fragmented(): Promise<World & { readonly inboxId: number }> {
 
 function copyOf(
   world: World,
-  inTurn: OnlineCopy['inTurn'] = (step) => world.store.inTurn(() => step(world)),
+  inTurn: OnlineCopy['inTurn'] = (step) => world.store.runExclusive(() => step(world)),
 ): OnlineCopy & { readonly said: string[] } {
   const { database, device } = world;
   const said: string[] = [];
@@ -116,7 +116,7 @@ test('online defragmentation: mail that comes and goes meanwhile: goes where it 
   let steps = 0;
   await defragmentOnline(
     copyOf(world, async (step) => {
-      const done = await store.inTurn(() => step(world));
+      const done = await store.runExclusive(() => step(world));
       steps += 1;
       await store.append(inboxId, [newMessage(`meanwhile ${steps}`)]);
       if (steps % 3 === 0) {
@@ -180,7 +180,7 @@ async function crashedAt(limit: number, losesPower: boolean): Promise<{ left: Le
     copyOf(world, async (step) => {
       if (steps === limit) throw new Error('crash');
       steps += 1;
-      const done = await store.inTurn(() => step(world));
+      const done = await store.runExclusive(() => step(world));
       if (steps % 3 === 0) {
         await store.commitDatabase(async () => {
           left.image = database.connection.serialize();
@@ -235,7 +235,7 @@ test('online defragmentation: the copy steps down, at any piece of a long body: 
         database.rollback();
         packs.returnTo(database.tally);
       }
-      return store.inTurn(() => step(world));
+      return store.runExclusive(() => step(world));
     });
     await defragmentOnline({ ...copy, monotonicMs: everyLookTakes(5) });
     isOver = turns < cutAt;

@@ -17,7 +17,7 @@ import {
   SCHEMA_VERSION_WITH_RECIPIENTS,
   UID_TOTAL_MASK,
 } from '../database/schema.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { RECIPIENTS_OWNER } from '../recipients/recipient-annotations.ts';
 import type { LostMessage } from './repair.ts';
 import type { LostRange } from './salvage.ts';

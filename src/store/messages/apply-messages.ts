@@ -26,7 +26,7 @@ import type { FolderEvent, MessageSource } from '../mail-store.ts';
 import { keywordColumn, type Queries } from '../queries.ts';
 import type { RetainedWriter } from '../retention/apply-retained.ts';
 import { returnIdOfCommand } from './append-facts.ts';
-import { encodeMailboxes, mailboxesServed, mayForget } from './delivery-memory.ts';
+import { encodeMailboxes, mailboxesServed, mayForget } from './delivery-history.ts';
 import type { FlagsGroup } from './message-facts.ts';
 
 const RUN = 'message WHERE folder = ? AND uid BETWEEN ? AND ?';

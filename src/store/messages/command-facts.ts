@@ -16,8 +16,8 @@ export const COMMAND_ID_BYTES = 24;
 /** `uidValidity`: of the folder with the targets, or 0. */
 const answerFields = { uidValidity: b.varint, pairs: b.list(uidPairs) };
 /** What a client is told of a command that was done; neither UIDs nor a UIDVALIDITY where its answer has none. */
-export const commandAnswer = b.struct(answerFields);
-export type CommandResponse = b.ValueOf<typeof commandAnswer>;
+export const commandResponse = b.struct(answerFields);
+export type CommandResponse = b.ValueOf<typeof commandResponse>;
 
 export const commandKinds = {
   /** A long command is several changes: `part` says which one of them. They ascend. */

@@ -1,11 +1,11 @@
-/** The rows of command-memory.ts: the table `command`, and before its migration legacy-rows/annotated-commands.ts. */
+/** The rows of command-history.ts: the table `command`, and before its migration legacy-rows/annotated-commands.ts. */
 
 import { encode } from '../../base/binary.ts';
 import type { Database, Tally } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
 import type { FactOf } from '../facts.ts';
-import { COMMAND_HALF_MS, COMMANDS_A_HALF, COMMANDS_PURGED_AT_ONCE } from '../limits.ts';
-import { commandAnswer } from './command-facts.ts';
+import { COMMAND_HALF_MS, COMMANDS_PER_HALF, COMMANDS_PURGED_AT_ONCE } from '../limits.ts';
+import { commandResponse } from './command-facts.ts';
 
 export interface CommandKey {
   /** Where the half began in which it was noted. */
@@ -22,7 +22,7 @@ export interface CommandRow extends CommandKey {
 }
 
 export interface CommandRows {
-  answerTo(key: CommandKey): Uint8Array | undefined;
+  responseTo(key: CommandKey): Uint8Array | undefined;
   add(row: CommandRow): void;
   /** At most COMMANDS_PURGED_AT_ONCE, the oldest half first. */
   forgetSomeBefore(halfLsn: number): void;
@@ -39,7 +39,7 @@ export class CommandTable implements CommandRows {
     this.#rows = new TableRows(database, 'command');
   }
 
-  answerTo({ halfLsn, id, part }: CommandKey): Uint8Array | undefined {
+  responseTo({ halfLsn, id, part }: CommandKey): Uint8Array | undefined {
     return this.#rows.where('half_lsn = ? AND id = ? AND part = ?', halfLsn, id, part)[0]?.[4] as
       | Uint8Array
       | undefined;
@@ -58,15 +58,15 @@ export class CommandTable implements CommandRows {
   }
 }
 
-export function noteCommand(rows: CommandRows, tally: Tally, fact: FactOf<'CommandNoted'>, lsn: number): void {
+export function recordCommand(rows: CommandRows, tally: Tally, fact: FactOf<'CommandNoted'>, lsn: number): void {
   const isOver = Math.abs(fact.notedMs - tally.commandHalfMs) >= COMMAND_HALF_MS;
-  if (isOver || tally.commandHalfCount >= COMMANDS_A_HALF) {
+  if (isOver || tally.commandHalfCount >= COMMANDS_PER_HALF) {
     const half = { commandHalfLsn: lsn, commandHalfMs: fact.notedMs, commandHalfCount: 0 };
     Object.assign(tally, { commandsFromLsn: tally.commandHalfLsn, ...half });
   }
   tally.commandHalfCount += 1;
   tally.commandLsn = lsn;
-  const answer = encode(commandAnswer, fact);
+  const answer = encode(commandResponse, fact);
   rows.add({ halfLsn: tally.commandHalfLsn, id: fact.commandId, part: fact.part, lsn, answer });
   rows.forgetSomeBefore(tally.commandsFromLsn);
 }

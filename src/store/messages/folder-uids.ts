@@ -9,7 +9,7 @@ import { UidList } from './uid-list.ts';
 /** Of all lists together, four bytes each. */
 const MAX_UIDS = 1_000_000;
 /** Shorter lists are read as quickly. */
-const LEAST_UIDS = 1_000;
+const MIN_UIDS = 1_000;
 
 export class FolderUids {
   readonly #queries: Pick<Queries, 'uids' | 'hasUids'>;
@@ -27,7 +27,7 @@ export class FolderUids {
     // Whatever became of a list here, nobody is given a wrong one.
     const isKnown = known !== undefined && this.#queries.hasUids(folderId, known.all);
     const list = isKnown ? known : new UidList(Uint32Array.from(this.#queries.uids(folderId)));
-    if (list.length >= LEAST_UIDS) this.#keep(folderId, list);
+    if (list.length >= MIN_UIDS) this.#keep(folderId, list);
     return list.all;
   }
 

@@ -3,19 +3,19 @@
  * changes of messages in others: a large one takes long to commit. Any other change may concern everybody.
  */
 import type { Fact } from '../facts.ts';
-import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { WHOLE_MAILBOX } from '../mailbox-state.ts';
 
 export class LastChanges {
   readonly #mailboxOf: (folderId: number) => number | undefined;
   #lastLsn: number;
-  #everybodysLsn: number;
+  #globalLsn: number;
   /** Of the mailboxes whose messages changed since; at most one entry for each mailbox. */
   readonly #lsns = new Map<number, number>();
 
   /** `lsn`: the last change before those that will be noted. */
   constructor(lsn: number, mailboxOf: (folderId: number) => number | undefined) {
     this.#lastLsn = lsn;
-    this.#everybodysLsn = lsn;
+    this.#globalLsn = lsn;
     this.#mailboxOf = mailboxOf;
   }
 
@@ -24,7 +24,7 @@ export class LastChanges {
     this.#lastLsn = lsn;
     const mailboxIds = facts.flatMap((fact) => this.#mailboxesOf(fact));
     if (mailboxIds.includes(undefined)) {
-      this.#everybodysLsn = lsn;
+      this.#globalLsn = lsn;
       this.#lsns.clear();
     }
     for (const mailboxId of mailboxIds) if (mailboxId !== undefined) this.#lsns.set(mailboxId, lsn);
@@ -32,7 +32,7 @@ export class LastChanges {
 
   /** Undefined: for whoever may see several mailboxes. */
   lsnFor(mailboxId: number | undefined): number {
-    return mailboxId === undefined ? this.#lastLsn : (this.#lsns.get(mailboxId) ?? this.#everybodysLsn);
+    return mailboxId === undefined ? this.#lastLsn : (this.#lsns.get(mailboxId) ?? this.#globalLsn);
   }
 
   /** Undefined stands for all. */

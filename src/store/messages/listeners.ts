@@ -3,8 +3,8 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Fact } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import { ANYONE } from '../mailbox-keeping.ts';
-import { isAboutToldMessages } from './recent-marks.ts';
+import { ANYONE } from '../mailbox-state.ts';
+import { isRecentMark } from './recent-marks.ts';
 
 export type FolderListener = (event: FolderEvent) => void;
 
@@ -30,24 +30,24 @@ export class Listeners {
   }
 
   /** `lsn`: of the first of the facts. */
-  tellOfOutlines(facts: readonly Fact[], lsn: number): void {
+  notifyOutlines(facts: readonly Fact[], lsn: number): void {
     if (this.#byMailbox.size === 0) return;
     for (const fact of facts) {
       const whose = outlineChangedBy(fact);
       if (whose === undefined) continue;
       for (const listeners of whose === ANYONE ? this.#byMailbox.values() : [this.#byMailbox.get(whose) ?? []])
-        for (const listener of listeners) this.#tellOne(() => listener(lsn), { lsn });
+        for (const listener of listeners) this.#call(() => listener(lsn), { lsn });
     }
   }
 
-  tell(events: readonly FolderEvent[]): void {
+  notify(events: readonly FolderEvent[]): void {
     for (const event of events) this.#first(event);
     for (const event of events) {
-      for (const listener of this.#byFolder.get(event.folderId) ?? []) this.#tellOne(() => listener(event), event);
+      for (const listener of this.#byFolder.get(event.folderId) ?? []) this.#call(() => listener(event), event);
     }
   }
 
-  #tellOne(tell: () => void, event: { readonly folderId?: number; readonly lsn: number }): void {
+  #call(tell: () => void, event: { readonly folderId?: number; readonly lsn: number }): void {
     try {
       tell();
     } catch (error) {
@@ -76,7 +76,7 @@ function outlineChangedBy(fact: Fact): number | undefined {
     case 'MailboxRemoved':
       return fact.mailboxId;
     case 'AnnotationsSet':
-      return isAboutToldMessages(fact) || fact.mailboxId === ANYONE ? undefined : fact.mailboxId;
+      return isRecentMark(fact) || fact.mailboxId === ANYONE ? undefined : fact.mailboxId;
     case 'RightsSet':
       return fact.granteeId;
     // Who is concerned may not listen to that mailbox yet.

@@ -11,7 +11,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { FolderEvent, MessageRow } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 
-const UIDS_A_BLOCK = 1_024;
+const UIDS_PER_BLOCK = 1_024;
 /** 48 KB each when full: half a million messages in 24 MB. */
 const MAX_BLOCKS = 512;
 /** Fewer rows are not worth a block of their own. */
@@ -19,7 +19,7 @@ const LEAST_ROWS = 128;
 /** Where most UIDs are gone, blocks hold next to nothing. */
 const MOST_UIDS_A_ROW = 16;
 /** To read more of a block's rows one by one would soon cost as much as all of them at once. */
-const MOST_STALE_ROWS = 32;
+const MAX_STALE_ROWS = 32;
 /** uid flags modseq internalDateMs sizeBytes bodyId */
 const COLUMNS = 6;
 const NO_KEYWORDS: readonly string[] = [];
@@ -75,16 +75,16 @@ export class MessageBlocks {
   /** So many rows are worth their blocks, or they are a few neighbours whose blocks are here already. */
   #isByBlocks(folderId: number, first: number, last: number, rows: number): boolean {
     if (rows >= LEAST_ROWS && last - first < rows * MOST_UIDS_A_ROW) return true;
-    const isHere = (uid: number): boolean => this.#blocks.has(keyOf(folderId, Math.floor(uid / UIDS_A_BLOCK)));
-    return last - first < UIDS_A_BLOCK && isHere(first) && isHere(last);
+    const isHere = (uid: number): boolean => this.#blocks.has(keyOf(folderId, Math.floor(uid / UIDS_PER_BLOCK)));
+    return last - first < UIDS_PER_BLOCK && isHere(first) && isHere(last);
   }
 
   #flagsFromBlocks(folderId: number, uids: Uint32Array): Int32Array {
     const flags = new Int32Array(uids.length).fill(NOT_THERE);
     for (let index = 0; index < uids.length; ) {
-      const number = Math.floor((uids[index] ?? 0) / UIDS_A_BLOCK);
+      const number = Math.floor((uids[index] ?? 0) / UIDS_PER_BLOCK);
       const { columns } = this.#block(folderId, number);
-      const endUid = (number + 1) * UIDS_A_BLOCK;
+      const endUid = (number + 1) * UIDS_PER_BLOCK;
       let at = firstPlace(columns, uids[index] ?? 0) * COLUMNS;
       for (let uid = uids[index] ?? endUid; uid < endUid; uid = uids[++index] ?? endUid) {
         while ((columns[at] ?? endUid) < uid) at += COLUMNS;
@@ -96,9 +96,9 @@ export class MessageBlocks {
 
   #fromBlocks(folderId: number, wanted: Wanted): MessageRow[] {
     const rows: MessageRow[] = [];
-    const step = (uid: number): number => UIDS_A_BLOCK - (uid % UIDS_A_BLOCK);
+    const step = (uid: number): number => UIDS_PER_BLOCK - (uid % UIDS_PER_BLOCK);
     for (let uid = wanted.first; uid <= wanted.last && rows.length < wanted.limit; uid += step(uid))
-      addRows(rows, this.#block(folderId, Math.floor(uid / UIDS_A_BLOCK)), wanted);
+      addRows(rows, this.#block(folderId, Math.floor(uid / UIDS_PER_BLOCK)), wanted);
     return rows;
   }
 
@@ -107,10 +107,10 @@ export class MessageBlocks {
     if (!('uids' in event)) return;
     let forgotten = -1;
     for (const uid of event.uids) {
-      const key = keyOf(event.folderId, Math.floor(uid / UIDS_A_BLOCK));
+      const key = keyOf(event.folderId, Math.floor(uid / UIDS_PER_BLOCK));
       if (key === forgotten) continue;
       const stale = event.type === 'flags' ? this.#blocks.get(key)?.stale : undefined;
-      if (stale !== undefined && stale.push(uid) <= MOST_STALE_ROWS) continue;
+      if (stale !== undefined && stale.push(uid) <= MAX_STALE_ROWS) continue;
       this.#blocks.delete(key);
       forgotten = key;
     }
@@ -119,8 +119,9 @@ export class MessageBlocks {
   #block(folderId: number, number: number): Block {
     const key = keyOf(folderId, number);
     const known = this.#blocks.get(key);
-    const firstUid = number * UIDS_A_BLOCK;
-    const block = known ?? pack(this.#queries.messages(folderId, firstUid, firstUid + UIDS_A_BLOCK - 1, UIDS_A_BLOCK));
+    const firstUid = number * UIDS_PER_BLOCK;
+    const block =
+      known ?? pack(this.#queries.messages(folderId, firstUid, firstUid + UIDS_PER_BLOCK - 1, UIDS_PER_BLOCK));
     // One that fails half way is gone.
     this.#blocks.delete(key);
     for (const uid of block.stale.splice(0))
@@ -132,7 +133,7 @@ export class MessageBlocks {
 
 /** UIDs have 32 bits, and folders are counted from 1: no two blocks have the same. */
 function keyOf(folderId: number, number: number): number {
-  return folderId * (2 ** 32 / UIDS_A_BLOCK) + number;
+  return folderId * (2 ** 32 / UIDS_PER_BLOCK) + number;
 }
 
 function pack(rows: readonly MessageRow[]): Block {

@@ -17,26 +17,26 @@ import type { IdentifiedBody } from './message-facts.ts';
 
 export class MessageIdentities {
   readonly #port: ChangePort;
-  readonly #packs: Pick<Packs, 'glance'>;
+  readonly #packs: Pick<Packs, 'readBodyUnchecked'>;
   #isCatchingUp = false;
   /** At the last call. */
   #seen: Pick<Tally, 'nextBodyId' | 'pack' | 'packEnd'> | undefined;
   /** The next body id at the last call before which little mail had come. */
   #dueBodyId = 0;
 
-  constructor(port: ChangePort, packs: Pick<Packs, 'glance'>) {
+  constructor(port: ChangePort, packs: Pick<Packs, 'readBodyUnchecked'>) {
     this.#port = port;
     this.#packs = packs;
   }
 
   /** Below their format level, a copy that takes over may know nothing of them. */
   get isOffered(): boolean {
-    return this.#port.present().formatLevel >= neededLevel.messageIdentities;
+    return this.#port.state().formatLevel >= neededLevel.messageIdentities;
   }
 
   /** Problem('BodyNotFound' | 'BodyDamaged') */
   of(bodyId: number): MessageIdentity {
-    return this.#port.present().queries.messageIdentities.of(bodyId) ?? this.#workOut(bodyId);
+    return this.#port.state().queries.messageIdentities.of(bodyId) ?? this.#workOut(bodyId);
   }
 
   /**
@@ -44,7 +44,7 @@ export class MessageIdentities {
    * Mail that pours in waits until that is over: it is not in the system's cache. Problems of the journal.
    */
   async catchUp(): Promise<void> {
-    const { nextBodyId, pack, packEnd } = this.#port.present().tally;
+    const { nextBodyId, pack, packEnd } = this.#port.state().tally;
     const seen = this.#seen ?? { nextBodyId, pack, packEnd };
     const newBytes = pack === seen.pack ? packEnd - seen.packEnd : Number.POSITIVE_INFINITY;
     const isCalm = nextBodyId - seen.nextBodyId <= IDENTITY_TURN.calmBodies && newBytes <= IDENTITY_TURN.calmBytes;
@@ -60,7 +60,7 @@ export class MessageIdentities {
   }
 
   #isTurnDue(): boolean {
-    return this.#dueBodyId - this.#port.present().tally.identifiedBodyId > IDENTITY_TURN.bodies;
+    return this.#dueBodyId - this.#port.state().tally.identifiedBodyId > IDENTITY_TURN.bodies;
   }
 
   async #takeTurn(): Promise<void> {
@@ -90,7 +90,7 @@ export class MessageIdentities {
 
   /** To check a message would mean to read all of it. No byte of it is given out, and damage only makes another id. */
   #workOut(bodyId: number): MessageIdentity {
-    const contents = this.#port.present().queries.contents(bodyId) ?? bodyNotFound(bodyId);
+    const contents = this.#port.state().queries.contents(bodyId) ?? bodyNotFound(bodyId);
     return identityOf(contents.uncheckedHeader(this.#packs), contents.sizeBytes, contents.checksum);
   }
 }

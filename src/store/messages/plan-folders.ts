@@ -24,14 +24,14 @@ import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
 import type { Folder, Mailbox, SpecialUse } from '../mail-store.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
+import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import type { NewFolder } from './message-facts.ts';
 
 /** What a plan may look at. */
 export interface PlanContext {
   readonly queries: Queries;
-  readonly keeping: MailboxStateQueries;
+  readonly mailboxState: MailboxStateQueries;
   readonly plain: PlainMailboxes;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
@@ -51,37 +51,37 @@ const DEFAULT_FOLDERS: readonly { name: string; specialUse: SpecialUse | null }[
 ];
 
 export function planMailbox(
-  present: PlanContext,
+  state: PlanContext,
   random: Random,
   request: { address: string; displayName: string; credential: string | null },
 ): FactOf<'MailboxCreated'> {
   const { address, displayName, credential } = request;
   checkTexts(address, displayName, credential ?? '');
-  const existing = present.queries.mailboxByAddress(address);
+  const existing = state.queries.mailboxByAddress(address);
   if (existing !== undefined) {
     const name = existing.address === address ? '' : ` as ${existing.address}`;
     throw new Problem('MailboxExists', `Cannot create ${address}: this mailbox exists${name}. Choose another address.`);
   }
   return {
     type: 'MailboxCreated',
-    id: present.tally.nextMailboxId,
+    id: state.tally.nextMailboxId,
     guid: random.bytes(GUID_BYTES).toString('hex'),
     address,
     addressKey: canonicalAddress(address),
     displayName,
     credential,
-    createdMs: present.wallMs,
-    folders: newFolders(present, present.tally.nextMailboxId, DEFAULT_FOLDERS),
+    createdMs: state.wallMs,
+    folders: newFolders(state, state.tally.nextMailboxId, DEFAULT_FOLDERS),
   };
 }
 
 export function planCredential(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   credential: string | null,
-  isShared = present.queries.access.isShared(mailboxId),
+  isShared = state.queries.access.isShared(mailboxId),
 ): FactOf<'CredentialSet'> {
-  mailboxOrProblem(present, mailboxId);
+  mailboxOrProblem(state, mailboxId);
   checkTexts(credential ?? '');
   if (credential !== null && isShared)
     throw new Problem('MailboxIsShared', 'Cannot set a password: the mailbox is shared. Make it a regular one first.');
@@ -89,16 +89,16 @@ export function planCredential(
 }
 
 export function planFolder(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   wanted: string,
   use?: SpecialUse,
 ): FactOf<'FoldersCreated'> {
-  const name = nameToKeep(present, mailboxId, wanted);
-  mailboxOrProblem(present, mailboxId);
-  if (present.queries.folderByName(mailboxId, name) !== undefined) throw folderExists(name);
-  const fact = planMissing(present, mailboxId, name);
-  return use === undefined ? fact : withUse(present, fact, use);
+  const name = nameToKeep(state, mailboxId, wanted);
+  mailboxOrProblem(state, mailboxId);
+  if (state.queries.folderByName(mailboxId, name) !== undefined) throw folderExists(name);
+  const fact = planMissing(state, mailboxId, name);
+  return use === undefined ? fact : withUse(state, fact, use);
 }
 
 /** For the last of the folders. One has each use: deliveries and clients would not agree on which of two is meant. */
@@ -119,33 +119,33 @@ interface RenamePlan {
 }
 
 /** A rename is one record, and one more before it when parents are missing; of INBOX, a new folder and a move. */
-export function planRename(present: PlanContext, mailboxId: number, fromName: string, toName: string): RenamePlan {
-  const from = present.queries.folderByName(mailboxId, validName(fromName));
-  const fromPrefix = from?.name ?? spelledLike(present.queries.folderNames(mailboxId), validName(fromName));
-  const subtree = [...(from === undefined ? [] : [from]), ...childrenOf(present, mailboxId, fromPrefix)];
+export function planRename(state: PlanContext, mailboxId: number, fromName: string, toName: string): RenamePlan {
+  const from = state.queries.folderByName(mailboxId, validName(fromName));
+  const fromPrefix = from?.name ?? spelledLike(state.queries.folderNames(mailboxId), validName(fromName));
+  const subtree = [...(from === undefined ? [] : [from]), ...childrenOf(state, mailboxId, fromPrefix)];
   if (subtree.length === 0) throw folderNotFound(fromName);
-  const to = nameToKeep(present, mailboxId, toName, new Set(subtree.map(({ name }) => name)));
-  const there = present.queries.folderByName(mailboxId, to);
+  const to = nameToKeep(state, mailboxId, toName, new Set(subtree.map(({ name }) => name)));
+  const there = state.queries.folderByName(mailboxId, to);
   // It may be the folder itself, which then gets another spelling.
   if (there !== undefined && (there.id !== from?.id || there.name === to)) throw folderExists(to);
   if (from?.name === INBOX)
-    return { facts: [planMissing(present, mailboxId, to)], lastUid: present.queries.uids(from.id).at(-1) };
+    return { facts: [planMissing(state, mailboxId, to)], lastUid: state.queries.uids(from.id).at(-1) };
   if (to.startsWith(`${fromPrefix}/`)) throw invalidName(to);
   const renamed = subtree.map(({ id, name }) => ({ id, name: checkedName(to + name.slice(fromPrefix.length)) }));
   // Where the folder `to` was deleted, others may still be below that name.
-  const taken = new Set(childrenOf(present, mailboxId, to).map(({ name }) => normalName(name)));
+  const taken = new Set(childrenOf(state, mailboxId, to).map(({ name }) => normalName(name)));
   for (const { name } of renamed) if (taken.has(normalName(name))) throw folderExists(name);
-  const missing = planParents(present, mailboxId, to);
+  const missing = planParents(state, mailboxId, to);
   const rename: Fact = { type: 'FoldersRenamed', mailboxId, folders: renamed };
   return {
-    facts: [...(missing.folders.length === 0 ? [] : [missing]), ...planUnshared(present, subtree, missing), rename],
+    facts: [...(missing.folders.length === 0 ? [] : [missing]), ...planUnshared(state, subtree, missing), rename],
   };
 }
 
-export function planDelete(present: PlanContext, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
-  const folder = folderNamed(present, mailboxId, wanted);
+export function planDelete(state: PlanContext, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
+  const folder = folderNamed(state, mailboxId, wanted);
   if (folder.name === INBOX) throw invalidName(folder.name);
-  if (present.formatLevel < neededLevel.freeFolders && childrenOf(present, mailboxId, folder.name).length > 0) {
+  if (state.formatLevel < neededLevel.freeFolders && childrenOf(state, mailboxId, folder.name).length > 0) {
     throw new Problem('FolderNotEmpty', `Cannot delete ${folder.name}: it has children. Delete them first.`);
   }
   return { type: 'FoldersDeleted', folderIds: [folder.id] };
@@ -153,17 +153,17 @@ export function planDelete(present: PlanContext, mailboxId: number, wanted: stri
 
 /** Undefined when it is so already. A name without a folder may be subscribed (RFC 3501 section 6.3.6). */
 export function planSubscription(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   wanted: string,
   subscribed: boolean,
 ): FactOf<'SubscriptionSet'> | undefined {
   const checked = validName(wanted);
-  mailboxOrProblem(present, mailboxId);
-  const names = present.queries.subscriptions(mailboxId);
+  mailboxOrProblem(state, mailboxId);
+  const names = state.queries.subscriptions(mailboxId);
   const known = names.find((name) => normalName(name) === normalName(checked));
   if ((known !== undefined) === subscribed) return undefined;
-  const name = known ?? present.queries.folderByName(mailboxId, checked)?.name ?? normalName(checked);
+  const name = known ?? state.queries.folderByName(mailboxId, checked)?.name ?? normalName(checked);
   if (subscribed && names.length >= MAX_SUBSCRIPTIONS_PER_MAILBOX) throw tooMany('subscriptions');
   return { type: 'SubscriptionSet', mailboxId, name, subscribed };
 }
@@ -176,7 +176,7 @@ function checkTexts(...texts: readonly string[]): void {
 /** A group does not count as a mailbox: it could not be removed if it had a folder. */
 export function mailboxOrProblem({ queries }: Pick<PlanContext, 'queries'>, mailboxId: number): Mailbox {
   const mailbox = queries.mailboxById(mailboxId);
-  if (mailbox === undefined || queries.people.isGroup(mailboxId)) throw mailboxNotFound(mailboxId);
+  if (mailbox === undefined || queries.recipients.isGroup(mailboxId)) throw mailboxNotFound(mailboxId);
   return mailbox;
 }
 
@@ -184,42 +184,42 @@ export function mailboxNotFound(mailboxId: number): Problem {
   return new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
 }
 
-export function folderOrProblem(present: PlanContext, folderId: number): Folder {
-  const folder = present.queries.folderById(folderId);
+export function folderOrProblem(state: PlanContext, folderId: number): Folder {
+  const folder = state.queries.folderById(folderId);
   if (folder === undefined) throw folderNotFound(String(folderId));
   return folder;
 }
 
 /** The folder `name`, and those above it that are not there. */
-export function planMissing(present: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
-  const parents = planParents(present, mailboxId, name);
-  return planFolders(present, mailboxId, [...parents.folders.map((folder) => folder.name), name]);
+export function planMissing(state: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
+  const parents = planParents(state, mailboxId, name);
+  return planFolders(state, mailboxId, [...parents.folders.map((folder) => folder.name), name]);
 }
 
 /** Maybe none. A deleted one whose name stands for others below it stays so (RFC 3501 6.3.4). */
-function planParents(present: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
-  const absent = parentNames(name).filter((each) => present.queries.folderByName(mailboxId, each) === undefined);
-  const names = absent.length === 0 ? [] : present.queries.folderNames(mailboxId);
+function planParents(state: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
+  const absent = parentNames(name).filter((each) => state.queries.folderByName(mailboxId, each) === undefined);
+  const names = absent.length === 0 ? [] : state.queries.folderNames(mailboxId);
   const missing = absent.filter((each) => !names.some((known) => known.startsWith(`${each}/`)));
-  return planFolders(present, mailboxId, missing);
+  return planFolders(state, mailboxId, missing);
 }
 
-function planFolders(present: PlanContext, mailboxId: number, missing: readonly string[]): FactOf<'FoldersCreated'> {
-  if (missing.length > 0 && present.queries.folders(mailboxId).length + missing.length > MAX_FOLDERS_PER_MAILBOX) {
+function planFolders(state: PlanContext, mailboxId: number, missing: readonly string[]): FactOf<'FoldersCreated'> {
+  if (missing.length > 0 && state.queries.folders(mailboxId).length + missing.length > MAX_FOLDERS_PER_MAILBOX) {
     throw tooMany('folders');
   }
   const folders = newFolders(
-    present,
+    state,
     mailboxId,
-    missing.map((name) => ({ name, specialUse: freeUseOf(present, mailboxId, name) })),
+    missing.map((name) => ({ name, specialUse: freeUseOf(state, mailboxId, name) })),
   );
   return { type: 'FoldersCreated', mailboxId, folders };
 }
 
 /** A Trash that was deleted and is made again is the Trash again. */
-function freeUseOf(present: PlanContext, mailboxId: number, name: string): SpecialUse | null {
+function freeUseOf(state: PlanContext, mailboxId: number, name: string): SpecialUse | null {
   const use = DEFAULT_FOLDERS.find((folder) => folder.name === name)?.specialUse ?? null;
-  const isTaken = use === null || present.queries.folders(mailboxId).some(({ specialUse }) => specialUse === use);
+  const isTaken = use === null || state.queries.folders(mailboxId).some(({ specialUse }) => specialUse === use);
   return isTaken ? null : use;
 }
 
@@ -238,12 +238,12 @@ export function validityAfterGap(last: number, timeMs: number, jump: number): nu
  * the values that the mailbox had on another server, and those of `avoided`.
  */
 function nextValidities(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   count: number,
   avoided: readonly number[] = [],
 ): number[] {
-  const { queries, tally, wallMs } = present;
+  const { queries, tally, wallMs } = state;
   const seconds = Math.floor(wallMs / 1000);
   const values: number[] = [];
   const first = Math.max(seconds < LAST_DATED_UIDVALIDITY ? seconds : 1, tally.lastUidValidity + 1);
@@ -254,8 +254,8 @@ function nextValidities(
   return values;
 }
 
-export function planRenewal(present: PlanContext, folder: Folder, avoided?: number[]): FactOf<'UidValidityRenewed'> {
-  const [uidValidity = 0] = nextValidities(present, folder.mailboxId, 1, avoided);
+export function planRenewal(state: PlanContext, folder: Folder, avoided?: number[]): FactOf<'UidValidityRenewed'> {
+  const [uidValidity = 0] = nextValidities(state, folder.mailboxId, 1, avoided);
   return { type: 'UidValidityRenewed', folderId: folder.id, uidValidity };
 }
 
@@ -264,8 +264,8 @@ export function planRenewal(present: PlanContext, folder: Folder, avoided?: numb
  * new name: clients may know that name and value from the other folder. An imported one returns to its own value, which
  * keeps its MAILBOXID. `parents`: what the same change creates.
  */
-function planUnshared(present: PlanContext, renamed: readonly Folder[], parents: FactOf<'FoldersCreated'>): Fact[] {
-  const { queries } = present;
+function planUnshared(state: PlanContext, renamed: readonly Folder[], parents: FactOf<'FoldersCreated'>): Fact[] {
+  const { queries } = state;
   const { mailboxId } = parents;
   const imports = Map.groupBy(queries.imported.ofMailbox(mailboxId), ({ oldValidity }) => oldValidity);
   if (imports.size === 0) return [];
@@ -275,7 +275,7 @@ function planUnshared(present: PlanContext, renamed: readonly Folder[], parents:
     return others.length > 0 || (folders.get(uidValidity)?.length ?? 0) > 1;
   });
   const taken = parents.folders.map(({ uidValidity }) => uidValidity);
-  const values = nextValidities(present, mailboxId, sharing.length, taken);
+  const values = nextValidities(state, mailboxId, sharing.length, taken);
   return sharing.map((folder, index): Fact => {
     const row = queries.imported.shownBy(folder);
     if (row !== undefined && !imports.has(row.ownValidity))
@@ -285,39 +285,39 @@ function planUnshared(present: PlanContext, renamed: readonly Folder[], parents:
 }
 
 function newFolders(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   folders: readonly { name: string; specialUse: SpecialUse | null }[],
 ): NewFolder[] {
-  const validities = nextValidities(present, mailboxId, folders.length);
+  const validities = nextValidities(state, mailboxId, folders.length);
   return folders.map(({ name, specialUse }, index) => ({
-    id: present.tally.nextFolderId + index,
+    id: state.tally.nextFolderId + index,
     name,
     uidValidity: validities[index] ?? 0,
     specialUse,
   }));
 }
 
-export function folderNamed(present: PlanContext, mailboxId: number, wanted: string): Folder {
-  const folder = present.queries.folderByName(mailboxId, validName(wanted));
+export function folderNamed(state: PlanContext, mailboxId: number, wanted: string): Folder {
+  const folder = state.queries.folderByName(mailboxId, validName(wanted));
   if (folder === undefined) throw folderNotFound(wanted);
   return folder;
 }
 
-function childrenOf(present: PlanContext, mailboxId: number, name: string): Folder[] {
+function childrenOf(state: PlanContext, mailboxId: number, name: string): Folder[] {
   const prefix = `${name}/`;
-  return present.queries.folders(mailboxId).filter((folder) => folder.name.startsWith(prefix));
+  return state.queries.folders(mailboxId).filter((folder) => folder.name.startsWith(prefix));
 }
 
 /**
  * How a folder is to be called: as its maker wrote it, below the names that are there and not `leaving`.
  * Problem('FolderNameInvalid')
  */
-function nameToKeep(present: PlanContext, mailboxId: number, wanted: string, leaving = new Set<string>()): string {
+function nameToKeep(state: PlanContext, mailboxId: number, wanted: string, leaving = new Set<string>()): string {
   const name = checkedName(wanted);
-  const hasOneSpelling = isAscii(name) || present.formatLevel < neededLevel.freeFolders;
+  const hasOneSpelling = isAscii(name) || state.formatLevel < neededLevel.freeFolders;
   if (hasOneSpelling) return validName(name);
-  const staying = present.queries.folderNames(mailboxId).filter((known) => !leaving.has(known));
+  const staying = state.queries.folderNames(mailboxId).filter((known) => !leaving.has(known));
   return spelledLike(staying, name);
 }
 

@@ -13,21 +13,21 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { FactOf } from '../facts.ts';
 import { MAX_APPEND_BYTES, MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
 import type { FlagMask, Folder, NewMessage } from '../mail-store.ts';
-import type { MailboxQuota } from '../mailbox-keeping.ts';
+import type { MailboxQuota } from '../mailbox-state.ts';
 import type { Queries } from '../queries.ts';
-import { planFlags, sortedKeywords } from './changed-flags.ts';
+import { planFlags, sortedKeywords } from './change-flags.ts';
 import type { PlanContext } from './plan-folders.ts';
-import { checkRoom, checkUidsLeft, type Growth, hasRoom, quotaOf } from './room.ts';
-import { hasRoomInTrash, hasRoomOutsideTrash, isTrash } from './trash.ts';
+import { checkQuota, checkUidsLeft, fitsQuota, type Growth, quotaOf } from './quota.ts';
+import { fitsInTrash, fitsOutsideTrash, isTrash } from './trash.ts';
 
 /** `freed`: what leaves the mailbox by the same change. */
 export function planAppend(
-  present: PlanContext,
+  state: PlanContext,
   folder: Folder,
   messages: readonly NewMessage[],
   freed: Growth = { sizeBytes: 0, messages: 0 },
 ): FactOf<'MessagesAppended'> | FactOf<'MessagesMerged'> {
-  const { tally } = present;
+  const { tally } = state;
   checkUidsLeft(folder, messages.length);
   const planned = messages.map(
     (message, index): AppendedMessage => ({
@@ -45,7 +45,7 @@ export function planAppend(
     messages,
     planned.reduce((sum, { structure }) => sum + structure.length, sizeBytes),
   );
-  checkRoom(present, folder.mailboxId, {
+  checkQuota(state, folder.mailboxId, {
     sizeBytes: sizeBytes - freed.sizeBytes,
     messages: planned.length - freed.messages,
   });
@@ -60,14 +60,14 @@ export function planAppend(
 
 /** What an expunge of these UIDs is: kept as deleted items, unless the mailbox keeps none. */
 export function planRemoval(
-  present: PlanContext,
+  state: PlanContext,
   folder: Folder,
   ranges: readonly UidRange[],
 ): FactOf<'MessagesRetained'> | FactOf<'MessagesExpunged'> {
-  if (quotaOf(present, folder.mailboxId).retentionMs === 0) {
+  if (quotaOf(state, folder.mailboxId).retentionMs === 0) {
     return { type: 'MessagesExpunged', folderId: folder.id, ranges };
   }
-  return { type: 'MessagesRetained', folderId: folder.id, ranges, removedMs: present.wallMs };
+  return { type: 'MessagesRetained', folderId: folder.id, ranges, removedMs: state.wallMs };
 }
 
 interface CopyPlan {
@@ -79,13 +79,13 @@ interface CopyPlan {
 
 /** Undefined when there are no messages. Problem('MailboxFull' | 'FolderFull') */
 export function planCopy(
-  present: PlanContext,
+  state: PlanContext,
   type: 'MessagesCopied' | 'MessagesMoved',
   plan: CopyPlan,
 ): FactOf<'MessagesCopied'> | FactOf<'MessagesMoved'> | undefined {
   const { source, target, uids } = plan;
   if (uids.length === 0) return undefined;
-  checkCopy(present, type, plan);
+  checkCopy(state, type, plan);
   const pairs = movePairs(runsOf(uids), target.uidNext);
   return { type, sourceFolderId: source.id, targetFolderId: target.id, pairs };
 }
@@ -104,31 +104,31 @@ export function planCopiedFlags(
 }
 
 /** Problem('MailboxFull' | 'FolderFull') */
-export function checkCopy(present: PlanContext, type: 'MessagesCopied' | 'MessagesMoved', plan: CopyPlan): void {
+export function checkCopy(state: PlanContext, type: 'MessagesCopied' | 'MessagesMoved', plan: CopyPlan): void {
   const { target, uids } = plan;
   checkUidsLeft(target, uids.length);
-  const quota = quotaOf(present, target.mailboxId);
+  const quota = quotaOf(state, target.mailboxId);
   if (quota.storageBytes === UNLIMITED && quota.messages === UNLIMITED) return;
-  if (!fitsWithinMailbox(present, type, plan, quota)) checkRoom(present, target.mailboxId, growthOf(present, plan));
+  if (!fitsWithinMailbox(state, type, plan, quota)) checkQuota(state, target.mailboxId, growthOf(state, plan));
 }
 
 /** A move within a mailbox makes it no bigger, and a full one can be emptied (trash.ts). */
 function fitsWithinMailbox(
-  present: PlanContext,
+  state: PlanContext,
   type: 'MessagesCopied' | 'MessagesMoved',
   plan: CopyPlan,
   quota: MailboxQuota,
 ): boolean {
   const { source, target } = plan;
   if (source.mailboxId !== target.mailboxId) return false;
-  const folders = () => present.queries.folders(target.mailboxId);
-  if (type === 'MessagesCopied') return isTrash(target) && hasRoomInTrash(quota, folders(), growthOf(present, plan));
-  if (!isTrash(source) || isTrash(target) || hasRoom(quota, { sizeBytes: 0, messages: 0 })) return true;
-  return hasRoomOutsideTrash(quota, folders(), growthOf(present, plan));
+  const folders = () => state.queries.folders(target.mailboxId);
+  if (type === 'MessagesCopied') return isTrash(target) && fitsInTrash(quota, folders(), growthOf(state, plan));
+  if (!isTrash(source) || isTrash(target) || fitsQuota(quota, { sizeBytes: 0, messages: 0 })) return true;
+  return fitsOutsideTrash(quota, folders(), growthOf(state, plan));
 }
 
-function growthOf(present: PlanContext, { source, uids }: CopyPlan): Growth {
-  const sizes = runsOf(uids).map(({ first, last }) => present.queries.sizeBetween(source.id, first, last));
+function growthOf(state: PlanContext, { source, uids }: CopyPlan): Growth {
+  const sizes = runsOf(uids).map(({ first, last }) => state.queries.sizeBetween(source.id, first, last));
   return { sizeBytes: sizes.reduce((sum, size) => sum + size, 0), messages: uids.length };
 }
 

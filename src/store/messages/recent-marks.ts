@@ -9,19 +9,19 @@
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
 import type { Folder } from '../mail-store.ts';
-import { ALL_MAILBOXES, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import { folderOrProblem } from './plan-folders.ts';
 
 /** Ids of mailboxes count from 1 and never come here. */
 export const SERVER = 0xff_ff_ff_ff;
 const NAME = 'untold';
 
-export function isAboutToldMessages({ ownerId }: FactOf<'AnnotationsSet'>): boolean {
+export function isRecentMark({ ownerId }: FactOf<'AnnotationsSet'>): boolean {
   return ownerId === SERVER;
 }
 
 /** The record that says it. */
-export function toldNote(mailboxId: number, folderId: number, untoldFrom: number): FactOf<'AnnotationsSet'> {
+export function recentMarkFact(mailboxId: number, folderId: number, untoldFrom: number): FactOf<'AnnotationsSet'> {
   const values = [{ name: NAME, value: Buffer.from(String(untoldFrom)) }];
   return { type: 'AnnotationsSet', mailboxId, folderId, ownerId: SERVER, values };
 }
@@ -38,7 +38,7 @@ export class RecentMarks {
    */
   async begin(): Promise<void> {
     if (this.#noted(ALL_MAILBOXES, WHOLE_MAILBOX) !== undefined) return;
-    const { appliedLsn } = this.#port.present().tally;
+    const { appliedLsn } = this.#port.state().tally;
     await this.#port.change(() => this.#record(ALL_MAILBOXES, WHOLE_MAILBOX, appliedLsn));
   }
 
@@ -47,7 +47,7 @@ export class RecentMarks {
     const noted = this.#noted(mailboxId, id);
     if (noted !== undefined) return noted;
     const sinceLsn = this.#noted(ALL_MAILBOXES, WHOLE_MAILBOX) ?? 0;
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     // UIDs grow with time, and nobody who could change an old message was there.
     let [low, high] = [1, uidNext];
     while (low < high) {
@@ -65,11 +65,11 @@ export class RecentMarks {
   }
 
   #noted(mailboxId: number, folderId: number): number | undefined {
-    const [noted] = this.#port.present().keeping.annotations({ mailboxId, folderId, owner: SERVER });
+    const [noted] = this.#port.state().mailboxState.annotations({ mailboxId, folderId, owner: SERVER });
     return noted === undefined ? undefined : Number(noted.value.toString());
   }
 
   #record(mailboxId: number, folderId: number, noted: number): void {
-    this.#port.record([toldNote(mailboxId, folderId, noted)]);
+    this.#port.record([recentMarkFact(mailboxId, folderId, noted)]);
   }
 }

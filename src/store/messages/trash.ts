@@ -9,8 +9,8 @@
  * and moving back gains nothing.
  */
 import type { Folder } from '../mail-store.ts';
-import type { MailboxQuota } from '../mailbox-keeping.ts';
-import type { Growth } from './room.ts';
+import type { MailboxQuota } from '../mailbox-state.ts';
+import type { Growth } from './quota.ts';
 
 /** Where programs put what is deleted that do not ask which folder is for it: last level, lower case. */
 const NAMES = new Set([
@@ -40,11 +40,7 @@ export function isTrash({ specialUse, name }: Pick<Folder, 'specialUse' | 'name'
 }
 
 /** Whether a copy of this size may go to Trash. `folders`: all of the mailbox. */
-export function hasRoomInTrash(
-  quota: MailboxQuota,
-  folders: readonly Folder[],
-  { sizeBytes, messages }: Growth,
-): boolean {
+export function fitsInTrash(quota: MailboxQuota, folders: readonly Folder[], { sizeBytes, messages }: Growth): boolean {
   const trash = inTrash(folders);
   return (
     trash.sizeBytes + sizeBytes <= most(quota.storageBytes, quota.usedBytes - trash.sizeBytes) &&
@@ -57,7 +53,7 @@ function most(limit: number, outside: number): number {
 }
 
 /** Whether this much may be moved out of the Trash of a mailbox that is above its limit. */
-export function hasRoomOutsideTrash(
+export function fitsOutsideTrash(
   quota: MailboxQuota,
   folders: readonly Folder[],
   { sizeBytes, messages }: Growth,

@@ -15,13 +15,19 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Folder, Mailbox, MessageRow } from '../mail-store.ts';
-import { mailboxesServed } from '../messages/delivery-memory.ts';
+import { mailboxesServed } from '../messages/delivery-history.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { keywordColumn } from '../queries.ts';
 import type { AddressClaims } from '../recipients/address-claims.ts';
 import { REMOVED_KEY } from '../recipients/mailbox-rows.ts';
-import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../recipients/recipient-annotations.ts';
+import {
+  ARRIVING,
+  fromName,
+  MOVED_TO,
+  movingAnnotation,
+  recipientAnnotation,
+} from '../recipients/recipient-annotations.ts';
 import { planEndOfMailbox, planPurge } from '../retention/plan-retention.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
 import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
@@ -43,10 +49,10 @@ export class ArrivingMailboxes {
 
   /** Those that are not whole yet. `from`: the storage group that each leaves. */
   all(): readonly (Pick<Mailbox, 'guid' | 'address' | 'displayName'> & { readonly from: string })[] {
-    const { queries } = this.#port.present();
-    if (!queries.people.expectsAny()) return [];
+    const { queries } = this.#port.state();
+    if (!queries.recipients.expectsAny()) return [];
     return queries.removedMailboxes().flatMap(({ id, guid, address, displayName }) => {
-      const { isArriving, storageGroup: from } = queries.people.moveOf(id);
+      const { isArriving, storageGroup: from } = queries.recipients.moveOf(id);
       return isArriving && from !== undefined ? { guid, address, displayName, from } : [];
     });
   }
@@ -60,10 +66,10 @@ export class ArrivingMailboxes {
     mailbox: MovedMailbox,
     from: string,
   ): Promise<readonly { readonly id: number; readonly uidNext: number }[]> {
-    checkFree(this.#port.present(), mailbox);
-    checkAhead(this.#port.present(), mailbox);
+    checkFree(this.#port.state(), mailbox);
+    checkAhead(this.#port.state(), mailbox);
     while (!(await this.#port.change((state) => this.#isReady(state, mailbox, from)))) await this.#port.yieldTurn();
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const folders = new Map(queries.ownFolders(this.#idOf(mailbox.guid)).map((folder) => [folder.uidValidity, folder]));
     return mailbox.folders.map(({ id, uidValidity }) => {
       return { id, uidNext: folders.get(uidValidity ?? 0)?.uidNext ?? 1 };
@@ -92,7 +98,7 @@ export class ArrivingMailboxes {
     return this.#port.change((state) => {
       const folderId = this.#placeOfItems(state, place);
       const there = new Map(outline.items.map((item) => [item.uid, item.removedMs]));
-      const here = folderId === undefined ? [] : state.keeping.itemsOf(folderId);
+      const here = folderId === undefined ? [] : state.mailboxState.itemsOf(folderId);
       const gone = here.filter(({ uid }) => !there.has(uid));
       if (gone.length > 0) this.#port.record([planPurge(gone)]);
       if (place.uidValidity !== null) this.#goOn(this.#folderAt(state, place), outline);
@@ -107,14 +113,14 @@ export class ArrivingMailboxes {
       const mailboxId = this.#idOf(place.guid);
       const known = this.#placeOfItems(state, place);
       const folderId = known ?? state.tally.nextFolderId;
-      const here = new Set(known === undefined ? [] : state.keeping.itemsOf(known).map(({ uid }) => uid));
+      const here = new Set(known === undefined ? [] : state.mailboxState.itemsOf(known).map(({ uid }) => uid));
       const missing = messages.filter(({ uid }) => !here.has(uid));
       if (missing.length === 0) return { facts: [], result: undefined };
       const items = added(state, missing).map((message, index) => {
         return { ...message, removedMs: missing[index]?.removedMs ?? 0 };
       });
       const facts: Fact[] = [{ type: 'ItemsArrived', mailboxId, folderId, folderName: place.name, items }];
-      if (known === undefined) facts.push(peopleNote(mailboxId, { [fromName(place.id)]: String(folderId) }));
+      if (known === undefined) facts.push(recipientAnnotation(mailboxId, { [fromName(place.id)]: String(folderId) }));
       return { facts, result: undefined };
     });
   }
@@ -139,14 +145,14 @@ export class ArrivingMailboxes {
     return this.#port.change((state) => {
       const mailboxId = this.#idOf(mailbox.guid);
       checkFree(state, mailbox);
-      const keys = keysOf(mailbox).filter((key) => state.queries.people.expectedAt(key) !== mailboxId);
+      const keys = keysOf(mailbox).filter((key) => state.queries.recipients.expectedAt(key) !== mailboxId);
       // Whoever has claimed one has heard here that it is free. He must still find it at the source.
       if (keys.some((key) => this.#claims.isClaimed(key)))
         throw temporaryProblem(
           'Busy',
           `Cannot move ${mailbox.address} yet: a command is checking one of its addresses.`,
         );
-      if (keys.length > 0) this.#port.record([movingNote('expected', keys, mailboxId)]);
+      if (keys.length > 0) this.#port.record([movingAnnotation('expected', keys, mailboxId)]);
       // Nor that its person has no mailbox: he would get a new one.
       for (const fact of planIdentity(state, mailboxId, mailbox.identity)) this.#port.record([fact]);
     });
@@ -163,9 +169,9 @@ export class ArrivingMailboxes {
       const over = [ARRIVING, MOVED_TO, ...mailbox.folders.map(({ id }) => fromName(id))];
       this.#port.record([
         ...planArrival(state, mustBe(known, 'It is arriving').mailbox, mailbox),
-        movingNote('expected', keys, null),
-        movingNote('moved', keys, null),
-        peopleNote(mailboxId, Object.fromEntries(over.map((name) => [name, null]))),
+        movingAnnotation('expected', keys, null),
+        movingAnnotation('moved', keys, null),
+        recipientAnnotation(mailboxId, Object.fromEntries(over.map((name) => [name, null]))),
       ]);
     });
   }
@@ -180,17 +186,17 @@ export class ArrivingMailboxes {
     }
     if (!known.isRemoved) throw new Problem('MailboxExists', `Cannot move ${mailbox.address}: it is here already.`);
     const { id } = known.mailbox;
-    if (!state.queries.people.moveOf(id).isArriving) {
+    if (!state.queries.recipients.moveOf(id).isArriving) {
       // It was here once and went away. Somebody may still bring its mail: in no moment is it unknown here.
       const { facts } = planEndOfMailbox(state, id);
       this.#port.record(facts);
       if (!facts.some(({ type }) => type === 'MailboxPurged')) return false;
-      this.#port.record(this.#beginning(this.#port.present(), mailbox, from));
+      this.#port.record(this.#beginning(this.#port.state(), mailbox, from));
       return true;
     }
     // An earlier move here was given up, and the mailbox has gone elsewhere since.
-    if (state.queries.people.moveOf(id).storageGroup !== from) {
-      this.#port.record([peopleNote(id, { [MOVED_TO]: from })]);
+    if (state.queries.recipients.moveOf(id).storageGroup !== from) {
+      this.#port.record([recipientAnnotation(id, { [MOVED_TO]: from })]);
       return false;
     }
     const wanted = new Set(folders.map(({ uidValidity }) => uidValidity));
@@ -216,8 +222,8 @@ export class ArrivingMailboxes {
     return [
       { type: 'MailboxCreated', id, ...whose, folders: made },
       { type: 'MailboxRemoved', mailboxId: id, removedMs: wallMs },
-      peopleNote(id, { [ARRIVING]: '', [MOVED_TO]: from }),
-      movingNote('moved', keysOf(mailbox), id),
+      recipientAnnotation(id, { [ARRIVING]: '', [MOVED_TO]: from }),
+      movingAnnotation('moved', keysOf(mailbox), id),
     ];
   }
 
@@ -251,9 +257,9 @@ export class ArrivingMailboxes {
 
   /** Problem('MoveNotPrepared') */
   #idOf(guid: string): number {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const found = queries.mailboxByGuid(guid);
-    if (found?.isRemoved === true && queries.people.moveOf(found.mailbox.id).isArriving) return found.mailbox.id;
+    if (found?.isRemoved === true && queries.recipients.moveOf(found.mailbox.id).isArriving) return found.mailbox.id;
     throw notPrepared(guid);
   }
 
@@ -266,7 +272,7 @@ export class ArrivingMailboxes {
   /** Undefined: nothing of it is here yet. */
   #placeOfItems(state: PlanContext, place: MovedPlace): number | undefined {
     if (place.uidValidity !== null) return this.#folderAt(state, place).id;
-    return state.queries.people.arrivingFolder(this.#idOf(place.guid), place.id);
+    return state.queries.recipients.arrivingFolder(this.#idOf(place.guid), place.id);
   }
 }
 
@@ -293,8 +299,8 @@ function checkAhead({ tally }: PlanContext, { address, folders }: MovedMailbox):
   throw new Problem('EpochTooLow', `Cannot move ${address} yet: this storage group is behind the one that has it.`);
 }
 
-function removalOf({ queries, keeping }: PlanContext, folder: Folder): Fact {
-  const items = keeping.itemsOf(folder.id).slice(0, CHANGE_SLICE_MESSAGES);
+function removalOf({ queries, mailboxState }: PlanContext, folder: Folder): Fact {
+  const items = mailboxState.itemsOf(folder.id).slice(0, CHANGE_SLICE_MESSAGES);
   if (items.length > 0) return planPurge(items);
   const uids = queries.firstUids(folder.id, CHANGE_SLICE_MESSAGES);
   if (uids.length > 0) return { type: 'MessagesExpunged', folderId: folder.id, ranges: runsOf(uids) };

@@ -22,7 +22,7 @@ import type { PlanContext } from '../messages/plan-folders.ts';
 import type { RecentMarks } from '../messages/recent-marks.ts';
 import type { Queries } from '../queries.ts';
 import { planRecipientLeft } from '../recipients/plan-recipients.ts';
-import { MOVED_TO, movingNote, peopleNote } from '../recipients/recipient-annotations.ts';
+import { MOVED_TO, movingAnnotation, recipientAnnotation } from '../recipients/recipient-annotations.ts';
 import type { RemovedMailbox } from '../recipients/recipients.ts';
 import { sharingPairs } from '../sharing/folder-rights.ts';
 import type {
@@ -71,9 +71,9 @@ export class DepartingMailboxes {
 
   /** Problem('MailboxNotFound') */
   describe(guid: string): DescribedMailbox {
-    const state = this.#port.present();
+    const state = this.#port.state();
     const found = state.queries.mailboxByGuid(guid);
-    const leftFor = found && state.queries.people.moveOf(found.mailbox.id).storageGroup;
+    const leftFor = found && state.queries.recipients.moveOf(found.mailbox.id).storageGroup;
     if (found === undefined || (found.isRemoved && leftFor === undefined)) throw notFound(guid);
     const data = describeMailboxData(state, found.mailbox, found.isRemoved) as Omit<MovedMailbox, 'folders'>;
     const mailbox = { ...data, folders: this.#folders(state, found.mailbox.id, found.isRemoved) };
@@ -82,18 +82,18 @@ export class DepartingMailboxes {
 
   /** Null: it is in use here, or was removed by an administrator, or is only arriving. */
   leftFor(guid: string): string | null {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const found = queries.mailboxByGuid(guid);
     if (found?.isRemoved !== true) return null;
-    const { storageGroup = null, isArriving } = queries.people.moveOf(found.mailbox.id);
+    const { storageGroup = null, isArriving } = queries.recipients.moveOf(found.mailbox.id);
     return isArriving ? null : storageGroup;
   }
 
   /** What moves have left here. */
   all(): readonly (RemovedMailbox & { readonly leftFor: string })[] {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     return queries.removedMailboxes().flatMap((mailbox) => {
-      const { storageGroup: leftFor, isArriving } = queries.people.moveOf(mailbox.id);
+      const { storageGroup: leftFor, isArriving } = queries.recipients.moveOf(mailbox.id);
       return leftFor === undefined || isArriving ? [] : { ...mailbox, leftFor };
     });
   }
@@ -104,11 +104,11 @@ export class DepartingMailboxes {
   }
 
   ties(): ReturnType<typeof sharingPairs> {
-    return sharingPairs(this.#port.present());
+    return sharingPairs(this.#port.state());
   }
 
   messages({ folderId, afterUid, sinceModseq, newFrom }: MessagesWanted): MovedMessages {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const rows = queries.changedMessages(folderId, { afterUid, sinceModseq, newFrom }, PAGE_MESSAGES);
     const fitting = withinPage(rows, (row) => (row.uid >= newFrom ? row.sizeBytes : 0));
     const messages = fitting.map((row): MovedMessage => {
@@ -123,12 +123,12 @@ export class DepartingMailboxes {
   }
 
   outline(folderId: number): FolderOutline {
-    const { queries, keeping } = this.#port.present();
+    const { queries, mailboxState } = this.#port.state();
     const folder = queries.folderById(folderId);
     return {
       uidNext: folder?.uidNext ?? 1,
       runs: runsOf(queries.uids(folderId)).flatMap(({ first, last }) => [first, last]),
-      items: keeping.itemsOf(folderId).map(({ uid, removedMs }) => ({ uid, removedMs })),
+      items: mailboxState.itemsOf(folderId).map(({ uid, removedMs }) => ({ uid, removedMs })),
     };
   }
 
@@ -136,8 +136,8 @@ export class DepartingMailboxes {
   items(folderId: number, uids: readonly number[]): MovedMessages {
     const wanted = new Set(uids.slice(0, PAGE_MESSAGES));
     const [first = 1, last = first] = [uids[0], [...wanted].at(-1)];
-    const { keeping } = this.#port.present();
-    const found = keeping.itemsOf(folderId, first, last).filter(({ uid }) => wanted.has(uid));
+    const { mailboxState } = this.#port.state();
+    const found = mailboxState.itemsOf(folderId, first, last).filter(({ uid }) => wanted.has(uid));
     const fitting = withinPage(found, ({ sizeBytes }) => sizeBytes);
     const messages = fitting.map(({ uid, flags, keywords, internalDateMs, removedMs, bodyId }): MovedMessage => {
       return { uid, flags, keywords, internalDateMs, removedMs, contents: this.#contents(bodyId) };
@@ -148,7 +148,7 @@ export class DepartingMailboxes {
 
   /** Those that the mailbox got lately, an hour's worth at once. */
   deliveries(guid: string, afterMs: number): MovedDeliveries {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const mailboxId = queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
     const newestMs = queries.newestAcceptedMs();
     const fromMs = Math.max(afterMs, newestMs - DUPLICATE_WINDOW_MS);
@@ -174,7 +174,7 @@ export class DepartingMailboxes {
   }
 
   #folders(state: PlanContext, mailboxId: number, hasLeft: boolean): MovedFolder[] {
-    const counts = state.keeping.itemCounts(mailboxId);
+    const counts = state.mailboxState.itemCounts(mailboxId);
     const folders = state.queries.ownFolders(mailboxId);
     const present = new Set(folders.map(({ id }) => id));
     const deleted = [...counts].filter(([id]) => !present.has(id));
@@ -191,7 +191,7 @@ export class DepartingMailboxes {
   }
 
   #contents(bodyId: number): MovedContents {
-    const contents = this.#port.present().queries.contents(bodyId);
+    const contents = this.#port.state().queries.contents(bodyId);
     if (contents === undefined)
       throw new Problem('BodyDamaged', `Cannot read message body ${bodyId}: it is not there.`);
     const { sender, trace } = contents.source;
@@ -208,13 +208,13 @@ export function planDeparture(
   return [
     ...planRecipientLeft(state, mailbox),
     { type: 'MailboxRemoved', mailboxId: mailbox.id, removedMs: state.wallMs },
-    peopleNote(mailbox.id, { [MOVED_TO]: storageGroup }),
-    movingNote('moved', addressKeysOf(state.queries, mailbox), mailbox.id),
+    recipientAnnotation(mailbox.id, { [MOVED_TO]: storageGroup }),
+    movingAnnotation('moved', addressKeysOf(state.queries, mailbox), mailbox.id),
   ];
 }
 
 export function addressKeysOf(queries: Queries, { id, address }: Pick<Mailbox, 'id' | 'address'>): string[] {
-  return [address, ...queries.people.addressesOf(id)].map((each) => canonicalAddress(each));
+  return [address, ...queries.recipients.addressesOf(id)].map((each) => canonicalAddress(each));
 }
 
 function deletedFolder(id: number, name: string, itemCount: number): MovedFolder {

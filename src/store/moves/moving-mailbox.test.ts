@@ -11,7 +11,7 @@ import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { copy, move, THERE } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
-import { findMoveRepairs, mailboxStates } from './torn-moves.ts';
+import { findMoveRepairs, mailboxStates } from './interrupted-moves.ts';
 
 const ANNA = 'anna@example.test';
 
@@ -31,7 +31,7 @@ function seenIn(store: StorageGroup, address: string): object {
     });
     const { name, uidValidity, uidNext, specialUse, subscribed, unseenCount, sizeBytes } = folder;
     const rights = store.settings.rights(folder.id);
-    const untoldFrom = store.toldMessages.untoldFrom(folder);
+    const untoldFrom = store.recentMarks.untoldFrom(folder);
     return { name, uidValidity, uidNext, specialUse, subscribed, unseenCount, sizeBytes, rights, untoldFrom, messages };
   });
   const items = store.deletedItems.list(id, 100).map(({ folderName, uid, removedMs, bodyId }) => {
@@ -39,7 +39,7 @@ function seenIn(store: StorageGroup, address: string): object {
   });
   const limits = store.settings.limits(id);
   const { usedBytes, usedMessages } = store.settings.quota(id);
-  const others = [...store.people.addressesOf(id), ...store.people.senders(id)];
+  const others = [...store.recipients.addressesOf(id), ...store.recipients.senders(id)];
   const subscriptions = store.subscriptions(id);
   const notes = [0, ...store.folders(id).map((folder) => folder.id)].map((folderId) =>
     [0, id].map((owner) =>
@@ -74,9 +74,9 @@ function assertWhole({ database, journal }: World): void {
 async function furnish(store: StorageGroup): Promise<string> {
   await makeMailbox(store, 'bo@example.test');
   const { mailbox, inbox } = await makeMailbox(store, ANNA);
-  await store.toldMessages.begin();
+  await store.recentMarks.begin();
   await store.setCredential(mailbox.id, '$hash');
-  await store.people.rename(mailbox.id, { added: ['info@example.test'], displayName: 'Anna' });
+  await store.recipients.rename(mailbox.id, { added: ['info@example.test'], displayName: 'Anna' });
   await store.settings.setLimits(mailbox.id, { messages: 1_000 });
   await store.deliver(newDelivery(1, [ANNA, 'bo@example.test']));
   await store.append(inbox.id, [newMessage('two', { flags: FLAG_SEEN, keywords: ['work'] }), newMessage('three')]);
@@ -95,13 +95,13 @@ async function furnish(store: StorageGroup): Promise<string> {
     { place, values },
     { place: { ...place, owner: mailbox.id }, values },
   ]);
-  await store.people.setSenders(mailbox.id, ['the guid of her secretary']);
+  await store.recipients.setSenders(mailbox.id, ['the guid of her secretary']);
   return mailbox.guid;
 }
 
 test('moving: a mailbox has there what it had here: UIDs, flags, deleted items, names, settings; both stores are whole', async () => {
   const [here, there] = [worldOf(1), worldOf(2)];
-  await there.store.toldMessages.begin();
+  await there.store.recentMarks.begin();
   const guid = await furnish(here.store);
   await makeMailbox(there.store, 'carla@example.test');
   const before = seenIn(here.store, ANNA);
@@ -123,12 +123,12 @@ test('moving: a mailbox has there what it had here: UIDs, flags, deleted items, 
 
 test('moving: it is used meanwhile: it does not leave before all of that is there; then it does, and may come back', async () => {
   const [here, there] = [worldOf(1), worldOf(2)];
-  await there.store.toldMessages.begin();
+  await there.store.recentMarks.begin();
   const guid = await furnish(here.store);
   const { store } = here;
   const first = await copy(store, there.store, guid);
   assert.equal(there.store.mailboxes().length, 0, 'nobody sees it yet');
-  assert.equal(there.store.people.removed().length, 0);
+  assert.equal(there.store.recipients.removed().length, 0);
 
   const { id, inbox } = { id: store.mailboxByAddress(ANNA)?.id ?? 0, inbox: store.folderByName(1, 'INBOX') };
   assert.ok(inbox);
@@ -164,7 +164,7 @@ test('moving: it is used meanwhile: it does not leave before all of that is ther
 
 test('moving: mail during and after the move: no message is refused or doubled, whichever store is asked', async () => {
   const [here, there] = [worldOf(1), worldOf(2)];
-  await there.store.toldMessages.begin();
+  await there.store.recentMarks.begin();
   const guid = await furnish(here.store);
   const { mailbox, digest } = await copy(here.store, there.store, guid);
   const outcomes = async (store: StorageGroup, id: number, recipients = [ANNA]) =>
@@ -172,7 +172,7 @@ test('moving: mail during and after the move: no message is refused or doubled, 
       each.outcome === 'refused' ? each : each.outcome,
     );
   // A hub that takes it to be there already hears where it is.
-  assert.equal(there.store.people.refusal(ANNA, 1), undefined);
+  assert.equal(there.store.recipients.refusal(ANNA, 1), undefined);
   const isHere = { recipient: ANNA, outcome: 'refused', code: 'MailboxMoved', message: 'First' };
   assert.deepEqual(await outcomes(there.store, 7), [isHere]);
   await there.store.arriving.expect(mailbox);
@@ -195,13 +195,13 @@ test('moving: mail during and after the move: no message is refused or doubled, 
       message: 'Cannot deliver to nobody@example.test: there is no such mailbox here.',
     },
   ]);
-  assert.equal(here.store.people.refusal(ANNA, 1), undefined);
+  assert.equal(here.store.recipients.refusal(ANNA, 1), undefined);
   assert.deepEqual(await outcomes(there.store, 9), ['delivered']);
 });
 
 test('moving: an address that somebody has there, a mailbox that is gone: refused, and nothing changes here', async () => {
   const [here, there] = [worldOf(1), worldOf(2)];
-  await there.store.toldMessages.begin();
+  await there.store.recentMarks.begin();
   const guid = await furnish(here.store);
   await makeMailbox(there.store, 'info@example.test');
   await assert.rejects(copy(here.store, there.store, guid), (error) => isProblem(error, 'AddressTaken'));

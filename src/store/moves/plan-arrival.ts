@@ -4,7 +4,7 @@ import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { NewFolder } from '../messages/message-facts.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { toldNote } from '../messages/recent-marks.ts';
+import { recentMarkFact } from '../messages/recent-marks.ts';
 import type { MovedFolder, MovedMailbox } from './moving-mailbox.ts';
 
 /** Folders are the same when they have the same own UIDVALIDITY. None is there that is not among `wanted`. */
@@ -36,7 +36,7 @@ export function planArrival(state: PlanContext, here: Mailbox, mailbox: MovedMai
   const ofFolders = mailbox.folders.flatMap((moved) => {
     const folder = folders.get(moved.uidValidity ?? 0);
     if (folder === undefined) return [];
-    return [...planFolderData(state, folder, moved), toldNote(here.id, folder.id, moved.untoldFrom)];
+    return [...planFolderData(state, folder, moved), recentMarkFact(here.id, folder.id, moved.untoldFrom)];
   });
   return [...ofFolders, ...planMailboxData(state, here, mailbox)];
 }

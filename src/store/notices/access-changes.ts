@@ -47,7 +47,7 @@ function replacesPassword(queries: Queries, { mailboxId, credential }: FactOf<'C
 }
 
 function newTargets(queries: Queries, fact: FactOf<'TakersSet' | 'AnnotationsSet'>): readonly string[] {
-  const before = queries.people.recipientsOf(fact.mailboxId) ?? NO_RECIPIENTS;
+  const before = queries.recipients.recipientsOf(fact.mailboxId) ?? NO_RECIPIENTS;
   if (fact.type === 'TakersSet') {
     const added = fact.recipientIds.filter((id) => !before.recipientIds.includes(id));
     return added.flatMap((id) => queries.mailboxById(id)?.address ?? []);

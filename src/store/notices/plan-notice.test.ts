@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { withActive, withRenamed, withScript } from '../../mail/sieve/script-set.ts';
-import { MAX_NOTICES_A_DAY } from '../limits.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { MAX_NOTICES_PER_DAY } from '../limits.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, mailOf, outboxOf, rulesWorld, takenOver } from '../testing/rules-world.ts';
 import { makeMailbox, makeWorld, type World } from '../testing/store-world.ts';
@@ -34,11 +34,11 @@ test('owner notices: a rule that discards, a forwarding and a full mailbox: the 
   const world = await rulesWorld({ [ANNA]: 'redirect "thief@far.test"; discard;', '': 'discard; stop;' });
   const { store } = world;
   const id = idOf(world, ANNA);
-  await store.people.forward(id, { to: BO, keepsCopy: false });
+  await store.recipients.forward(id, { to: BO, keepsCopy: false });
   await store.settings.setLimits(id, { storageBytes: 1, messages: 1 });
   const name = 'Tëlefon"> Bcc: x@far.test';
-  const { password, hash } = await store.people.access.addAppPassword(id, name, 'self-service');
-  await store.people.access.addPasskey(id, { id: 'a', name: 'Key', site: 'x', publicKey: 'b' }, 'self-service');
+  const { password, hash } = await store.recipients.access.addAppPassword(id, name, 'self-service');
+  await store.recipients.access.addPasskey(id, { id: 'a', name: 'Key', site: 'x', publicKey: 'b' }, 'self-service');
   const subjects = ['INBOX: An app password was added to your account', 'INBOX: A passkey was added to your account'];
   assert.deepEqual([mailOf(world, ANNA), mailOf(world, BO), outboxOf(world)], [subjects, [], []]);
   const [text = ''] = notices(world);
@@ -119,21 +119,21 @@ test('owner notices: the log ends at any record, and the request is repeated: on
 test('owner notices: a flood: ends with a notice that says so, hides no other kind, and starts again the next day', async () => {
   const world = await rulesWorld({});
   const id = idOf(world, ANNA);
-  const { access } = world.store.people;
+  const { access } = world.store.recipients;
   const replace = () =>
     access.removeAppPassword(id, null).then(() => access.addAppPassword(id, 'Phone', 'self-service'));
-  for (let count = 0; count < 2 * MAX_NOTICES_A_DAY; count++) await replace();
+  for (let count = 0; count < 2 * MAX_NOTICES_PER_DAY; count++) await replace();
   const isLast = notices(world).map((text) => text.includes('will not be reported'));
-  assert.deepEqual(isLast, [...Array.from({ length: MAX_NOTICES_A_DAY - 1 }, () => false), true]);
+  assert.deepEqual(isLast, [...Array.from({ length: MAX_NOTICES_PER_DAY - 1 }, () => false), true]);
   await access.addPasskey(id, { id: 'a', name: 'Key', site: 'x', publicKey: 'b' }, 'self-service');
   world.clock.nowMs += 86_400_000;
   await replace();
-  assert.equal(notices(world).length, MAX_NOTICES_A_DAY + 2);
+  assert.equal(notices(world).length, MAX_NOTICES_PER_DAY + 2);
 });
 
 test('owner notices: below format level 8: none', async () => {
   const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
   const { mailbox } = await makeMailbox(world.store, ANNA);
-  await world.store.people.access.addAppPassword(mailbox.id, 'Phone', 'administrator');
+  await world.store.recipients.access.addAppPassword(mailbox.id, 'Phone', 'administrator');
   assert.deepEqual(notices(world), []);
 });

@@ -16,8 +16,8 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { planReturn } from '../delivery/plan-return.ts';
 import type { Fact } from '../facts.ts';
-import { MAX_NOTICES_A_DAY } from '../limits.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { MAX_NOTICES_PER_DAY } from '../limits.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { newMark, noteOfMark } from '../rules/marks.ts';
 import type { Scripts } from '../rules/scripts.ts';
@@ -28,12 +28,12 @@ const BEYOND_QUOTA = { sizeBytes: Number.POSITIVE_INFINITY, messages: Number.POS
 
 /** `facts` change one mailbox. */
 export function withNotice(
-  present: PlanContext,
+  state: PlanContext,
   facts: readonly Fact[],
   source: ChangeSource,
   scripts: Pick<Scripts, 'of'>,
 ): readonly Fact[] {
-  const { queries, formatLevel } = present;
+  const { queries, formatLevel } = state;
   const [mailbox] = facts.flatMap((fact) => ('mailboxId' in fact && queries.mailboxById(fact.mailboxId)) || []);
   const inbox = mailbox && queries.folderByName(mailbox.id, INBOX);
   // An inbox without UIDs left must not prevent a password reset.
@@ -41,18 +41,18 @@ export function withNotice(
   const [first, ...others] = facts.flatMap((fact) => accessChangesOf(queries, fact, scripts.of(ALL_MAILBOXES)));
   if (first === undefined) return facts;
 
-  const nowMs = Math.floor(present.wallMs);
+  const nowMs = Math.floor(state.wallMs);
   const changes = [first, ...others] as const;
   // Each kind has its own count, so that a flood of one kind hides no other.
   const counter = ['notified', source, first.kind, String(Math.floor(nowMs / DAY_MS))] as const;
-  const count = (noteOfMark(present, mailbox.id, counter) ?? 0) + 1;
-  if (count > MAX_NOTICES_A_DAY) return facts;
+  const count = (noteOfMark(state, mailbox.id, counter) ?? 0) + 1;
+  if (count > MAX_NOTICES_PER_DAY) return facts;
 
   const key = JSON.stringify([mailbox.guid, counter, count, changes]);
   const returnId = sha256(Buffer.from(key)).subarray(0, deliveryLimits.idBytes);
-  const notice = { address: mailbox.address, changes, source, isLast: count === MAX_NOTICES_A_DAY };
+  const notice = { address: mailbox.address, changes, source, isLast: count === MAX_NOTICES_PER_DAY };
   const bytes = printOwnerNotice(notice, { id: returnId.toString('hex'), nowMs });
   const message = { returnId, bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: nowMs };
-  const counted: Fact = { type: 'MarksSet', nowMs, marks: [newMark(present, mailbox.id, counter, DAY_MS, count)] };
-  return [...(planReturn(present, inbox, message, BEYOND_QUOTA) ?? []), ...facts, counted];
+  const counted: Fact = { type: 'MarksSet', nowMs, marks: [newMark(state, mailbox.id, counter, DAY_MS, count)] };
+  return [...(planReturn(state, inbox, message, BEYOND_QUOTA) ?? []), ...facts, counted];
 }

@@ -8,7 +8,7 @@ import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_OUTBOX } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
 import type { Queries } from '../queries.ts';
 

@@ -8,7 +8,7 @@ import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
 import { MAX_SENDING_SETTINGS } from '../limits.ts';
-import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 
 export interface SettingsVersion {
@@ -38,16 +38,16 @@ export class StoredOrganisationSettings implements OrganisationSettings {
   }
 
   all(): readonly Annotation[] {
-    return settingsOf(this.#port.present()).filter(({ name }) => name !== VERSION_SETTING);
+    return settingsOf(this.#port.state()).filter(({ name }) => name !== VERSION_SETTING);
   }
 
   version(): SettingsVersion {
-    return versionAmong(settingsOf(this.#port.present()));
+    return versionAmong(settingsOf(this.#port.state()));
   }
 
   set(name: string, value: Buffer | null): Promise<void> {
-    return this.#port.change((present) => {
-      const facts = planSetting(present, name, value);
+    return this.#port.change((state) => {
+      const facts = planSetting(state, name, value);
       if (facts.length > 0) this.#port.record(facts);
     });
   }
@@ -70,17 +70,17 @@ export class StoredOrganisationSettings implements OrganisationSettings {
   }
 }
 
-export function settingsOf({ keeping }: PlanContext): readonly Annotation[] {
-  return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
+export function settingsOf({ mailboxState }: PlanContext): readonly Annotation[] {
+  return mailboxState.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
 }
 
 /**
  * Nothing where it is so already. A log may end between two records. A new version without its change does no harm, so
  * it goes first. Problem('TooManySettings')
  */
-export function planSetting(present: PlanContext, name: string, value: Buffer | null): readonly FactOf<'SendingSet'>[] {
-  const { formatLevel, wallMs, tally } = present;
-  const all = settingsOf(present);
+export function planSetting(state: PlanContext, name: string, value: Buffer | null): readonly FactOf<'SendingSet'>[] {
+  const { formatLevel, wallMs, tally } = state;
+  const all = settingsOf(state);
   const known = all.filter((each) => each.name !== VERSION_SETTING);
   const before = known.find((each) => each.name === name);
   if (value === null ? before === undefined : before?.value.equals(value)) return [];

@@ -53,7 +53,7 @@ export class StoredOutbox implements Outbox {
   }
 
   get formatLevel(): number {
-    return this.#port.present().formatLevel;
+    return this.#port.state().formatLevel;
   }
 
   get isOpen(): boolean {
@@ -61,37 +61,37 @@ export class StoredOutbox implements Outbox {
   }
 
   accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]> {
-    return this.#port.bringIn([delivery], (present) => planOutgoing(present, delivery, originalId));
+    return this.#port.bringIn([delivery], (state) => planOutgoing(state, delivery, originalId));
   }
 
   idsBehind(id: number, limit: number): readonly number[] {
-    const present = this.#port.present();
-    const folder = outboxOf(present);
+    const state = this.#port.state();
+    const folder = outboxOf(state);
     if (folder === undefined) return [];
-    return present.queries.messages(folder.id, id + 1, folder.uidNext - 1, limit).map(({ uid }) => uid);
+    return state.queries.messages(folder.id, id + 1, folder.uidNext - 1, limit).map(({ uid }) => uid);
   }
 
   get lastId(): number {
-    return (outboxOf(this.#port.present())?.uidNext ?? 1) - 1;
+    return (outboxOf(this.#port.state())?.uidNext ?? 1) - 1;
   }
 
   message(id: number): OutgoingMessage | undefined {
-    const present = this.#port.present();
-    const folder = outboxOf(present);
-    return folder && stateOf(present, folder, id);
+    const state = this.#port.state();
+    const folder = outboxOf(state);
+    return folder && stateOf(state, folder, id);
   }
 
   contents(id: number): OutgoingContents | undefined {
-    const present = this.#port.present();
-    const folder = outboxOf(present);
-    const row = folder && present.queries.message(folder.id, id);
+    const state = this.#port.state();
+    const folder = outboxOf(state);
+    const row = folder && state.queries.message(folder.id, id);
     return row && this.#readBody(row.bodyId);
   }
 
   change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void> {
-    return this.#port.change((present) => {
-      const folder = outboxOf(present);
-      const message = folder && stateOf(present, folder, id);
+    return this.#port.change((state) => {
+      const folder = outboxOf(state);
+      const message = folder && stateOf(state, folder, id);
       if (folder === undefined || message === undefined) return;
       const changed = next(message);
       if (changed === message) return;

@@ -9,10 +9,10 @@ import type { Plan } from '../bodies/large-messages.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_MESSAGE_BYTES, MAX_OUTGOING_BYTES, MAX_OUTGOING_MESSAGES } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import { mailboxesServed } from '../messages/delivery-memory.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
+import { mailboxesServed } from '../messages/delivery-history.ts';
 import { type PlanContext, planMissing } from '../messages/plan-folders.ts';
-import { checkUidsLeft } from '../messages/room.ts';
+import { checkUidsLeft } from '../messages/quota.ts';
 import { settingsOf } from './organisation-settings.ts';
 
 const OUTBOX = 'Outbox';
@@ -29,31 +29,31 @@ export interface Leaving {
 }
 
 export function planOutgoing(
-  present: PlanContext,
+  state: PlanContext,
   delivery: Delivery,
   originalId?: Buffer,
 ): Plan<readonly DeliveryResult[]> {
   const { recipients } = delivery;
-  if (wasTaken(present, delivery))
+  if (wasTaken(state, delivery))
     return { facts: [], result: recipients.map((recipient) => ({ recipient, outcome: 'duplicate' })) };
-  const problem = outboxRefusal(present, sizeOf(delivery));
+  const problem = outboxRefusal(state, sizeOf(delivery));
   if (problem !== undefined)
     return { facts: [], result: recipients.map((recipient) => ({ recipient, outcome: 'refused', ...problem })) };
   const result = recipients.map((recipient) => ({ recipient, outcome: 'delivered' }) as const);
-  return { facts: planLeaving(present, [{ delivery, originalId }]), result };
+  return { facts: planLeaving(state, [{ delivery, originalId }]), result };
 }
 
 /** Of those that the outbox has not had yet. The caller has asked `outboxRefusal`. */
-export function planLeaving(present: PlanContext, messages: readonly Leaving[]): readonly Fact[] {
-  const fresh = messages.filter(({ delivery }) => !wasTaken(present, delivery));
+export function planLeaving(state: PlanContext, messages: readonly Leaving[]): readonly Fact[] {
+  const fresh = messages.filter(({ delivery }) => !wasTaken(state, delivery));
   if (fresh.length === 0) return [];
-  const folder = outboxOf(present);
-  const created = folder === undefined ? [planMissing(present, ALL_MAILBOXES, OUTBOX)] : [];
+  const folder = outboxOf(state);
+  const created = folder === undefined ? [planMissing(state, ALL_MAILBOXES, OUTBOX)] : [];
   const folderId = folder?.id ?? created[0]?.folders[0]?.id;
   assert(folderId !== undefined, 'A folder that is made has an id');
-  const [uid, bodyId] = [folder?.uidNext ?? 1, present.tally.nextBodyId];
+  const [uid, bodyId] = [folder?.uidNext ?? 1, state.tally.nextBodyId];
   const places = (index: number) => ({ folderId, uid: uid + index, bodyId: bodyId + index });
-  return [...created, ...fresh.map((message, index) => acceptance(present, message, places(index)))];
+  return [...created, ...fresh.map((message, index) => acceptance(state, message, places(index)))];
 }
 
 function wasTaken({ queries }: PlanContext, { deliveryId, acceptedMs }: Delivery): boolean {
@@ -61,10 +61,10 @@ function wasTaken({ queries }: PlanContext, { deliveryId, acceptedMs }: Delivery
 }
 
 /** Why a message of this size cannot be taken. */
-export function outboxRefusal(present: PlanContext, sizeBytes: number): { code: string; message: string } | undefined {
+export function outboxRefusal(state: PlanContext, sizeBytes: number): { code: string; message: string } | undefined {
   if (sizeBytes > MAX_MESSAGE_BYTES)
     return { code: 'MessageTooLarge', message: `Cannot send the message: ${sizeBytes} bytes are too many.` };
-  const folder = outboxOf(present);
+  const folder = outboxOf(state);
   if (folder === undefined) return undefined;
   checkUidsLeft(folder, 1);
   const isFull = folder.messageCount >= MAX_OUTGOING_MESSAGES || folder.sizeBytes + sizeBytes > MAX_OUTGOING_BYTES;

@@ -32,19 +32,19 @@ export class AddressChanges {
     apply();
     const after = this.#addressesOf(ids);
     const [added, removed] = [[...after.difference(before)], [...before.difference(after)]];
-    const isMove = ids.some((id) => this.#queries.people.moveOf(id).storageGroup !== undefined);
+    const isMove = ids.some((id) => this.#queries.recipients.moveOf(id).storageGroup !== undefined);
     if (added.length + removed.length > 0) this.#listener({ added, removed, isMove });
   }
 
   #addressesOf(ids: readonly number[]): Set<string> {
-    const present = ids.flatMap((id) => this.#queries.mailboxById(id) ?? []);
-    return new Set(present.flatMap((mailbox) => listEntriesOf(this.#queries, mailbox)));
+    const mailboxes = ids.flatMap((id) => this.#queries.mailboxById(id) ?? []);
+    return new Set(mailboxes.flatMap((mailbox) => listEntriesOf(this.#queries, mailbox)));
   }
 }
 
 /** The addresses of a mailbox or group as the front ends' lists hold them: with its GUID from format level 8 on. */
 export function listEntriesOf(queries: Queries, { id, guid, address }: Mailbox): readonly string[] {
-  const addresses = [address, ...queries.people.addressesOf(id)];
+  const addresses = [address, ...queries.recipients.addressesOf(id)];
   return addresses.map((each) => referenceOrAddress(each, queries.hasRecipientGuids ? guid : undefined));
 }
 

@@ -11,7 +11,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { ADDRESS_CLAIM_MS, MAX_ADDRESS_CLAIMS } from '../limits.ts';
 import type { Queries } from '../queries.ts';
-import { movingNote } from './recipient-annotations.ts';
+import { movingAnnotation } from './recipient-annotations.ts';
 
 /** What one storage group knows of an address. */
 export interface AddressUse {
@@ -55,7 +55,7 @@ export class StoredClaims implements AddressClaims {
   }
 
   claim({ addresses, storageGroup }: Claim): readonly AddressUse[] {
-    const { queries, wallMs } = this.#port.present();
+    const { queries, wallMs } = this.#port.state();
     for (const key of this.#held.keys()) this.#set(key, this.#current(key));
     if (this.#held.size + addresses.length > MAX_ADDRESS_CLAIMS)
       throw temporaryProblem('Busy', 'Cannot reserve an address: too many are being assigned. Try again later.');
@@ -84,14 +84,14 @@ export class StoredClaims implements AddressClaims {
   stopExpecting(address: string): Promise<void> {
     return this.#port.change(({ queries }) => {
       const keys = [canonicalAddress(address)];
-      if (queries.people.isExpected(address))
-        this.#port.record([movingNote('expected', keys, null), movingNote('moved', keys, null)]);
+      if (queries.recipients.isExpected(address))
+        this.#port.record([movingAnnotation('expected', keys, null), movingAnnotation('moved', keys, null)]);
     });
   }
 
   /** A clock that was set back must not prolong a claim. */
   #current(key: string): readonly Held[] {
-    const { wallMs } = this.#port.present();
+    const { wallMs } = this.#port.state();
     return (this.#held.get(key) ?? []).filter(({ sinceMs }) => Math.abs(wallMs - sinceMs) < ADDRESS_CLAIM_MS);
   }
 
@@ -103,10 +103,10 @@ export class StoredClaims implements AddressClaims {
 
 function usesOf(queries: Queries, address: string): AddressUse[] {
   if (queries.mailboxByAddress(address) !== undefined) return [{ address, state: 'taken' }];
-  const expectedId = queries.people.expectedAt(address);
-  const mailboxId = expectedId ?? queries.people.departureOf(address)?.mailboxId;
+  const expectedId = queries.recipients.expectedAt(address);
+  const mailboxId = expectedId ?? queries.recipients.departureOf(address)?.mailboxId;
   if (mailboxId === undefined) return [];
-  const { storageGroup, isArriving } = queries.people.moveOf(mailboxId);
+  const { storageGroup, isArriving } = queries.recipients.moveOf(mailboxId);
   // A mailbox that is still being copied here is in use at its source, which answers for it.
   if (isArriving && expectedId === undefined) return [];
   const guid = queries.removedMailboxes().find(({ id }) => id === mailboxId)?.guid;
@@ -115,7 +115,7 @@ function usesOf(queries: Queries, address: string): AddressUse[] {
 
 /** A mailbox that has left its source must find its addresses free. Problem('AddressTaken') */
 export function refuseExpected(queries: Queries, address: string): void {
-  if (queries.people.isExpected(address))
+  if (queries.recipients.isExpected(address))
     throw new Problem(
       'AddressTaken',
       `Cannot use ${address}: a mailbox that has it is being moved to this storage group.`,

@@ -47,10 +47,10 @@ export function allMailboxes(port: ChangePort): AllMailboxes {
       })),
     sizes: (rows) => walk(port, 0, (queries, after) => queries.mailboxRows.sizes(after, rows)),
     count: () => {
-      const { mailboxRows, people } = port.present().queries;
-      return mailboxRows.count() - people.groupIds().size;
+      const { mailboxRows, recipients } = port.state().queries;
+      return mailboxRows.count() - recipients.groupIds().size;
     },
-    hasPasswordWithout: (part) => port.present().queries.mailboxRows.hasPasswordWithout(part),
+    hasPasswordWithout: (part) => port.state().queries.mailboxRows.hasPasswordWithout(part),
   };
 }
 
@@ -59,7 +59,7 @@ async function* walk<Place, Item>(
   first: Place,
   read: (queries: Queries, after: Place) => Stretch<Place, Item>,
 ): AsyncGenerator<Stretch<Place, Item>> {
-  for (let stretch = read(port.present().queries, first); ; ) {
+  for (let stretch = read(port.state().queries, first); ; ) {
     yield stretch;
     const { next } = stretch;
     if (next === undefined) return;

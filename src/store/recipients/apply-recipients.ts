@@ -35,36 +35,36 @@ export class RecipientWriter {
   named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     expectRows(1, this.#sql.name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
-    this.#queries.people.setAddresses(mailboxId, others);
+    this.#queries.recipients.setAddresses(mailboxId, others);
   }
 
   /** To whoever looks into its folders they are gone. */
   removed({ mailboxId, removedMs }: FactOf<'MailboxRemoved'>, lsn: number): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     expectRows(1, this.#sql.remove.run(mailboxId), 'the mailbox');
-    this.#queries.people.setRemoved({ mailboxId, removedMs });
+    this.#queries.recipients.setRemoved({ mailboxId, removedMs });
     noteRemoval(this.#database.tally, removedMs);
     return this.#folderIds(mailboxId).map((folderId) => ({ type: 'deleted', folderId, lsn }));
   }
 
   purged({ mailboxId }: FactOf<'MailboxPurged'>): void {
     if (this.#folderIds(mailboxId).length > 0) throw impossible(`mailbox ${mailboxId} has folders`);
-    this.#queries.people.forget(mailboxId);
-    const present = tablesAt(this.#database.schemaVersion);
+    this.#queries.recipients.forget(mailboxId);
+    const tables = tablesAt(this.#database.schemaVersion);
     for (const { table, column } of this.#purged)
-      if (present.includes(table)) this.#database.prepare(`DELETE FROM ${table} WHERE ${column} = ?`).run(mailboxId);
+      if (tables.includes(table)) this.#database.prepare(`DELETE FROM ${table} WHERE ${column} = ?`).run(mailboxId);
   }
 
   recipientsSet(fact: FactOf<'TakersSet'>): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
-    this.#queries.people.setRecipients(fact);
+    this.#queries.recipients.setRecipients(fact);
   }
 
   groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     this.#sql.insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
     this.#sql.insertUsage.run(id);
-    this.#queries.people.addGroup(id);
+    this.#queries.recipients.addGroup(id);
     const { tally } = this.#database;
     tally.nextMailboxId = Math.max(tally.nextMailboxId, id + 1);
   }

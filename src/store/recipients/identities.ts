@@ -9,12 +9,12 @@ import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { MAILBOXES_A_TURN } from '../limits.ts';
+import { MAILBOXES_PER_TURN } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { RecentMarks } from '../messages/recent-marks.ts';
 import { allMailboxes } from './all-mailboxes.ts';
-import { planNames } from './plan-people.ts';
+import { planNames } from './plan-names.ts';
 import type { NameChange } from './recipients.ts';
 
 /** The mailbox or group that has an address. */
@@ -60,15 +60,15 @@ export class StoredIdentities implements Identities {
   }
 
   isKept(): boolean {
-    return this.#port.present().formatLevel >= neededLevel.identities;
+    return this.#port.state().formatLevel >= neededLevel.identities;
   }
 
   addressOf(identity: string): string | undefined {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const id = queries.identities.mailboxOf(identity);
     if (id === undefined) return undefined;
     const mailbox = queries.mailboxById(id);
-    if (mailbox === undefined && queries.people.moveOf(id).isArriving) {
+    if (mailbox === undefined && queries.recipients.moveOf(id).isArriving) {
       const arriving = queries.removedMailboxes().find((each) => each.id === id);
       if (arriving !== undefined) this.holderOf(arriving.address);
     }
@@ -76,7 +76,7 @@ export class StoredIdentities implements Identities {
   }
 
   holderOf(address: string): AddressHolder | undefined {
-    const state = this.#port.present();
+    const state = this.#port.state();
     const mailbox = state.queries.mailboxByAddress(address);
     if (mailbox !== undefined)
       return {
@@ -84,22 +84,22 @@ export class StoredIdentities implements Identities {
         identity: state.queries.identities.identityOf(mailbox.id) ?? null,
         isLocal: isLocal(state, mailbox),
       };
-    if (!state.queries.people.isExpected(address)) return undefined;
+    if (!state.queries.recipients.isExpected(address)) return undefined;
     throw temporaryProblem('Busy', `Cannot say whose ${address} is: the mailbox is just being moved here.`);
   }
 
   async unbound(afterId: number, limit: number): Promise<readonly UnboundMailbox[]> {
     const found: UnboundMailbox[] = [];
     const told = new RecentMarks(this.#port);
-    for await (const { mailboxes } of allMailboxes(this.#port).byId(afterId, MAILBOXES_A_TURN)) {
-      const state = this.#port.present();
+    for await (const { mailboxes } of allMailboxes(this.#port).byId(afterId, MAILBOXES_PER_TURN)) {
+      const state = this.#port.state();
       const { queries } = state;
       for (const mailbox of mailboxes) {
         const { id, guid, address } = mailbox;
         if (isLocal(state, mailbox) || queries.identities.identityOf(id) !== undefined) continue;
         const inbox = queries.folderByName(id, 'INBOX');
         const wasRead = inbox !== undefined && told.untoldFrom(inbox) > 1;
-        found.push({ id, guid, addresses: [address, ...queries.people.addressesOf(id)], wasRead });
+        found.push({ id, guid, addresses: [address, ...queries.recipients.addressesOf(id)], wasRead });
         if (found.length === limit) return found;
       }
     }
@@ -118,8 +118,9 @@ export class StoredIdentities implements Identities {
   }
 
   async unbind(address: string | null): Promise<void> {
-    if (address !== null) return await this.#unbind([mailboxAt(this.#port.present(), address)]);
-    for await (const { mailboxes } of allMailboxes(this.#port).byId(0, MAILBOXES_A_TURN)) await this.#unbind(mailboxes);
+    if (address !== null) return await this.#unbind([mailboxAt(this.#port.state(), address)]);
+    for await (const { mailboxes } of allMailboxes(this.#port).byId(0, MAILBOXES_PER_TURN))
+      await this.#unbind(mailboxes);
   }
 
   #unbind(mailboxes: readonly Mailbox[]): Promise<void> {
@@ -159,7 +160,7 @@ function formerName({ guid }: Mailbox): string {
 }
 
 function isLocal({ queries }: PlanContext, { id, credential }: Mailbox): boolean {
-  return credential !== null || queries.people.isGroup(id) || queries.access.isShared(id);
+  return credential !== null || queries.recipients.isGroup(id) || queries.access.isShared(id);
 }
 
 function mailboxAt({ queries }: PlanContext, address: string): Mailbox {

@@ -69,11 +69,11 @@ export class StoredAccess implements MailboxAccess {
   }
 
   get #rows() {
-    return this.#port.present().queries.access;
+    return this.#port.state().queries.access;
   }
 
   isKept(): boolean {
-    return this.#port.present().formatLevel >= neededLevel.mailboxAccess;
+    return this.#port.state().formatLevel >= neededLevel.mailboxAccess;
   }
 
   isShared(mailboxId: number): boolean {
@@ -117,7 +117,7 @@ export class StoredAccess implements MailboxAccess {
   }
 
   sendableBy(userGuid: string): readonly number[] {
-    return this.#port.present().queries.people.sendableBy(userGuid);
+    return this.#port.state().queries.recipients.sendableBy(userGuid);
   }
 
   appPasswords(mailboxId: number): readonly AppPassword[] {
@@ -131,7 +131,7 @@ export class StoredAccess implements MailboxAccess {
   ): Promise<AppPassword & { readonly password: string }> {
     const password = newAppPassword(this.#random);
     const hash = mustBe(hashOfAppPassword(password), 'It was just made as one');
-    const added = { name: name.trim(), hash, createdMs: Math.floor(this.#port.present().wallMs) };
+    const added = { name: name.trim(), hash, createdMs: Math.floor(this.#port.state().wallMs) };
     await this.#change(
       mailboxId,
       (_state, mailbox) => {
@@ -183,15 +183,15 @@ export class StoredAccess implements MailboxAccess {
   #checkNew({ id, address }: Mailbox, name: string): void {
     const refusal = (code: string, why: string) =>
       new Problem(code, `Cannot create an app password for ${address}: ${why}`);
-    const present = this.appPasswords(id);
+    const existing = this.appPasswords(id);
     if (this.isShared(id)) throw refusal('MailboxIsShared', 'it is a shared mailbox. Create one for a user of it.');
     if (!isName(name)) {
       const wanted = `one line of 1 to ${MAX_DEVICE_NAME_CHARACTERS} characters`;
       throw refusal('AppPasswordNameInvalid', `the name must be ${wanted}. Choose another.`);
     }
-    if (present.some((each) => isSameName(each.name, name)))
+    if (existing.some((each) => isSameName(each.name, name)))
       throw refusal('AppPasswordExists', `one is called ${JSON.stringify(name)}. Remove it, or choose another name.`);
-    if (present.length >= MAX_APP_PASSWORDS)
+    if (existing.length >= MAX_APP_PASSWORDS)
       throw refusal('TooManyAppPasswords', `it has ${MAX_APP_PASSWORDS} already. Remove one first.`);
   }
 
@@ -227,12 +227,12 @@ function passkeyRemovalsOf(mailboxId: number, passkeys: readonly Passkey[]): Fac
   return passkeys.map(({ id }) => ({ type: 'PasskeyRemoved', mailboxId, id }));
 }
 
-/** Why one of this name cannot join those that are `present`. */
-function passkeyFault(present: readonly Passkey[], name: string): string | undefined {
+/** Why one of this name cannot join those that are `state`. */
+function passkeyFault(existing: readonly Passkey[], name: string): string | undefined {
   if (!isName(name)) return `its name must be one line of 1 to ${MAX_DEVICE_NAME_CHARACTERS} characters`;
-  if (present.some((each) => isSameName(each.name, name)))
+  if (existing.some((each) => isSameName(each.name, name)))
     return `one is called ${JSON.stringify(name)}. Remove it, or choose another name`;
-  return present.length < MAX_PASSKEYS ? undefined : `there are ${MAX_PASSKEYS} already. Remove one first`;
+  return existing.length < MAX_PASSKEYS ? undefined : `there are ${MAX_PASSKEYS} already. Remove one first`;
 }
 
 /** It goes into lists, logs and terminals. */

@@ -14,7 +14,7 @@ test('sending limits: an account reaches them: it waits for the hour, then for t
   const { store, clock, journal } = world;
   const anna = (await makeMailbox(store, 'anna@example.test')).mailbox.id;
   const bo = (await makeMailbox(store, 'bo@example.test')).mailbox.id;
-  const send = (recipients: number, id = anna) => store.people.countSent(id, recipients, LIMITS);
+  const send = (recipients: number, id = anna) => store.recipients.countSent(id, recipients, LIMITS);
   assert.deepEqual(await Promise.all([send(6), send(6), send(4), send(10, bo)]), [
     'allowed',
     'later',
@@ -24,15 +24,15 @@ test('sending limits: an account reaches them: it waits for the hour, then for t
   const records = journal.records.length;
   assert.deepEqual([await send(1), await send(11)], ['later', 'too-many']);
   assert.equal(journal.records.length, records, 'further refusals cost no log');
-  assert.deepEqual(store.people.limitedAddresses(), ['anna@example.test']);
+  assert.deepEqual(store.recipients.limitedAddresses(), ['anna@example.test']);
   clock.nowMs += 2 * HOUR_MS;
-  assert.deepEqual(store.people.limitedAddresses(), []);
+  assert.deepEqual(store.recipients.limitedAddresses(), []);
   assert.deepEqual([await send(6), await send(5)], ['later', 'allowed']);
-  await store.people.setLocked(anna, true);
-  assert.deepEqual(store.people.limitedAddresses(), [], 'a lock answers the alert');
+  await store.recipients.setLocked(anna, true);
+  assert.deepEqual(store.recipients.limitedAddresses(), [], 'a lock answers the alert');
   clock.nowMs += 25 * HOUR_MS;
   assert.equal(await send(10), 'allowed');
-  assert.equal(await store.people.countSent(anna, 999, { recipientsPerHour: 0, recipientsPerDay: 0 }), 'allowed');
+  assert.equal(await store.recipients.countSent(anna, 999, { recipientsPerHour: 0, recipientsPerDay: 0 }), 'allowed');
   assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
 });
 
@@ -40,7 +40,7 @@ test('sending limits: a mailbox has its own: they go before those of all, one by
   const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
   const { store, journal } = world;
   const news = (await makeMailbox(store, 'news@example.test')).mailbox.id;
-  const send = (recipients: number, limits = LIMITS) => store.people.countSent(news, recipients, limits);
+  const send = (recipients: number, limits = LIMITS) => store.recipients.countSent(news, recipients, limits);
   await store.settings.set(news, { recipientsPerHour: 100 });
   assert.deepEqual([await send(16), await send(12)], ['too-many', 'allowed'], 'the day is still that of all');
   await store.settings.set(news, { recipientsPerDay: UNLIMITED });

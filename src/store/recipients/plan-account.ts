@@ -32,13 +32,13 @@ export function isLockedByOperator({ queries, formatLevel }: PlanContext, mailbo
  * Problem('PermissionDenied')
  */
 export function lockOwnerAfter(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   isLocked: boolean,
   isByCustomer = false,
 ): InternalChange | undefined {
-  if (present.formatLevel < neededLevel.lockOwners) return undefined;
-  if (!isByCustomer || !isLockedByOperator(present, mailboxId))
+  if (state.formatLevel < neededLevel.lockOwners) return undefined;
+  if (!isByCustomer || !isLockedByOperator(state, mailboxId))
     return { isLockedByCustomer: (isLocked && isByCustomer) || null };
   if (isLocked) return undefined;
   throw new Problem(

@@ -3,13 +3,13 @@
  * Every planner sees the state before the change. The places where two of them interact are commented.
  */
 import type { Fact } from '../facts.ts';
-import type { MailboxLimits } from '../mailbox-keeping.ts';
-import { planLimits } from '../mailbox-settings/plan-keeping.ts';
+import { planLimits } from '../mailbox-settings/plan-settings.ts';
 import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
+import type { MailboxLimits } from '../mailbox-state.ts';
 import { type PlanContext, planCredential } from '../messages/plan-folders.ts';
 import { planType } from './mailbox-access.ts';
 import { lockOwnerAfter, planEndOfSessions, planLock } from './plan-account.ts';
-import { planNames } from './plan-people.ts';
+import { planNames } from './plan-names.ts';
 import { planForwarding } from './plan-recipients.ts';
 import type { ForwardingChange, NameChange } from './recipients.ts';
 
@@ -30,25 +30,25 @@ export interface MailboxChange {
 }
 
 /** Throws the Problem of the first planner that refuses. */
-export function planChange(present: PlanContext, mailboxId: number, change: MailboxChange): readonly Fact[] {
+export function planChange(state: PlanContext, mailboxId: number, change: MailboxChange): readonly Fact[] {
   const { isLocked, isShared, credential, limits, forwarding, names } = change;
-  const owner = isLocked === undefined ? undefined : lockOwnerAfter(present, mailboxId, isLocked, change.isByCustomer);
+  const owner = isLocked === undefined ? undefined : lockOwnerAfter(state, mailboxId, isLocked, change.isByCustomer);
   const settings = owner === undefined ? change.settings : { ...change.settings, ...owner };
-  const { queries, wallMs } = present;
+  const { queries, wallMs } = state;
   const facts: Fact[] = [];
   const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;
   // Another person may be bound next. This and a conversion record the old lock state, so they come first.
-  if (unbinds) facts.push(...planEndOfSessions(present, mailboxId));
-  if (isShared !== undefined) facts.push(...planType(present, mailboxId, isShared));
+  if (unbinds) facts.push(...planEndOfSessions(state, mailboxId));
+  if (isShared !== undefined) facts.push(...planType(state, mailboxId, isShared));
   // A failover may keep only the first records. The old password must not open the account in any such state.
-  if (isLocked === true) facts.push(...planLock(present, mailboxId, Math.floor(wallMs)));
-  if (credential !== undefined) facts.push(planCredential(present, mailboxId, credential, isShared));
-  if (isLocked === false) facts.push(...planLock(present, mailboxId, null));
-  if (limits !== undefined) facts.push(planLimits(present, mailboxId, limits));
+  if (isLocked === true) facts.push(...planLock(state, mailboxId, Math.floor(wallMs)));
+  if (credential !== undefined) facts.push(planCredential(state, mailboxId, credential, isShared));
+  if (isLocked === false) facts.push(...planLock(state, mailboxId, null));
+  if (limits !== undefined) facts.push(planLimits(state, mailboxId, limits));
   if (settings !== undefined)
-    facts.push(...planMailboxSettings(present, mailboxId, { ...queries.settings.of(mailboxId), ...settings }));
-  if (forwarding !== undefined) facts.push(...planForwarding(present, mailboxId, forwarding));
+    facts.push(...planMailboxSettings(state, mailboxId, { ...queries.settings.of(mailboxId), ...settings }));
+  if (forwarding !== undefined) facts.push(...planForwarding(state, mailboxId, forwarding));
   if (unbinds) facts.push({ type: 'IdentityBound', mailboxId, identity: null });
-  const named = names && planNames(present, mailboxId, names);
+  const named = names && planNames(state, mailboxId, names);
   return named === undefined ? facts : [...facts, named];
 }

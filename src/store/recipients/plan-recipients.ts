@@ -15,66 +15,66 @@ import { EARLIER_GROUP_RECIPIENTS, MAX_GROUP_RECIPIENTS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
-import { ELSEWHERE, peopleNote } from './recipient-annotations.ts';
+import { ELSEWHERE, recipientAnnotation } from './recipient-annotations.ts';
 import type { ForwardingChange, MembersChange, NewGroup } from './recipients.ts';
 
 const GUID_BYTES = 16;
 
 /** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
-export function planForwarding(present: PlanContext, mailboxId: number, change: ForwardingChange): readonly Fact[] {
-  const before = present.queries.people.recipientsOf(mailboxId);
+export function planForwarding(state: PlanContext, mailboxId: number, change: ForwardingChange): readonly Fact[] {
+  const before = state.queries.recipients.recipientsOf(mailboxId);
   const wanted = change.to === null ? [] : [change.to ?? []].flat();
   const { recipientIds, elsewhere } =
-    change.to === undefined ? (before ?? NO_RECIPIENTS) : found(present, wanted, change);
+    change.to === undefined ? (before ?? NO_RECIPIENTS) : found(state, wanted, change);
   if (recipientIds.length + elsewhere.length === 0 && change.keepsCopy !== undefined)
     throw new Problem('NotForwarded', 'Cannot keep a copy of what is forwarded: nothing is. Say to whom, too.');
-  refuseLoop(present, mailboxId, recipientIds);
+  refuseLoop(state, mailboxId, recipientIds);
   const keepsCopy = change.keepsCopy ?? before?.keepsCopy ?? false;
   return recipientsSet(mailboxId, { keepsCopy, recipientIds, elsewhere }, before);
 }
 
 /** Problem('AddressInvalid' | 'MailboxExists') */
 export function planGroup(
-  present: PlanContext,
+  state: PlanContext,
   random: Random,
   { address, displayName }: NewGroup,
 ): FactOf<'GroupCreated'> {
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot make a group: ${JSON.stringify(address)} is no mail address.`);
-  const owner = present.queries.mailboxByAddress(address);
+  const owner = state.queries.mailboxByAddress(address);
   if (owner !== undefined)
     throw new Problem('MailboxExists', `Cannot make group ${address}: ${owner.address} has this address.`);
-  refuseExpected(present.queries, address);
+  refuseExpected(state.queries, address);
   return {
     type: 'GroupCreated',
-    id: present.tally.nextMailboxId,
+    id: state.tally.nextMailboxId,
     guid: random.bytes(GUID_BYTES).toString('hex'),
     address: { address, key: canonicalAddress(address) },
     displayName,
-    createdMs: present.wallMs,
+    createdMs: state.wallMs,
   };
 }
 
 /** Problem('RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge') */
 export function planMembers(
-  present: PlanContext,
+  state: PlanContext,
   group: Pick<Mailbox, 'id' | 'address'>,
   { added, removed, ...change }: MembersChange,
 ): readonly Fact[] {
-  const before = present.queries.people.recipientsOf(group.id) ?? NO_RECIPIENTS;
-  const { recipientIds, elsewhere } = settledRecipients(present, before);
-  const members = [...known(present, recipientIds), ...elsewhere];
-  const gone = new Set(removed.map((address) => memberNamed(present, members, address, change)));
+  const before = state.queries.recipients.recipientsOf(group.id) ?? NO_RECIPIENTS;
+  const { recipientIds, elsewhere } = settledRecipients(state, before);
+  const members = [...known(state, recipientIds), ...elsewhere];
+  const gone = new Set(removed.map((address) => memberNamed(state, members, address, change)));
   const left = members.filter((member) => !gone.has(member));
-  const came = placesOf(present, added, change);
+  const came = placesOf(state, added, change);
   // A member that is stored by its address may have moved here since.
-  const movedHere = left.flatMap((member) => (isHere(member) ? [] : (idFor(present.queries, member) ?? [])));
+  const movedHere = left.flatMap((member) => (isHere(member) ? [] : (idFor(state.queries, member) ?? [])));
   const all = new Set([...left.map(identityOf), ...movedHere]);
   const twice = came.findIndex((member) => all.size === all.add(identityOf(member)).size);
   if (twice >= 0) throw new Problem('MemberExists', `Cannot add ${added[twice]}: it is a member of ${group.address}.`);
-  refuseLoop(present, group.id, came.filter(isHere));
+  refuseLoop(state, group.id, came.filter(isHere));
   const after = sorted([...left, ...came]);
-  if (came.length > 0) refuseTooMany(present, group.address, countOf(present, after));
+  if (came.length > 0) refuseTooMany(state, group.address, countOf(state, after));
   return recipientsSet(group.id, { keepsCopy: false, ...after }, before);
 }
 
@@ -94,8 +94,8 @@ export function planRecipientLeft(
   { queries }: Pick<PlanContext, 'queries'>,
   { id }: Pick<Mailbox, 'id'>,
 ): readonly Fact[] {
-  return queries.people.whoSendOnTo(id).flatMap((source) => {
-    const before = queries.people.recipientsOf(source) ?? NO_RECIPIENTS;
+  return queries.recipients.whoSendOnTo(id).flatMap((source) => {
+    const before = queries.recipients.recipientsOf(source) ?? NO_RECIPIENTS;
     const recipientIds = before.recipientIds.filter((each) => each !== id);
     return recipientsSet(
       source,
@@ -117,7 +117,7 @@ export function recipientsSet(
   const here: Fact = { type: 'TakersSet', mailboxId, keepsCopy, recipientIds };
   if (addresses.length === 0 && (before ?? NO_RECIPIENTS).elsewhere.length === 0) return [here];
   const value = addresses.length === 0 ? null : JSON.stringify({ keepsCopy, addresses });
-  return [here, peopleNote(mailboxId, { [ELSEWHERE]: value })];
+  return [here, recipientAnnotation(mailboxId, { [ELSEWHERE]: value })];
 }
 
 /** The people behind these members, or the members, whichever are more. */
@@ -130,17 +130,17 @@ function countOf({ queries }: PlanContext, { recipientIds, elsewhere }: Taking):
 
 /** Without those that are gone for good. */
 function known({ queries }: PlanContext, ids: readonly number[]): readonly number[] {
-  const removed = new Set(queries.people.removals().map(({ mailboxId }) => mailboxId));
+  const removed = new Set(queries.recipients.removals().map(({ mailboxId }) => mailboxId));
   return ids.filter((id) => removed.has(id) || queries.mailboxById(id) !== undefined);
 }
 
 /** A reference with a GUID names exactly one member, also where a removed one had the same address. */
-function memberNamed(present: PlanContext, members: readonly Place[], name: string, { domains }: Naming): Place {
-  const wanted = identityOf(settled(present, name));
+function memberNamed(state: PlanContext, members: readonly Place[], name: string, { domains }: Naming): Place {
+  const wanted = identityOf(settled(state, name));
   const exact = guidIn(name) === undefined ? undefined : members.find((member) => identityOf(member) === wanted);
   if (exact !== undefined) return exact;
   const address = addressIn(name);
-  const [here, key] = [present.queries.mailboxByAddress(address), canonicalAddress(address)];
+  const [here, key] = [state.queries.mailboxByAddress(address), canonicalAddress(address)];
   const isKnown = here !== undefined && (isInDomains(domains, here.address) || canonicalAddress(here.address) === key);
   if (isKnown && members.includes(here.id)) return here.id;
   // A domain administrator knows a member outside her domains only by its stored address.
@@ -164,25 +164,25 @@ function sorted(places: readonly Place[]): Taking {
   return { recipientIds: places.filter(isHere), elsewhere: places.filter((place) => !isHere(place)) };
 }
 
-function found(present: PlanContext, addresses: readonly string[], change: Naming): Taking {
-  return sorted(placesOf(present, addresses, change));
+function found(state: PlanContext, addresses: readonly string[], change: Naming): Taking {
+  return sorted(placesOf(state, addresses, change));
 }
 
-function placesOf(present: PlanContext, addresses: readonly string[], { elsewhere = [], domains }: Naming): Place[] {
+function placesOf(state: PlanContext, addresses: readonly string[], { elsewhere = [], domains }: Naming): Place[] {
   const references = new Map(elsewhere.map((reference) => [addressIn(reference), reference]));
   return addresses.map((address) => {
     const reference = references.get(address);
-    if (reference !== undefined && guidIn(reference) !== undefined && present.queries.hasRecipientGuids)
-      return settled(present, reference);
-    const here = present.queries.mailboxByAddress(address);
+    if (reference !== undefined && guidIn(reference) !== undefined && state.queries.hasRecipientGuids)
+      return settled(state, reference);
+    const here = state.queries.mailboxByAddress(address);
     if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
     if (reference !== undefined) return address;
     throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
   });
 }
 
-export function settledRecipients(present: PlanContext, stored: FurtherRecipients): FurtherRecipients {
-  return { ...stored, ...sorted([...stored.recipientIds, ...stored.elsewhere.map((each) => settled(present, each))]) };
+export function settledRecipients(state: PlanContext, stored: FurtherRecipients): FurtherRecipients {
+  return { ...stored, ...sorted([...stored.recipientIds, ...stored.elsewhere.map((each) => settled(state, each))]) };
 }
 
 /** A GUID becomes an id once its mailbox is here. */

@@ -4,7 +4,7 @@
  * facts.ts hold: names and values stay as they are for ever. Replay turns them into rows (recipient-rows.ts).
  */
 import type { FactOf } from '../facts.ts';
-import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { WHOLE_MAILBOX } from '../mailbox-state.ts';
 
 /** Ids of mailboxes count from 1 and never come here. */
 export const RECIPIENTS_OWNER = 0xff_ff_ff_fe;
@@ -33,7 +33,7 @@ export function isRecipientAnnotation({ ownerId, folderId }: FactOf<'Annotations
 }
 
 /** Null takes one away. */
-export function peopleNote(
+export function recipientAnnotation(
   mailboxId: number,
   values: Readonly<Record<string, string | null>>,
 ): FactOf<'AnnotationsSet'> {
@@ -45,18 +45,18 @@ export function peopleNote(
 }
 
 /** These addresses lead to a mailbox that moves; with null, to none any more. */
-export function movingNote(
+export function movingAnnotation(
   kind: MovingKind,
   addressKeys: readonly string[],
   mailboxId: number | null,
 ): FactOf<'AnnotationsSet'> {
   const value = mailboxId === null ? null : String(mailboxId);
-  return peopleNote(0, Object.fromEntries(addressKeys.map((key) => [`${kind} ${key}`, value])));
+  return recipientAnnotation(0, Object.fromEntries(addressKeys.map((key) => [`${kind} ${key}`, value])));
 }
 
-export function sendersNote(mailboxId: number, guids: readonly string[]): FactOf<'AnnotationsSet'> {
+export function sendersAnnotation(mailboxId: number, guids: readonly string[]): FactOf<'AnnotationsSet'> {
   return {
-    ...peopleNote(mailboxId, { [SEND_AS]: guids.length === 0 ? null : JSON.stringify(guids) }),
+    ...recipientAnnotation(mailboxId, { [SEND_AS]: guids.length === 0 ? null : JSON.stringify(guids) }),
     ownerId: SENDERS,
   };
 }

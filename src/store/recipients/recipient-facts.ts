@@ -11,9 +11,9 @@ const address = b.struct({ address: b.string, key: b.string });
 const level = neededLevel.people;
 
 export type NamedAddress = b.ValueOf<typeof address>;
-export type RecipientFact = FactsOf<typeof peopleKinds>;
+export type RecipientFact = FactsOf<typeof recipientKinds>;
 
-export const peopleKinds = {
+export const recipientKinds = {
   /** How a mailbox is called from now on, with all further addresses. One that was removed is there again. */
   MailboxNamed: { kind: 50, level, fields: { mailboxId: id, displayName: b.string, address, others: b.list(address) } },
   /** Its addresses are free. What it holds stays until MailboxPurged. */

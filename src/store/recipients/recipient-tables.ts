@@ -178,9 +178,9 @@ function listOf<T extends number | string>(table: TableRows, mailboxId: number):
 
 /** A record names all members, and mostly adds one at the end: what stays is not written again. */
 function setList(table: TableRows, mailboxId: number, wanted: readonly (number | string)[]): void {
-  const present = listOf(table, mailboxId);
-  const differs = present.findIndex((item, place) => item !== wanted[place]);
-  const from = differs === -1 ? present.length : differs;
+  const existing = listOf(table, mailboxId);
+  const differs = existing.findIndex((item, place) => item !== wanted[place]);
+  const from = differs === -1 ? existing.length : differs;
   table.remove('mailbox = ? AND place >= ?', mailboxId, from);
   for (const [index, item] of wanted.slice(from).entries()) table.put(mailboxId, from + index, item);
 }

@@ -23,17 +23,17 @@ test('people: further addresses: mail to each comes once, and they are taken awa
   const world = makeWorld();
   const { store } = world;
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
-  await store.people.rename(mailbox.id, { added: ['Info@Example.test', 'anna@bücher.test'] });
+  await store.recipients.rename(mailbox.id, { added: ['Info@Example.test', 'anna@bücher.test'] });
   assert.equal(store.mailboxByAddress('INFO@example.test')?.id, mailbox.id);
   assert.equal(store.mailboxByAddress('anna@xn--bcher-kva.test')?.id, mailbox.id);
   await store.deliver(newDelivery(1, ['anna@example.test', 'info@example.test', 'anna@bücher.test']));
   assert.deepEqual([...store.uids(inbox.id)], [1]);
-  assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@bücher.test', 'Info@Example.test']);
-  await store.people.rename(mailbox.id, { removed: ['info@example.test'] });
+  assert.deepEqual(store.recipients.addressesOf(mailbox.id), ['anna@bücher.test', 'Info@Example.test']);
+  await store.recipients.rename(mailbox.id, { removed: ['info@example.test'] });
   assert.equal(await deliverTo(world, 2, 'info@example.test'), 'MailboxUnknown');
-  assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@bücher.test']);
-  await store.people.rename(mailbox.id, { others: ['a@example.test', 'anna@example.test'] });
-  assert.deepEqual(store.people.addressesOf(mailbox.id), ['a@example.test']);
+  assert.deepEqual(store.recipients.addressesOf(mailbox.id), ['anna@bücher.test']);
+  await store.recipients.rename(mailbox.id, { others: ['a@example.test', 'anna@example.test'] });
+  assert.deepEqual(store.recipients.addressesOf(mailbox.id), ['a@example.test']);
   assertReplays(world);
 });
 
@@ -42,17 +42,20 @@ test('people: an address that somebody has, or that is none: refused, and nothin
   const { store } = world;
   const { mailbox } = await makeMailbox(store, 'anna@example.test');
   const other = await makeMailbox(store, 'bo@example.test');
-  await store.people.rename(other.mailbox.id, { added: ['info@example.test'] });
+  await store.recipients.rename(other.mailbox.id, { added: ['info@example.test'] });
   const records = world.journal.records.length;
   for (const taken of ['BO@example.test', 'info@example.test'])
-    await assert.rejects(store.people.rename(mailbox.id, { added: [taken] }), hasCode('AddressTaken'));
+    await assert.rejects(store.recipients.rename(mailbox.id, { added: [taken] }), hasCode('AddressTaken'));
   await assert.rejects(makeMailbox(store, 'Info@example.test'), hasCode('MailboxExists'));
-  await assert.rejects(store.people.rename(mailbox.id, { added: ['no address'] }), hasCode('AddressInvalid'));
-  await assert.rejects(store.people.rename(mailbox.id, { removed: ['anna@example.test'] }), hasCode('AddressNeeded'));
-  await assert.rejects(store.people.rename(mailbox.id, { removed: ['x@example.test'] }), hasCode('AddressUnknown'));
+  await assert.rejects(store.recipients.rename(mailbox.id, { added: ['no address'] }), hasCode('AddressInvalid'));
+  await assert.rejects(
+    store.recipients.rename(mailbox.id, { removed: ['anna@example.test'] }),
+    hasCode('AddressNeeded'),
+  );
+  await assert.rejects(store.recipients.rename(mailbox.id, { removed: ['x@example.test'] }), hasCode('AddressUnknown'));
   const many = Array.from({ length: 201 }, (_, index) => `a${index}@example.test`);
-  await assert.rejects(store.people.rename(mailbox.id, { others: many }), hasCode('TooManyAddresses'));
-  await store.people.rename(mailbox.id, { displayName: 'anna@example.test', added: ['anna@example.test'] });
+  await assert.rejects(store.recipients.rename(mailbox.id, { others: many }), hasCode('TooManyAddresses'));
+  await store.recipients.rename(mailbox.id, { displayName: 'anna@example.test', added: ['anna@example.test'] });
   assert.equal(world.journal.records.length, records);
 });
 
@@ -60,19 +63,19 @@ test('people: renamed: the old address still leads there, and the new one is the
   const world = makeWorld();
   const { store } = world;
   const { mailbox } = await makeMailbox(store, 'anna@example.test');
-  await store.people.rename(mailbox.id, { address: 'anna.berg@example.test', displayName: 'Anna Berg' });
-  assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@example.test']);
+  await store.recipients.rename(mailbox.id, { address: 'anna.berg@example.test', displayName: 'Anna Berg' });
+  assert.deepEqual(store.recipients.addressesOf(mailbox.id), ['anna@example.test']);
   const found = store.mailboxByAddress('anna@example.test');
   assert.deepEqual(
     [found?.id, found?.address, found?.displayName],
     [mailbox.id, 'anna.berg@example.test', 'Anna Berg'],
   );
-  await store.people.rename(mailbox.id, { address: 'anna@example.test', removed: ['anna.berg@example.test'] });
+  await store.recipients.rename(mailbox.id, { address: 'anna@example.test', removed: ['anna.berg@example.test'] });
   assert.deepEqual(
-    [store.mailboxById(mailbox.id)?.address, store.people.addressesOf(mailbox.id)],
+    [store.mailboxById(mailbox.id)?.address, store.recipients.addressesOf(mailbox.id)],
     ['anna@example.test', []],
   );
-  await store.people.rename(mailbox.id, { address: 'Anna@example.test' });
+  await store.recipients.rename(mailbox.id, { address: 'Anna@example.test' });
   assert.equal(store.mailboxById(mailbox.id)?.address, 'Anna@example.test');
   assertReplays(world);
 });
@@ -82,36 +85,36 @@ test('people: removed: not there for anybody, its addresses are free, and it com
   const { store } = world;
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const { mailbox: guest } = await makeMailbox(store, 'guest@example.test');
-  await store.people.rename(mailbox.id, { added: ['info@example.test', 'a@example.test'] });
+  await store.recipients.rename(mailbox.id, { added: ['info@example.test', 'a@example.test'] });
   await store.settings.setRights(inbox.id, { granteeId: guest.id, rights: 'lr' });
   await store.append(inbox.id, [newMessage('one')]);
   const events: string[] = [];
   store.listen(inbox.id, ({ type }) => events.push(type));
-  await store.people.remove(mailbox.id);
+  await store.recipients.remove(mailbox.id);
   assert.deepEqual(events, ['deleted']);
   assert.deepEqual([store.mailboxById(mailbox.id), store.mailboxByAddress('a@example.test')], [undefined, undefined]);
   assert.deepEqual(
-    store.mailboxes().map(({ id }) => store.people.addressesOf(id)),
+    store.mailboxes().map(({ id }) => store.recipients.addressesOf(id)),
     [[]],
   );
   assert.deepEqual(store.settings.sharedFolders(guest.id), []);
   assert.equal(await deliverTo(world, 1, 'anna@example.test'), 'MailboxUnknown');
   await assert.rejects(store.setCredential(mailbox.id, 'x'), hasCode('MailboxNotFound'));
-  await assert.rejects(store.people.remove(mailbox.id), hasCode('MailboxNotFound'));
-  const [removed] = store.people.removed();
+  await assert.rejects(store.recipients.remove(mailbox.id), hasCode('MailboxNotFound'));
+  const [removed] = store.recipients.removed();
   assert.deepEqual([removed?.address, removed?.removedMs], ['anna@example.test', world.clock.nowMs]);
 
-  await store.people.rename(guest.id, { added: ['info@example.test'] });
+  await store.recipients.rename(guest.id, { added: ['info@example.test'] });
   const { mailbox: next } = await makeMailbox(store, 'anna@example.test');
-  await assert.rejects(store.people.bringBack(mailbox.id, null), hasCode('AddressTaken'));
-  await store.people.rename(next.id, { address: 'new@example.test', removed: ['anna@example.test'] });
-  assert.equal((await store.people.bringBack(mailbox.id, null)).address, 'anna@example.test');
-  assert.deepEqual(store.people.addressesOf(mailbox.id), ['a@example.test'], 'somebody has the other one now');
+  await assert.rejects(store.recipients.bringBack(mailbox.id, null), hasCode('AddressTaken'));
+  await store.recipients.rename(next.id, { address: 'new@example.test', removed: ['anna@example.test'] });
+  assert.equal((await store.recipients.bringBack(mailbox.id, null)).address, 'anna@example.test');
+  assert.deepEqual(store.recipients.addressesOf(mailbox.id), ['a@example.test'], 'somebody has the other one now');
   assert.equal(store.mailboxByAddress('info@example.test')?.id, guest.id);
-  assert.deepEqual([[...store.uids(inbox.id)], store.people.removed()], [[1], []]);
-  await store.people.remove(mailbox.id);
-  await store.people.bringBack(mailbox.id, 'x@example.test');
-  assert.deepEqual(store.people.addressesOf(mailbox.id), []);
+  assert.deepEqual([[...store.uids(inbox.id)], store.recipients.removed()], [[1], []]);
+  await store.recipients.remove(mailbox.id);
+  await store.recipients.bringBack(mailbox.id, 'x@example.test');
+  assert.deepEqual(store.recipients.addressesOf(mailbox.id), []);
   assertReplays(world);
 });
 
@@ -123,7 +126,7 @@ test('people: a database from before: opens, and says from the first change on t
   await before.store.commitDatabase();
   const world = makeWorld({ journal: before.journal, image: before.database.connection.serialize() });
   assert.equal(versionOf(world), SCHEMA_VERSION);
-  await world.store.people.rename(mailbox.id, { added: ['info@example.test'] });
+  await world.store.recipients.rename(mailbox.id, { added: ['info@example.test'] });
   await world.store.commitDatabase();
   assert.equal(versionOf(world), SCHEMA_VERSION_WITH_RECIPIENTS);
   const again = makeWorld({ journal: before.journal, image: world.database.connection.serialize() });
@@ -136,11 +139,11 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const { mailbox: other, inbox: kept } = await makeMailbox(store, 'bo@example.test');
   await store.settings.setRights(kept.id, { granteeId: mailbox.id, rights: 'lr' });
-  await store.people.rename(mailbox.id, { added: ['a@example.test'] });
+  await store.recipients.rename(mailbox.id, { added: ['a@example.test'] });
   await store.deliver(newDelivery(1, ['anna@example.test', 'bo@example.test']));
   await store.append(inbox.id, [newMessage('one', { flags: FLAG_DELETED }), newMessage('two')]);
   await store.expunge(inbox.id);
-  await store.people.remove(mailbox.id);
+  await store.recipients.remove(mailbox.id);
   const serve = async (days: number) => {
     clock.nowMs += days * DAY_MS;
     await store.deletedItems.timePassed(days * DAY_MS);
@@ -150,9 +153,9 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   };
   // The period in which it was removed counts as a whole.
   assert.deepEqual([await serve(1), await serve(29)], [0, 0]);
-  assert.equal(store.people.removed().length, 1);
+  assert.equal(store.recipients.removed().length, 1);
   assert.ok((await serve(1)) > 2);
-  assert.deepEqual([store.people.removed(), store.mailboxes().map(({ id }) => id)], [[], [other.id]]);
+  assert.deepEqual([store.recipients.removed(), store.mailboxes().map(({ id }) => id)], [[], [other.id]]);
   assert.deepEqual([[...store.uids(kept.id)], store.settings.rights(kept.id)], [[1], []]);
   world.database.writeTally();
   assert.deepEqual(checkRows({ connection: world.database.connection, name: 'x', sizeBytes: 0 }), []);

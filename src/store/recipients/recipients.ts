@@ -27,9 +27,9 @@ import {
   type SendingVerdict,
 } from './plan-account.ts';
 import { type MailboxChange, planChange } from './plan-change.ts';
-import { planReturnOfMailbox } from './plan-people.ts';
+import { planReturnOfMailbox } from './plan-names.ts';
 import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
-import { MOVED_TO, peopleNote, sendersNote } from './recipient-annotations.ts';
+import { MOVED_TO, recipientAnnotation, sendersAnnotation } from './recipient-annotations.ts';
 import { type References, StoredReferences } from './references.ts';
 import { type SenderAccounts, senderAccounts } from './sender-accounts.ts';
 
@@ -181,16 +181,16 @@ export class StoredRecipients implements Recipients {
   }
 
   withGuid(guid: string): Mailbox | undefined {
-    const found = this.#port.present().queries.mailboxByGuid(guid);
+    const found = this.#port.state().queries.mailboxByGuid(guid);
     return found?.isRemoved === false ? found.mailbox : undefined;
   }
 
   get #queries() {
-    return this.#port.present().queries;
+    return this.#port.state().queries;
   }
 
   addressesOf(mailboxId: number): readonly string[] {
-    return this.#queries.people.addressesOf(mailboxId);
+    return this.#queries.recipients.addressesOf(mailboxId);
   }
 
   rename(mailboxId: number, change: NameChange): Promise<void> {
@@ -220,11 +220,11 @@ export class StoredRecipients implements Recipients {
   }
 
   limitedAddresses(): readonly string[] {
-    return limitedAddresses(this.#port.present());
+    return limitedAddresses(this.#port.state());
   }
 
   isLockedByOperator(mailboxId: number): boolean {
-    return isLockedByOperator(this.#port.present(), mailboxId);
+    return isLockedByOperator(this.#port.state(), mailboxId);
   }
 
   accountsVersion(): number {
@@ -238,18 +238,18 @@ export class StoredRecipients implements Recipients {
   remove(mailboxId: number): Promise<void> {
     return this.#port.change((state) => {
       mailboxOrProblem(state, mailboxId);
-      const hasLeft = state.queries.people.moveOf(mailboxId).storageGroup !== undefined;
+      const hasLeft = state.queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
       this.#port.record([
         ...planEndOfSessions(state, mailboxId),
         { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
         // One that had left and was connected again would look as if it were on its way.
-        ...(hasLeft ? [peopleNote(mailboxId, { [MOVED_TO]: null })] : []),
+        ...(hasLeft ? [recipientAnnotation(mailboxId, { [MOVED_TO]: null })] : []),
       ]);
     });
   }
 
   removed(): readonly RemovedMailbox[] {
-    const { people } = this.#queries;
+    const { recipients: people } = this.#queries;
     return this.#queries.removedMailboxes().filter(({ id }) => people.moveOf(id).storageGroup === undefined);
   }
 
@@ -263,8 +263,8 @@ export class StoredRecipients implements Recipients {
   }
 
   recipients(mailboxId: number): FurtherRecipients | undefined {
-    const stored = this.#queries.people.recipientsOf(mailboxId);
-    return stored && settledRecipients(this.#port.present(), stored);
+    const stored = this.#queries.recipients.recipientsOf(mailboxId);
+    return stored && settledRecipients(this.#port.state(), stored);
   }
 
   forward(mailboxId: number, change: ForwardingChange, source?: ChangeSource): Promise<void> {
@@ -275,33 +275,33 @@ export class StoredRecipients implements Recipients {
   }
 
   refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal> {
-    return planRefusal(this.#port.present(), recipient, sizeBytes);
+    return planRefusal(this.#port.state(), recipient, sizeBytes);
   }
 
   takesEverything(recipient: string, onChange: () => void): boolean {
-    const { plain } = this.#port.present();
+    const { plain } = this.#port.state();
     if (plain.byAddress(recipient) === undefined) return false;
     plain.onNextChange(onChange);
     return true;
   }
 
   senders(id: number): readonly string[] {
-    return this.#queries.people.sendersOf(id);
+    return this.#queries.recipients.sendersOf(id);
   }
 
   setSenders(id: number, guids: readonly string[]): Promise<void> {
     return this.#port.change(({ queries }) => {
       if (queries.mailboxById(id) === undefined) throw mailboxNotFound(id);
-      this.#port.record([sendersNote(id, guids)]);
+      this.#port.record([sendersAnnotation(id, guids)]);
     });
   }
 
   isExpected(address: string): boolean {
-    return this.#queries.people.isExpected(address);
+    return this.#queries.recipients.isExpected(address);
   }
 
   expectsAny(): boolean {
-    return this.#queries.people.expectsAny();
+    return this.#queries.recipients.expectsAny();
   }
 
   listEntries(mailbox: Mailbox): readonly string[] {
@@ -313,11 +313,11 @@ export class StoredRecipients implements Recipients {
   }
 
   isGroup(id: number): boolean {
-    return this.#queries.people.isGroup(id);
+    return this.#queries.recipients.isGroup(id);
   }
 
   groupIds(): ReadonlySet<number> {
-    return this.#queries.people.groupIds();
+    return this.#queries.recipients.groupIds();
   }
 
   async createGroup(
@@ -358,6 +358,6 @@ export class StoredRecipients implements Recipients {
 
 function groupOrProblem({ queries }: PlanContext, groupId: number): Mailbox {
   const group = queries.mailboxById(groupId);
-  if (group !== undefined && queries.people.isGroup(groupId)) return group;
+  if (group !== undefined && queries.recipients.isGroup(groupId)) return group;
   throw new Problem('GroupNotFound', `Cannot find group ${groupId}: it does not exist.`);
 }

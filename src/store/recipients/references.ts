@@ -41,35 +41,35 @@ export class StoredReferences implements References {
   }
 
   find(guid: string): Referenced | undefined {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const found = queries.mailboxByGuid(guid);
     if (found === undefined) return undefined;
     const { id, address, displayName } = found.mailbox;
-    const { people } = queries;
-    const state = !found.isRemoved ? 'live' : people.moveOf(id).storageGroup === undefined ? 'removed' : 'moving';
-    return { state, address, displayName, isGroup: people.isGroup(id) };
+    const { recipients } = queries;
+    const state = !found.isRemoved ? 'live' : recipients.moveOf(id).storageGroup === undefined ? 'removed' : 'moving';
+    return { state, address, displayName, isGroup: recipients.isGroup(id) };
   }
 
   targets(reference: string): ReturnType<References['targets']> {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     const id = idFor(queries, reference);
     if (id === undefined) return undefined;
-    const { recipientIds, elsewhere } = queries.people.recipientsOf(id) ?? NO_RECIPIENTS;
+    const { recipientIds, elsewhere } = queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS;
     const address = queries.mailboxById(id)?.address ?? null;
     return { address, targets: [...referencesTo(queries, recipientIds), ...elsewhere] };
   }
 
   page(afterId: number, limit: number): ReturnType<References['page']> {
-    const { queries } = this.#port.present();
+    const { queries } = this.#port.state();
     if (!queries.hasRecipientGuids)
       throw temporaryProblem('Busy', 'Cannot list references: the storage group is not yet at format level 8.');
     const owners: ReferenceOwner[] = [];
     let count = 0;
-    for (const id of queries.people.whoSendElsewhere().filter((each) => each > afterId)) {
+    for (const id of queries.recipients.whoSendElsewhere().filter((each) => each > afterId)) {
       const owner = queries.mailboxEvenIfRemoved(id);
       if (owner === undefined) continue;
-      const { elsewhere } = queries.people.recipientsOf(id) ?? NO_RECIPIENTS;
-      owners.push({ guid: owner.guid, address: owner.address, isGroup: queries.people.isGroup(id), elsewhere });
+      const { elsewhere } = queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS;
+      owners.push({ guid: owner.guid, address: owner.address, isGroup: queries.recipients.isGroup(id), elsewhere });
       count += elsewhere.length;
       if (count >= limit) return { owners, next: id };
     }
@@ -80,7 +80,7 @@ export class StoredReferences implements References {
     const byAddress = new Map(references.map((reference) => [addressIn(reference), reference]));
     await this.#port.change(({ queries }) => {
       const id = queries.mailboxByGuid(guid)?.mailbox.id;
-      const before = id === undefined ? undefined : queries.people.recipientsOf(id);
+      const before = id === undefined ? undefined : queries.recipients.recipientsOf(id);
       if (id === undefined || before === undefined) return;
       const after = before.elsewhere.map((each) => (awaitsMigration(each) && byAddress.get(addressIn(each))) || each);
       if (after.every((each, index) => each === before.elsewhere[index])) return;

@@ -44,34 +44,34 @@ export interface SenderAccounts {
 export function senderAccounts(port: ChangePort): SenderAccounts {
   return {
     find(guid) {
-      const { queries } = port.present();
+      const { queries } = port.state();
       const found = queries.mailboxByGuid(guid);
       if (found === undefined) return undefined;
       const { id, address } = found.mailbox;
       const isLocked = queries.accounts.of(id).lockedMs !== null;
       if (!found.isRemoved) return { id, address, place: 'here', isLocked };
-      const place = queries.people.moveOf(id).storageGroup === undefined ? 'removed' : 'moved';
+      const place = queries.recipients.moveOf(id).storageGroup === undefined ? 'removed' : 'moved';
       return { id, address, place, isLocked };
     },
     ownerAt(address, atMs) {
-      const { queries } = port.present();
+      const { queries } = port.state();
       const isWanted = (each: string): boolean => canonicalAddress(each) === canonicalAddress(address);
       const removed = queries
         .removedMailboxes()
         .filter(
-          (each) => each.removedMs >= atMs && [each.address, ...queries.people.addressesOf(each.id)].some(isWanted),
+          (each) => each.removedMs >= atMs && [each.address, ...queries.recipients.addressesOf(each.id)].some(isWanted),
         )
         .sort((one, other) => one.removedMs - other.removedMs);
       return [...removed, queries.mailboxByAddress(address)].find((each) => each && each.createdMs <= atMs)?.guid;
     },
     count: (mailboxId, count, limits) =>
-      port.change((present) => {
-        const { facts, verdict } = planCount(present, mailboxId, count, limits);
+      port.change((state) => {
+        const { facts, verdict } = planCount(state, mailboxId, count, limits);
         if (facts.length > 0) port.record(facts);
         return verdict;
       }),
     targetsOf(recipients) {
-      const { queries } = port.present();
+      const { queries } = port.state();
       const ids = recipients.flatMap((recipient) => mailboxFor(queries, recipient)?.id ?? []);
       return recipientsOf(queries, ids)?.elsewhere ?? [];
     },
@@ -80,21 +80,21 @@ export function senderAccounts(port: ChangePort): SenderAccounts {
 
 /** The marks precede the count: if the log ends between the two records, nothing is counted twice. */
 function planCount(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   { messageKey, recipients, submission }: RecipientCount,
   limits: SendingLimits,
 ): { readonly facts: readonly Fact[]; readonly verdict: SendingVerdict } {
-  const isNew = (name: MarkName): boolean => noteOfMark(present, mailboxId, name, COUNTED_MARK_MS) === undefined;
+  const isNew = (name: MarkName): boolean => noteOfMark(state, mailboxId, name, COUNTED_MARK_MS) === undefined;
   const addresses = [...new Set(recipients.map(canonicalAddress))];
   const uncounted = addresses.map((address): MarkName => ['counted', messageKey, address]).filter(isNew);
   const wanted = uncounted.length + (submission?.otherRecipients ?? 0);
   if (wanted === 0) return { facts: [], verdict: 'allowed' };
   const submitted: MarkName[] = submission === undefined ? [] : [['submitted', submission.deliveryId]];
-  const marks = [...uncounted, ...submitted].map((name) => newMark(present, mailboxId, name, COUNTED_MARK_MS));
-  const marked: Fact = { type: 'MarksSet', nowMs: Math.floor(present.wallMs), marks };
+  const marks = [...uncounted, ...submitted].map((name) => newMark(state, mailboxId, name, COUNTED_MARK_MS));
+  const marked: Fact = { type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks };
   if (!submitted.every(isNew)) return { facts: [marked], verdict: 'allowed' };
-  const { facts, verdict } = planSending(present, mailboxId, wanted, limits);
+  const { facts, verdict } = planSending(state, mailboxId, wanted, limits);
   // An account without limits records nothing.
   return { facts: verdict === 'allowed' && facts.length > 0 ? [marked, ...facts] : facts, verdict };
 }

@@ -7,12 +7,12 @@ import { endPeriod, printPeriods } from '../database/passed-time.ts';
 import { impossible } from '../database/record-problem.ts';
 import { PERIODS_ROW } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
-import { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
+import { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import type { RestoredMessage } from './retention-facts.ts';
 
 export class RetainedWriter {
   readonly #database: Database;
-  readonly #keeping: MailboxStateQueries;
+  readonly #mailboxState: MailboxStateQueries;
   readonly #setPeriods: StatementSync;
   readonly #bodies: BodyReferences;
   readonly #item: StatementSync;
@@ -21,7 +21,7 @@ export class RetainedWriter {
 
   constructor(database: Database) {
     this.#database = database;
-    this.#keeping = new MailboxStateQueries(database);
+    this.#mailboxState = new MailboxStateQueries(database);
     this.#setPeriods = database.prepare(
       `INSERT INTO meta VALUES ('${PERIODS_ROW}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
     );
@@ -36,7 +36,7 @@ export class RetainedWriter {
 
   timePassed({ passedMs, agedLsn }: FactOf<'TimePassed'>, lsn: number): void {
     const { tally } = this.#database;
-    const periods = endPeriod(this.#keeping.periods(), tally, { passedMs, endLsn: lsn });
+    const periods = endPeriod(this.#mailboxState.periods(), tally, { passedMs, endLsn: lsn });
     this.#setPeriods.run(printPeriods(periods));
     if (tally.countedFromLsn === 0) tally.countedFromLsn = lsn;
     tally.agedLsn = agedLsn;

@@ -5,7 +5,7 @@ import { DAY_MS } from '../../base/units.ts';
 import { FLAG_DELETED, FLAG_FLAGGED } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { makeMailbox, makeWorld, newMessage, rebuild, type World } from '../testing/store-world.ts';
 
 async function worldWith(texts: readonly string[]): Promise<{ world: World; mailboxId: number; inboxId: number }> {

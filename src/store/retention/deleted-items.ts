@@ -9,16 +9,16 @@ import type { ChangePort } from '../database/change-port.ts';
 import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
 import {
   DELIVERY_MEMORY_MS,
-  MAILBOXES_A_TURN,
+  MAILBOXES_PER_TURN,
   PURGED_AT_ONCE,
   REMOVED_MAILBOX_RETENTION_MS,
   RESTORE_SLICE_MESSAGES,
 } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
-import type { DeletedItem, DeletedItems } from '../mailbox-keeping.ts';
-import type { MailboxStateQueries } from '../mailbox-settings/mailbox-state-queries.ts';
+import type { DeletedItem, DeletedItems } from '../mailbox-state.ts';
+import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
-import { quotaOf } from '../messages/room.ts';
+import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import { planEndOfMailbox, planPurge, planRestore } from './plan-retention.ts';
 
@@ -61,7 +61,7 @@ export class StoredDeletedItems implements DeletedItems {
 
   async timePassed(passedMs: number): Promise<void> {
     await this.#port.change((state) => {
-      const aged = Math.max(state.tally.agedLsn, agedLsn(state.keeping.periods(), DELIVERY_MEMORY_MS));
+      const aged = Math.max(state.tally.agedLsn, agedLsn(state.mailboxState.periods(), DELIVERY_MEMORY_MS));
       this.#port.record([{ type: 'TimePassed', passedMs: Math.floor(passedMs), agedLsn: aged }]);
     });
   }
@@ -76,7 +76,7 @@ export class StoredDeletedItems implements DeletedItems {
     const periods = this.#queries.periods();
     for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
       const mailboxId = id;
-      if (looked % MAILBOXES_A_TURN === 0) await this.#port.yieldTurn();
+      if (looked % MAILBOXES_PER_TURN === 0) await this.#port.yieldTurn();
       id = await this.#port.change((state) => {
         purged += this.#purge(state, periods, mailboxId, PURGED_AT_ONCE - purged);
         return purged < PURGED_AT_ONCE ? this.#queries.nextWithDeletedItems(mailboxId) : undefined;
@@ -90,7 +90,7 @@ export class StoredDeletedItems implements DeletedItems {
     const recent = datesWithin(periods, state.tally, REMOVED_MAILBOX_RETENTION_MS);
     if (recent === undefined) return 0;
     const isRecent = (ms: number): boolean => recent !== null && ms >= recent.fromMs && ms <= recent.toMs;
-    const expired = state.queries.people.removals().find(({ removedMs }) => !isRecent(removedMs));
+    const expired = state.queries.recipients.removals().find(({ removedMs }) => !isRecent(removedMs));
     if (expired === undefined) return 0;
     const { facts, size } = planEndOfMailbox(state, expired.mailboxId);
     this.#port.record(facts);

@@ -1,19 +1,20 @@
+/** Plans the removal, restoration and purge of messages. The active copy dates a removal once, for all copies. */
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
-import type { DeletedItem } from '../mailbox-keeping.ts';
+import type { DeletedItem } from '../mailbox-state.ts';
 import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
-import { checkRoom, checkUidsLeft } from '../messages/room.ts';
+import { checkQuota, checkUidsLeft } from '../messages/quota.ts';
 import { removalOf, rightsEndingWith } from '../sharing/folder-rights.ts';
 import type { FolderRanges } from './retention-facts.ts';
 
 /** Of the first messages of a folder, and whether there are no others. */
-export function planFirstRemoval(present: PlanContext, folderId: number): { fact: Fact | undefined; isWhole: boolean } {
-  const folder = folderOrProblem(present, folderId);
-  const uids = present.queries.firstUids(folderId, CHANGE_SLICE_MESSAGES);
-  const fact = uids.length === 0 ? undefined : planRemoval(present, folder, runsOf(uids));
+export function planFirstRemoval(state: PlanContext, folderId: number): { fact: Fact | undefined; isWhole: boolean } {
+  const folder = folderOrProblem(state, folderId);
+  const uids = state.queries.firstUids(folderId, CHANGE_SLICE_MESSAGES);
+  const fact = uids.length === 0 ? undefined : planRemoval(state, folder, runsOf(uids));
   return { fact, isWhole: uids.length === folder.messageCount };
 }
 
@@ -28,33 +29,33 @@ export function planPurge(items: readonly DeletedItem[]): FactOf<'RetainedPurged
 
 /** Problem('MailboxFull' | 'FolderFull') */
 export function planRestore(
-  present: PlanContext,
+  state: PlanContext,
   target: Folder,
   items: readonly DeletedItem[],
 ): FactOf<'RetainedRestored'> {
   checkUidsLeft(target, items.length);
   const sizeBytes = items.reduce((sum, item) => sum + item.sizeBytes, 0);
-  checkRoom(present, target.mailboxId, { sizeBytes, messages: items.length });
+  checkQuota(state, target.mailboxId, { sizeBytes, messages: items.length });
   const messages = items.map(({ folderId, uid }, index) => ({ folderId, uid, targetUid: target.uidNext + index }));
   return { type: 'RetainedRestored', targetFolderId: target.id, messages };
 }
 
 /** The next records of the end of a removed mailbox, each a short step; the last of them is MailboxPurged. */
 export function planEndOfMailbox(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
 ): { readonly facts: Fact[]; readonly size: number } {
-  const items = present.keeping.deletedItems(mailboxId, CHANGE_SLICE_MESSAGES);
+  const items = state.mailboxState.deletedItems(mailboxId, CHANGE_SLICE_MESSAGES);
   if (items.length > 0) return { facts: [planPurge(items)], size: items.length };
-  const folders = present.queries.folders(mailboxId);
+  const folders = state.queries.folders(mailboxId);
   const full = folders.find(({ messageCount }) => messageCount > 0);
   if (full !== undefined) {
-    const uids = present.queries.firstUids(full.id, CHANGE_SLICE_MESSAGES);
+    const uids = state.queries.firstUids(full.id, CHANGE_SLICE_MESSAGES);
     return { facts: [{ type: 'MessagesExpunged', folderId: full.id, ranges: runsOf(uids) }], size: uids.length };
   }
   const folderIds = folders.slice(0, CHANGE_SLICE_MESSAGES).map(({ id }) => id);
   if (folderIds.length > 0) return { facts: [{ type: 'FoldersDeleted', folderIds }], size: folderIds.length };
-  const held = rightsEndingWith(present, mailboxId).slice(0, CHANGE_SLICE_MESSAGES);
+  const held = rightsEndingWith(state, mailboxId).slice(0, CHANGE_SLICE_MESSAGES);
   if (held.length > 0) return { facts: held.map(removalOf), size: held.length };
   return { facts: [{ type: 'MailboxPurged', mailboxId }], size: 1 };
 }

@@ -15,7 +15,7 @@ import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { DEFAULT_TAG_SEPARATOR } from '../../mail/transit/recipient-names.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { noteOfMark } from './marks.ts';
 import { ScriptFolders } from './script-folders.ts';
 import type { StoredScripts } from './scripts.ts';
@@ -128,7 +128,7 @@ export class DeliveryScripts {
   }
 
   #circumstances({ mailboxId, name, head, isKeeper }: Arrival): DeliveryContext {
-    const present = this.#port.present();
+    const state = this.#port.state();
     const { sender, deliveryId } = this.#delivery;
     const asked = <T>(steps: number, answer: () => T): T => {
       this.#budget.charge(steps);
@@ -141,25 +141,23 @@ export class DeliveryScripts {
       sender,
       recipient: name,
       tagSeparator: this.#site.tagSeparator ?? DEFAULT_TAG_SEPARATOR,
-      nowMs: present.wallMs,
+      nowMs: state.wallMs,
       budget: this.#budget,
       script: (location, wanted) =>
         asked(STEPS_FOR_A_QUERY, () => this.#scripts.parsed(location === 'global' ? ALL_MAILBOXES : mailboxId, wanted)),
       specialUseOf: (folderName) => {
-        const folder = asked(STEPS_FOR_A_QUERY, () =>
-          new ScriptFolders(present, this.#site, mailboxId).find(folderName),
-        );
+        const folder = asked(STEPS_FOR_A_QUERY, () => new ScriptFolders(state, this.#site, mailboxId).find(folderName));
         // As in LIST, a shared folder has no special use.
         return folder && (folder.mailboxId === mailboxId ? (folder.specialUse ?? '') : '');
       },
       hasSpecialUse: (use) => {
-        uses ??= new Set(present.queries.folders(mailboxId).map(({ specialUse }) => specialUse?.toLowerCase()));
+        uses ??= new Set(state.queries.folders(mailboxId).map(({ specialUse }) => specialUse?.toLowerCase()));
         return uses.has(use.toLowerCase());
       },
       hasSeen: (id, seconds) => {
         // In async mode it comes back under another id, and would be a duplicate of itself.
         if (isKeeper) return false;
-        const read = () => noteOfMark(present, mailboxId, ['seen', id], seconds * 1_000);
+        const read = () => noteOfMark(state, mailboxId, ['seen', id], seconds * 1_000);
         const note = asked(STEPS_FOR_A_QUERY + id.length, read);
         return note !== undefined && note !== noteOfDelivery(deliveryId);
       },

@@ -18,7 +18,7 @@ import { makeMailbox, type World } from '../testing/store-world.ts';
 const [CY, TEAM, FAR, REMOTE] = ['cy@example.test', 'team@example.test', 'anna@far.test', 'dora@example.test'];
 
 function forward(world: World, from: string, to: string, keepsCopy = false): Promise<void> {
-  return world.store.people.forward(idOf(world, from), { to, elsewhere: [to], keepsCopy });
+  return world.store.recipients.forward(idOf(world, from), { to, elsewhere: [to], keepsCopy });
 }
 
 const queued = (world: World): readonly string[] => outboxOf(world).flatMap(({ to }) => to.map(addressIn));
@@ -34,7 +34,7 @@ const ORGANISATION = `
 test("forwarding: the organisation's script stops it: for every target, with and without a copy, however it is reached", async () => {
   const world = await rulesWorld({ '': ORGANISATION });
   await makeMailbox(world.store, CY);
-  await world.store.people.createGroup({ address: TEAM, displayName: '' }, [ANNA]);
+  await world.store.recipients.createGroup({ address: TEAM, displayName: '' }, [ANNA]);
   await forward(world, CY, TEAM);
   let id = 0;
   for (const target of [BO, REMOTE, FAR]) {
@@ -73,7 +73,7 @@ test("forwarding: the user's script: sends her automatic reply, and neither stop
     await forward(world, BO, FAR);
     await world.store.deliver(letter(1, { header: `Cc: ${BO}\r\n` }));
     assert.deepEqual([queued(world), letters(world, ANNA), letters(world, BO)], [[FAR, STRANGER, STRANGER], [], []]);
-    await world.store.people.setLocked(idOf(world, ANNA), true);
+    await world.store.recipients.setLocked(idOf(world, ANNA), true);
     await world.store.deliver(letter(2, { sender: 'eve@elsewhere.test' }));
     assert.deepEqual(queued(world).slice(3), [FAR], 'a lock stops the reply, and not the forwarding');
   }

@@ -17,12 +17,12 @@ export class NotificationCount {
   #added = 0;
 
   /** The organisation's script has its own count, so that a user cannot use it up. */
-  constructor(present: PlanContext, mailboxId: number, script: 'owner' | 'organisation') {
-    this.#present = present;
+  constructor(state: PlanContext, mailboxId: number, script: 'owner' | 'organisation') {
+    this.#present = state;
     this.#mailboxId = mailboxId;
     this.#periods = NOTIFICATION_LIMITS.map((limit) => {
-      const name = ['notifications', script, limit.per, String(Math.floor(present.wallMs / limit.periodMs))] as const;
-      return { ...limit, name, before: noteOfMark(present, mailboxId, name) ?? 0 };
+      const name = ['notifications', script, limit.per, String(Math.floor(state.wallMs / limit.periodMs))] as const;
+      return { ...limit, name, before: noteOfMark(state, mailboxId, name) ?? 0 };
     });
   }
 

@@ -4,7 +4,7 @@ import PostalMime from 'postal-mime';
 import { neededLevel } from '../../base/format-levels.ts';
 import { withScript } from '../../mail/sieve/script-set.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, letter, mailOf, outboxOf, rulesWorld, sendOn, takenOver } from '../testing/rules-world.ts';
 import { makeMailbox, makeWorld, type World } from '../testing/store-world.ts';

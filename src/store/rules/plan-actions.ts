@@ -37,7 +37,7 @@ import { isInSite, type MailSite } from '../../mail/transit/site.ts';
 import { DELIVERY_MEMORY_MS, MAX_REDIRECT_HOPS } from '../limits.ts';
 import type { FlagMask, Folder, Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { hasRoom, quotaOf } from '../messages/room.ts';
+import { fitsQuota, quotaOf } from '../messages/quota.ts';
 import { type Leaving, outboxRefusal } from '../outbox/plan-outgoing.ts';
 import { nameOfFolder } from '../sharing/other-users.ts';
 import { settableFlags } from '../sharing/rights.ts';
@@ -238,7 +238,7 @@ class ActionPlan {
   #checkRoom(ownerId: number, copies: readonly Filed[]): void {
     const [isOwn, messages] = [ownerId === this.#mailboxId, copies.length];
     if (isOwn && messages === 1) return;
-    if (hasRoom(quotaOf(this.#present, ownerId), { messages, sizeBytes: messages * this.#landing.sizeBytes })) return;
+    if (fitsQuota(quotaOf(this.#present, ownerId), { messages, sizeBytes: messages * this.#landing.sizeBytes })) return;
     if (isOwn) throw new ScriptError(`the mailbox has no room for ${messages} copies`);
     throw new ScriptError(`the mailbox of the folder ${shown(copies[0]?.name ?? '')} is full`);
   }
@@ -403,7 +403,7 @@ class ActionPlan {
 
   #answerer(): Answerer {
     const { mailbox, namedAs } = this.#landing;
-    const addresses = [mailbox.address, ...this.#present.queries.people.addressesOf(mailbox.id)] as const;
+    const addresses = [mailbox.address, ...this.#present.queries.recipients.addressesOf(mailbox.id)] as const;
     return { displayName: mailbox.displayName, addresses, namedAs };
   }
 

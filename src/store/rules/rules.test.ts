@@ -149,7 +149,7 @@ test('rules: spam, mail that came round, and a locked account: nothing is redire
   const world = await rulesWorld({ [ANNA]: 'redirect "a@far.test";' });
   await world.store.deliver(letter(1, { trace: SPAM }));
   await world.store.deliver(letter(2, { header: `Delivered-To: ${ANNA}\r\n` }));
-  await world.store.people.setLocked(idOf(world, ANNA), true);
+  await world.store.recipients.setLocked(idOf(world, ANNA), true);
   assert.deepEqual(await notesOf(world, letter(3)), ['not redirected: the account is locked']);
   assert.deepEqual(mailOf(world, ANNA).toSorted(), ['INBOX: letter 2', 'INBOX: letter 3', 'Junk: letter 1']);
   assert.deepEqual(outboxOf(world), []);
@@ -161,13 +161,13 @@ test("rules: a locked account: sends no reply or notice until it is unlocked; th
     [ANNA]: 'vacation "Away."; if header :is "subject" "letter 2" { redirect "thief@far.test"; }',
     [BO]: 'reject "Nö.";',
   });
-  for (const address of [ANNA, BO]) await world.store.people.setLocked(idOf(world, address), true);
+  for (const address of [ANNA, BO]) await world.store.recipients.setLocked(idOf(world, address), true);
   assert.deepEqual(await notesOf(world, letter(1)), ['no automatic reply: the account is locked']);
   await world.store.deliver(letter(2));
   const [result] = await world.store.deliver(letter(3, { recipients: [BO] }));
   assert.equal(result?.outcome, 'refused');
   assert.deepEqual(mailOf(world, ANNA), ['INBOX: letter 1', 'INBOX: letter 2']);
-  await world.store.people.setLocked(idOf(world, ANNA), false);
+  await world.store.recipients.setLocked(idOf(world, ANNA), false);
   await world.store.deliver(letter(4));
   assert.deepEqual(
     outboxOf(world).map(({ to }) => to),
@@ -183,7 +183,7 @@ test("rules: vacation :from with another person's address: neither the address n
     [`Anna B <${BO}>`, 'Anna B'],
   ]) {
     const world = await rulesWorld({ [ANNA]: `vacation :from "${from}" "Away.";` });
-    await world.store.people.rename(idOf(world, ANNA), { displayName: 'anna' });
+    await world.store.recipients.rename(idOf(world, ANNA), { displayName: 'anna' });
     await world.store.deliver(letter(1));
     assert.deepEqual((await PostalMime.parse(outboxOf(world)[0]?.bytes ?? '')).from, { name, address: ANNA });
   }
@@ -278,7 +278,7 @@ test('rules: a group of 300 who all have scripts: each runs, and what they redir
   const people = Array.from({ length: 300 }, (_, index) => `p${index}@example.test`);
   const scripts = people.map((address, index) => [address, `fileinto "Archive"; redirect "${index}@far.test";`]);
   const world = await rulesWorld(Object.fromEntries(scripts));
-  await world.store.people.createGroup({ address: 'all@example.test', displayName: 'All' }, people);
+  await world.store.recipients.createGroup({ address: 'all@example.test', displayName: 'All' }, people);
   await world.store.deliver(letter(1, { recipients: ['all@example.test'] }));
   for (const address of people) assert.deepEqual(mailOf(world, address), ['Archive: letter 1']);
   assert.deepEqual(

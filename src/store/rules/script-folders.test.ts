@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestApplied } from '../digest.ts';
-import { ANYONE } from '../mailbox-keeping.ts';
+import { ANYONE } from '../mailbox-state.ts';
 import { ANNA, BO, idOf, letter, mailOf, rulesWorld, setScript, takenOver } from '../testing/rules-world.ts';
 import type { World } from '../testing/store-world.ts';
 

@@ -7,7 +7,7 @@ import { areSeparated } from '../../mail/customers.ts';
 import { isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { Folder } from '../mail-store.ts';
-import { ALL_RIGHTS } from '../mailbox-keeping.ts';
+import { ALL_RIGHTS } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { rightsOf } from '../sharing/folder-rights.ts';
 import { type FolderPlace, placeOfName } from '../sharing/other-users.ts';
@@ -18,8 +18,8 @@ export class ScriptFolders {
   readonly #site: MailSite;
   readonly #mailboxId: number;
 
-  constructor(present: PlanContext, site: MailSite, mailboxId: number) {
-    this.#present = present;
+  constructor(state: PlanContext, site: MailSite, mailboxId: number) {
+    this.#present = state;
     this.#site = site;
     this.#mailboxId = mailboxId;
   }

@@ -14,9 +14,9 @@ import { connectorFor, type SendConnector } from '../../mail/transit/send-connec
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { SCRIPT_CACHE } from '../limits.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { quotaOf } from '../messages/room.ts';
+import { quotaOf } from '../messages/quota.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import { CONNECTOR_SETTING, planSetting, settingsOf } from '../outbox/organisation-settings.ts';
 
@@ -65,30 +65,28 @@ export class StoredScripts implements Scripts {
   }
 
   of(ownerId: number): ScriptSet {
-    return ownerId === ALL_MAILBOXES
-      ? this.#organisation.scripts
-      : this.#port.present().queries.rules.scriptsOf(ownerId);
+    return ownerId === ALL_MAILBOXES ? this.#organisation.scripts : this.#port.state().queries.rules.scriptsOf(ownerId);
   }
 
   change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void> {
-    return this.#record((present) => {
+    return this.#record((state) => {
       const before = this.of(ownerId);
       const wanted = next(before).toSorted((one, other) => (one.name < other.name ? -1 : 1));
       for (const { text } of wanted)
-        if (!before.some((each) => each.text === text)) checkExtensions(text, present.formatLevel);
-      if (ownerId === ALL_MAILBOXES) return planSetting(present, SCRIPTS_SETTING, Buffer.from(JSON.stringify(wanted)));
-      quotaOf(present, ownerId); // Problem('MailboxNotFound')
-      return planScripts(present, ownerId, wanted);
+        if (!before.some((each) => each.text === text)) checkExtensions(text, state.formatLevel);
+      if (ownerId === ALL_MAILBOXES) return planSetting(state, SCRIPTS_SETTING, Buffer.from(JSON.stringify(wanted)));
+      quotaOf(state, ownerId); // Problem('MailboxNotFound')
+      return planScripts(state, ownerId, wanted);
     }, source);
   }
 
   redirectsOutside(ownerId: number): boolean {
-    const own = this.#port.present().queries.settings.of(ownerId).externalRedirect;
+    const own = this.#port.state().queries.settings.of(ownerId).externalRedirect;
     return own === 'allow' || (own !== 'deny' && this.#organisation.redirectsOutside);
   }
 
   setRedirectsOutside(isAllowed: boolean): Promise<void> {
-    return this.#record((present) => planSetting(present, REDIRECTS_SETTING, Buffer.from(String(isAllowed))));
+    return this.#record((state) => planSetting(state, REDIRECTS_SETTING, Buffer.from(String(isAllowed))));
   }
 
   hasWayOut(address: string): boolean {
@@ -115,21 +113,21 @@ export class StoredScripts implements Scripts {
     }
   }
 
-  #record(plan: (present: PlanContext) => readonly Fact[], source?: ChangeSource): Promise<void> {
-    return this.#port.change((present) => {
-      if (present.formatLevel < neededLevel.rules) throw levelTooLow();
-      const facts = plan(present);
+  #record(plan: (state: PlanContext) => readonly Fact[], source?: ChangeSource): Promise<void> {
+    return this.#port.change((state) => {
+      if (state.formatLevel < neededLevel.rules) throw levelTooLow();
+      const facts = plan(state);
       if (facts.length > 0) this.#port.record(facts, source);
     });
   }
 
   get #organisation(): Organisation {
-    this.#knownOrganisation ??= readOrganisation(this.#port.present());
+    this.#knownOrganisation ??= readOrganisation(this.#port.state());
     return this.#knownOrganisation;
   }
 
   #find(ownerId: number, name: string | undefined): NamedScript | undefined {
-    if (ownerId !== ALL_MAILBOXES) return this.#port.present().queries.rules.script(ownerId, name);
+    if (ownerId !== ALL_MAILBOXES) return this.#port.state().queries.rules.script(ownerId, name);
     const { scripts } = this.#organisation;
     return name === undefined ? scripts.find(({ isActive }) => isActive) : findScript(scripts, name);
   }
@@ -172,8 +170,8 @@ export function planScripts(
 }
 
 /** As they were set: the store's checksums vouch for them. */
-function readOrganisation(present: PlanContext): Organisation {
-  const settings = settingsOf(present);
+function readOrganisation(state: PlanContext): Organisation {
+  const settings = settingsOf(state);
   const read = (start: string): unknown[] =>
     settings.filter(({ name }) => name.startsWith(start)).map(({ value }): unknown => JSON.parse(value.toString()));
   return {

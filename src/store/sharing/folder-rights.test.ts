@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { neededLevel } from '../../base/format-levels.ts';
 import { digestApplied } from '../digest.ts';
 import { REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
-import { ANYONE } from '../mailbox-keeping.ts';
+import { ANYONE } from '../mailbox-state.ts';
 import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { move } from '../testing/store-moves.ts';
@@ -78,13 +78,13 @@ test('folder rights: revoked while the user is away: they do not come back with 
 
 test('folder rights: the user is removed: a newcomer gets nothing, an undelete revives them, a purge ends them', async () => {
   const { world, store, bo } = await sharing();
-  await store.people.remove(bo.id);
+  await store.recipients.remove(bo.id);
   await makeMailbox(store, BO);
   assert.deepEqual(accessOf(store, BO), ['', 0]);
   assert.equal(store.settings.inactiveRights(inboxIn(store))[0]?.isRemoved, true);
-  await store.people.bringBack(bo.id, CY);
+  await store.recipients.bringBack(bo.id, CY);
   assert.deepEqual(accessOf(store, CY), ['lr', 1]);
-  await store.people.remove(bo.id);
+  await store.recipients.remove(bo.id);
   await purge(world);
   assert.deepEqual([store.settings.inactiveRights(inboxIn(store)), store.settings.rightsHeldBy(bo.guid)], [[], []]);
 });
@@ -98,7 +98,7 @@ test('folder rights: stored below format level 8: the migration keeps them, exce
   ];
   for (const granteeId of [moved.id, removed.id]) await store.settings.setRights(inbox, { granteeId, rights: 'lri' });
   await store.settings.setRights(inbox, { granteeId: ANYONE, rights: 'p' });
-  await store.people.remove(removed.id);
+  await store.recipients.remove(removed.id);
   await move(store, await otherGroup(neededLevel.grantedRights - 1), moved.guid);
   Object.assign(world.journal, { formatLevel: neededLevel.grantedRights });
   await store.migrate();

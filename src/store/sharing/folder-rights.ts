@@ -8,24 +8,24 @@ import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_RIGHTS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
-import { ALL_RIGHTS, ANYONE, DELEGATE_RIGHTS, type FolderRights, type InactiveRights } from '../mailbox-keeping.ts';
+import { ALL_RIGHTS, ANYONE, DELEGATE_RIGHTS, type FolderRights, type InactiveRights } from '../mailbox-state.ts';
 import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
-import { quotaOf } from '../messages/room.ts';
+import { quotaOf } from '../messages/quota.ts';
 import type { GrantedRight } from './granted-rights.ts';
 
-type Source = Pick<PlanContext, 'queries' | 'keeping'>;
+type Source = Pick<PlanContext, 'queries' | 'mailboxState'>;
 
 /** Those of `anyone` and of the users in use here. Below format level 8 also those of removed users. */
-export function activeRights({ queries, keeping }: Source, folderId: number): FolderRights[] {
-  const granted = keeping.granted.onFolder(folderId).flatMap(({ guid, rights }) => {
+export function activeRights({ queries, mailboxState }: Source, folderId: number): FolderRights[] {
+  const granted = mailboxState.granted.onFolder(folderId).flatMap(({ guid, rights }) => {
     const user = queries.mailboxByGuid(guid);
     return user?.isRemoved === false ? { granteeId: user.mailbox.id, rights } : [];
   });
-  return [...keeping.rights(folderId), ...granted].sort((one, other) => one.granteeId - other.granteeId);
+  return [...mailboxState.rights(folderId), ...granted].sort((one, other) => one.granteeId - other.granteeId);
 }
 
-export function inactiveRights({ queries, keeping }: Source, folderId: number): InactiveRights[] {
-  return keeping.granted.onFolder(folderId).flatMap(({ guid, address, rights }) => {
+export function inactiveRights({ queries, mailboxState }: Source, folderId: number): InactiveRights[] {
+  return mailboxState.granted.onFolder(folderId).flatMap(({ guid, address, rights }) => {
     const user = queries.mailboxByGuid(guid);
     if (user?.isRemoved === false) return [];
     const isRemoved = user !== undefined && !hasMoved({ queries }, user.mailbox.id);
@@ -34,22 +34,22 @@ export function inactiveRights({ queries, keeping }: Source, folderId: number): 
 }
 
 /** The rights of all single users by GUID, each with the newest address that this storage group knows. */
-export function grantsOn({ queries, keeping }: Source, folderId: number): GrantedRight[] {
-  const unmigrated = keeping.rights(folderId).flatMap(({ granteeId, rights }) => {
+export function grantsOn({ queries, mailboxState }: Source, folderId: number): GrantedRight[] {
+  const unmigrated = mailboxState.rights(folderId).flatMap(({ granteeId, rights }) => {
     const user = queries.mailboxById(granteeId);
     return user === undefined ? [] : { folderId, guid: user.guid, address: user.address, rights };
   });
-  return [...unmigrated, ...keeping.granted.onFolder(folderId)].map((each) => {
+  return [...unmigrated, ...mailboxState.granted.onFolder(folderId)].map((each) => {
     return { ...each, address: queries.mailboxByGuid(each.guid)?.mailbox.address ?? each.address };
   });
 }
 
 /** On the folders of mailboxes in use here, wherever the user is. Without the rights of `anyone`. */
 export function rightsHeldBy(source: Source, guid: string): { readonly folder: Folder; readonly rights: string }[] {
-  const { queries, keeping } = source;
+  const { queries, mailboxState } = source;
   const user = queries.mailboxByGuid(guid);
-  const byId = user?.isRemoved === false ? keeping.rightsHeldBy(user.mailbox.id) : [];
-  return [...byId, ...keeping.granted.heldBy(guid)].flatMap(({ folderId, rights }) => {
+  const byId = user?.isRemoved === false ? mailboxState.rightsHeldBy(user.mailbox.id) : [];
+  return [...byId, ...mailboxState.granted.heldBy(guid)].flatMap(({ folderId, rights }) => {
     const folder = queries.folderById(folderId);
     return folder !== undefined && queries.mailboxById(folder.mailboxId) !== undefined ? { folder, rights } : [];
   });
@@ -64,30 +64,30 @@ export function tiedFolderCount(source: Source, { id, guid }: Mailbox): number {
 }
 
 /** The GUIDs of each owner and user between whom a right is in effect. */
-export function sharingPairs({ queries, keeping }: Source): { readonly owner: string; readonly user: string }[] {
-  return [...keeping.sharingPairs(), ...keeping.granted.pairs()].flatMap((ids) => {
+export function sharingPairs({ queries, mailboxState }: Source): { readonly owner: string; readonly user: string }[] {
+  return [...mailboxState.sharingPairs(), ...mailboxState.granted.pairs()].flatMap((ids) => {
     const [owner, user] = ids.map((id) => queries.mailboxById(id)?.guid);
     return owner === undefined || user === undefined ? [] : { owner, user };
   });
 }
 
 /** Nothing if it is so already. Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights') */
-export function planRights(present: PlanContext, folderId: number, wanted: FolderRights): Fact[] {
+export function planRights(state: PlanContext, folderId: number, wanted: FolderRights): Fact[] {
   const { granteeId } = wanted;
-  const { mailboxId } = folderOrProblem(present, folderId);
-  if (granteeId !== ANYONE) quotaOf(present, granteeId);
+  const { mailboxId } = folderOrProblem(state, folderId);
+  if (granteeId !== ANYONE) quotaOf(state, granteeId);
   const rights = inOrder(wanted.rights);
   if (granteeId === mailboxId || wanted.rights.split('').some((right) => !ALL_RIGHTS.includes(right)))
     throw new Problem('RightsInvalid', 'Cannot set the rights: these cannot be given, or not to this mailbox.');
-  const known = activeRights(present, folderId);
+  const known = activeRights(state, folderId);
   const before = known.find((each) => each.granteeId === granteeId)?.rights ?? '';
   if (before === rights) return [];
-  if (before === '' && known.length + inactiveRights(present, folderId).length >= MAX_RIGHTS)
+  if (before === '' && known.length + inactiveRights(state, folderId).length >= MAX_RIGHTS)
     throw new Problem(
       'TooManyRights',
       `Cannot set the rights: ${MAX_RIGHTS} may have some in a folder. Take some away.`,
     );
-  return factsOf(present, folderId, { granteeId, rights });
+  return factsOf(state, folderId, { granteeId, rights });
 }
 
 function factsOf({ queries, formatLevel }: PlanContext, folderId: number, { granteeId, rights }: FolderRights): Fact[] {
@@ -104,33 +104,33 @@ export function removalOf({ folderId, guid }: Pick<GrantedRight, 'folderId' | 'g
 }
 
 /** One list of facts for each entry of the folder, in effect or not. */
-export function planRevocations(present: PlanContext, folderId: number): Fact[][] {
-  const active = activeRights(present, folderId).map((each) => factsOf(present, folderId, { ...each, rights: '' }));
-  return [...active, ...inactiveRights(present, folderId).map(({ guid }) => [removalOf({ folderId, guid })])];
+export function planRevocations(state: PlanContext, folderId: number): Fact[][] {
+  const active = activeRights(state, folderId).map((each) => factsOf(state, folderId, { ...each, rights: '' }));
+  return [...active, ...inactiveRights(state, folderId).map(({ guid }) => [removalOf({ folderId, guid })])];
 }
 
 /** A new folder starts with the rights of its parent. Those that are not in effect now are among them. */
-export function inheritedRights(present: PlanContext, created: FactOf<'FoldersCreated'>): Fact[] {
+export function inheritedRights(state: PlanContext, created: FactOf<'FoldersCreated'>): Fact[] {
   const [top] = created.folders;
   const parentName = top === undefined ? undefined : parentNames(top.name).at(-1);
-  const parent = parentName && present.queries.folderByName(created.mailboxId, parentName);
+  const parent = parentName && state.queries.folderByName(created.mailboxId, parentName);
   if (!parent) return [];
-  const [active, inactive] = [activeRights(present, parent.id), inactiveRights(present, parent.id)];
+  const [active, inactive] = [activeRights(state, parent.id), inactiveRights(state, parent.id)];
   return created.folders.flatMap(({ id: folderId }) => [
-    ...active.flatMap((each) => factsOf(present, folderId, each)),
+    ...active.flatMap((each) => factsOf(state, folderId, each)),
     ...inactive.map(({ guid, address, rights }): Fact => ({ type: 'RightsGranted', folderId, guid, address, rights })),
   ]);
 }
 
 /** The rights of a mailbox that is about to be purged. What a move has left here is purged without them. */
 export function rightsEndingWith(source: Source, mailboxId: number): GrantedRight[] {
-  const { queries, keeping } = source;
-  return hasMoved({ queries }, mailboxId) ? [] : keeping.granted.heldBy(keeping.guidOf(mailboxId) ?? '');
+  const { queries, mailboxState } = source;
+  return hasMoved({ queries }, mailboxId) ? [] : mailboxState.granted.heldBy(mailboxState.guidOf(mailboxId) ?? '');
 }
 
 /** Whether the removed mailbox is in use in another storage group. */
 function hasMoved({ queries }: Pick<Source, 'queries'>, mailboxId: number): boolean {
-  return queries.people.moveOf(mailboxId).storageGroup !== undefined;
+  return queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
 }
 
 /** Each right once. */
@@ -142,7 +142,7 @@ export function inOrder(rights: string): string {
 
 /** All rights of a mailbox on a folder. `isAnyone`: whether those of `anyone` count. */
 export function rightsOf(
-  { keeping, queries }: PlanContext,
+  { mailboxState, queries }: PlanContext,
   folderId: number,
   mailboxId: number,
   isAnyone: boolean,
@@ -152,6 +152,8 @@ export function rightsOf(
   const guid = queries.mailboxById(mailboxId)?.guid ?? '';
   const delegated = queries.access.isDelegate(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
   const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
-  const given = keeping.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
-  return inOrder([delegated, keeping.granted.rightsOf(folderId, guid), ...given.map(({ rights }) => rights)].join(''));
+  const given = mailboxState.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
+  return inOrder(
+    [delegated, mailboxState.granted.rightsOf(folderId, guid), ...given.map(({ rights }) => rights)].join(''),
+  );
 }

@@ -7,7 +7,7 @@ import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { withActive, withScript } from '../../mail/sieve/script-set.ts';
 import { REQUIRE_ALL } from '../../mail/sieve/testing/made-scripts.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { Replayer } from '../replay.ts';
 import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from './memory-journal.ts';

@@ -4,7 +4,7 @@ import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/own-name.ts';
 import { etcdIn, etcdSteps } from '../../service/formation/reach-etcd.ts';
 import { givenCertificate } from '../../service/restore/restored-folders.ts';
 import { type RestoredSite, wasInEtcd } from '../../service/restore/restored-site.ts';
-import type { MoveRepair } from '../../store/moves/torn-moves.ts';
+import type { MoveRepair } from '../../store/moves/interrupted-moves.ts';
 import type { FetchedGroup, RestoreSource } from './restore-source.ts';
 
 export interface Restore {

@@ -1,7 +1,7 @@
 /** Compares the fetched storage groups, and leaves a note in each that has a mailbox too many or too few. */
 import { FileSystemDisk } from '../../platform/disk/disk.ts';
 import { noteMoveRepairs } from '../../replication/maintenance/move-repairs.ts';
-import { findMoveRepairs, type MoveRepair, mailboxStates } from '../../store/moves/torn-moves.ts';
+import { findMoveRepairs, type MoveRepair, mailboxStates } from '../../store/moves/interrupted-moves.ts';
 import { Queries } from '../../store/queries.ts';
 import { inDatabase } from '../../transfer/restore/replay-copy.ts';
 import type { FetchedGroup } from './restore-source.ts';

@@ -19,7 +19,7 @@ interface BackedUp extends SourceMessage {
 export function mailboxInBackup(queries: Queries, name: string): Mailbox | undefined {
   if (name.includes('@')) return queries.mailboxByAddress(name);
   const found = queries.mailboxByGuid(name.toLowerCase());
-  const isElsewhere = found?.isRemoved && queries.people.moveOf(found.mailbox.id).storageGroup !== undefined;
+  const isElsewhere = found?.isRemoved && queries.recipients.moveOf(found.mailbox.id).storageGroup !== undefined;
   return isElsewhere ? undefined : found?.mailbox;
 }
 

@@ -11,7 +11,7 @@ import { Packs } from '../../store/bodies/packs.ts';
 import { exportedFiles } from '../../store/data/mailbox-data.ts';
 import { Database } from '../../store/database/database.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
-import { MailboxStateQueries } from '../../store/mailbox-settings/mailbox-state-queries.ts';
+import { MailboxStateQueries } from '../../store/mailbox-state-queries.ts';
 import { Queries } from '../../store/queries.ts';
 import { writeExportedFiles } from '../export/exported-files.ts';
 import { type ExportedMailbox, MaildirWriter } from '../export/maildir-writer.ts';
@@ -45,7 +45,7 @@ export function exportMailbox(copy: string, signature: string, address: string, 
     const writer = new MaildirWriter(target);
     for (const folder of queries.folders(mailbox.id)) exportFolder({ queries, packs }, folder, writer);
     writer.subscribe(queries.subscriptions(mailbox.id));
-    writeExportedFiles(target, exportedFiles({ queries, keeping: new MailboxStateQueries(database) }, mailbox));
+    writeExportedFiles(target, exportedFiles({ queries, mailboxState: new MailboxStateQueries(database) }, mailbox));
     return writer.written;
   } finally {
     database.close();

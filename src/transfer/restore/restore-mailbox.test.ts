@@ -60,7 +60,7 @@ const countIn = (store: StorageGroup, address: string) =>
 test("restore: a newcomer has the address: he gets his predecessor's mail only if the source is named, as the error says", async () => {
   const { world, store, mailbox } = await story();
   const before = backupsOf({ First: world });
-  await store.people.remove(mailbox.id);
+  await store.recipients.remove(mailbox.id);
   const between = backupsOf({ First: world });
   await makeMailbox(store, ANNA);
   const message = new RegExp(`-SourceMailbox ${mailbox.guid}`);
@@ -78,7 +78,7 @@ test('restore: renamed and moved since: it is found in the backup that has it, a
   const [there, other] = [worldOf(2), worldOf(3)];
   await makeMailbox(there.store, 'bo@example.test');
   const earlier = backupsOf({ Newer: undefined, [THERE]: there, First: world });
-  await store.people.rename(mailbox.id, { address: RENAMED, removed: [ANNA] });
+  await store.recipients.rename(mailbox.id, { address: RENAMED, removed: [ANNA] });
   await move(store, there.store, mailbox.guid);
   const restore = (backups: ReturnType<typeof backupsOf>) =>
     restoreMailbox(orderFor(there.store, RENAMED), backups, portTo(there.store), quiet);
@@ -102,8 +102,8 @@ test('restore: the address changes hands at any request: the newcomer gets nothi
       const order = orderFor(store, ANNA);
       const port = portTo(store, async (method) => {
         if (method !== at) return;
-        if (isRenamed) await store.people.rename(mailbox.id, { address: RENAMED, removed: [ANNA] });
-        else await store.people.remove(mailbox.id);
+        if (isRenamed) await store.recipients.rename(mailbox.id, { address: RENAMED, removed: [ANNA] });
+        else await store.recipients.remove(mailbox.id);
         await makeMailbox(store, ANNA);
       });
       const restored = restoreMailbox(order, backups, port, quiet);
@@ -123,7 +123,7 @@ test('restore: a missing script comes back once, inactive and under a new name; 
     isActive: true,
   }));
   await store.scripts.change(mailbox.id, () => [thiefs!]);
-  await store.people.access.addAppPassword(mailbox.id, 'thief');
+  await store.recipients.access.addAppPassword(mailbox.id, 'thief');
   const backups = backupsOf({ First: world });
   await store.data.revoke(mailbox.id);
   await store.scripts.change(mailbox.id, () => [own!]);
@@ -131,7 +131,7 @@ test('restore: a missing script comes back once, inactive and under a new name; 
   assert.deepEqual(store.scripts.of(mailbox.id), [own]);
   for (let run = 0; run < 2; run++) await restoreMailbox(orderFor(store, ANNA), backups, portTo(store), quiet);
   assert.deepEqual(store.scripts.of(mailbox.id), [own, { ...thiefs, name: 'main (restored)', isActive: false }]);
-  assert.deepEqual(store.people.access.appPasswords(mailbox.id), []);
+  assert.deepEqual(store.recipients.access.appPasswords(mailbox.id), []);
 });
 
 test('export: scripts of any name become files of their own within the export', async (context) => {

@@ -8,7 +8,7 @@ import { messageMethods } from '../../copy-api/message-methods.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { savedData } from '../../store/data/mailbox-data.ts';
 import type { Database } from '../../store/database/database.ts';
-import { MailboxStateQueries } from '../../store/mailbox-settings/mailbox-state-queries.ts';
+import { MailboxStateQueries } from '../../store/mailbox-state-queries.ts';
 import { Queries } from '../../store/queries.ts';
 import {
   MailboxMerger,
@@ -89,7 +89,7 @@ async function mergeFrom(
 ) {
   const source = {
     queries: new Queries(copy.database),
-    keeping: new MailboxStateQueries(copy.database),
+    mailboxState: new MailboxStateQueries(copy.database),
     packs: copy.packs,
   };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
@@ -114,9 +114,9 @@ function missOf(queries: Queries, { source, sourceGuid }: MailboxRestore): Miss 
   const id = queries.mailboxByGuid(sourceGuid ?? source.toLowerCase())?.mailbox.id;
   const removed = queries
     .removedMailboxes()
-    .filter((each) => queries.people.moveOf(each.id).storageGroup === undefined);
+    .filter((each) => queries.recipients.moveOf(each.id).storageGroup === undefined);
   const namesake = queries.mailboxByAddress(source) ?? removed.findLast(({ address }) => address === source);
-  const leftFor = id === undefined ? queries.people.departureOf(source) : queries.people.moveOf(id);
+  const leftFor = id === undefined ? queries.recipients.departureOf(source) : queries.recipients.moveOf(id);
   return {
     leftFor: id === undefined && sourceGuid !== undefined ? undefined : leftFor?.storageGroup,
     namesake: namesake?.guid,

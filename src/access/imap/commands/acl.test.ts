@@ -205,7 +205,7 @@ test('acl: the owner is renamed: a subscription follows while the folder may be 
   await jo.say(`a SETACL INBOX ${ANN} lr`, `a SETACL Sent ${ANN} lr`);
   await ann.say(`a SUBSCRIBE ${INBOX}`, 'a SUBSCRIBE "Other Users/jo@example.org/Sent"');
   await jo.say(`a DELETEACL Sent ${ANN}`);
-  await world.store.people.rename(world.mailboxId, { address: 'berg@example.org' });
+  await world.store.recipients.rename(world.mailboxId, { address: 'berg@example.org' });
   const subscribed = async () => (await ann.say('a LSUB "" "Other Users/*"')).match(/\w+@example\.org\/\w+/g);
   assert.deepEqual(await subscribed(), ['berg@example.org/INBOX', 'jo@example.org/Sent']);
   await ann.say('a UNSUBSCRIBE "Other Users/berg@example.org/INBOX"');

@@ -8,7 +8,7 @@
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
 import type { MessagePlace, NewMessage } from '../../../store/mail-store.ts';
-import { refuseSaidBefore } from '../../../store/messages/command-memory.ts';
+import { refuseReplayed } from '../../../store/messages/command-history.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
@@ -84,7 +84,7 @@ export async function appendTo(
     return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
   } catch (error) {
     // NO would promise that the messages never appear, and the copy before may have had room for them.
-    if ((contents?.hasFailed ?? true) && isProblem(error)) refuseSaidBefore(session.once);
+    if ((contents?.hasFailed ?? true) && isProblem(error)) refuseReplayed(session.once);
     throw error;
   }
 }

@@ -36,7 +36,7 @@ export const create = defineCommand({
     return created(session, folder);
   },
   done: (session, { name }) => {
-    const uidValidity = session.once && session.store.answerTo(session.once)?.uidValidity;
+    const uidValidity = session.once && session.store.responseTo(session.once)?.uidValidity;
     if (!uidValidity) return {};
     sendRespelled(session, newFolderName(name));
     return created(session, { mailboxId: session.account.newFolderPlace(newFolderName(name)).mailboxId, uidValidity });

@@ -1,6 +1,6 @@
 /** GETACL, LISTRIGHTS and MYRIGHTS (RFC 4314 3.3 to 3.5). */
 
-import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
+import { ALL_RIGHTS } from '../../../store/mailbox-state.ts';
 import { hasAny } from '../../../store/sharing/rights.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';

@@ -1,5 +1,5 @@
 /** GETMETADATA (RFC 5464 4.2), with MAXSIZE and DEPTH. Entries that are not there are not told. */
-import type { Annotation } from '../../../store/mailbox-keeping.ts';
+import type { Annotation } from '../../../store/mailbox-state.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand } from '../command.ts';
 import type { Output } from '../output.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ALL_MAILBOXES } from '../../../store/mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../../../store/mailbox-state.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 test('quota: nothing limited: no root is told, and there is no quota', async () => {

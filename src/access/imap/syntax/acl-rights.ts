@@ -4,7 +4,7 @@
  */
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { Folder } from '../../../store/mail-store.ts';
-import { ALL_RIGHTS, ANYONE, type InactiveRights } from '../../../store/mailbox-keeping.ts';
+import { ALL_RIGHTS, ANYONE, type InactiveRights } from '../../../store/mailbox-state.ts';
 import { CommandRefused } from '../errors.ts';
 import type { SessionContext } from '../session-context.ts';
 import { ImapSyntaxError } from '../wire/token.ts';

@@ -4,7 +4,7 @@
  */
 import type { AnnotationScope } from '../../../mailbox/account/account.ts';
 import type { Folder } from '../../../store/mail-store.ts';
-import type { Annotation } from '../../../store/mailbox-keeping.ts';
+import type { Annotation } from '../../../store/mailbox-state.ts';
 import type { SessionLimits } from '../../limits.ts';
 import type { SessionContext } from '../session-context.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';

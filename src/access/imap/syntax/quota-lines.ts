@@ -3,7 +3,7 @@
  * a resource without a limit is not told.
  */
 import { UNLIMITED } from '../../../settings/setting.ts';
-import type { MailboxQuota } from '../../../store/mailbox-keeping.ts';
+import type { MailboxQuota } from '../../../store/mailbox-state.ts';
 import type { SessionContext } from '../session-context.ts';
 import { astring, line, list } from '../wire/print.ts';
 

@@ -54,7 +54,7 @@ async function compromised() {
   const { first, hoster, mailbox, script, share } = world;
   const { id } = mailbox(ANNA);
   await hoster('New-AppPassword', { Identity: ANNA, Name: 'Phone' });
-  await first.people.access.addPasskey(id, { id: 'k', name: 'Laptop', site: 'own.test', publicKey: 'key' });
+  await first.recipients.access.addPasskey(id, { id: 'k', name: 'Laptop', site: 'own.test', publicKey: 'key' });
   await share(ANNA, ANYONE);
   await share(ANNA, mailbox(BO).id);
   await share(BO, id, 'lra');
@@ -107,7 +107,7 @@ test('mailbox access: notifications: are listed, warned of and revoked like redi
 
 test("mailbox access: a compromised account: everything is listed, and a revocation ends exactly the user's part", async () => {
   const { desk, access, first, mailbox, as } = await compromised();
-  const { generation } = first.people.account(mailbox(ANNA).id);
+  const { generation } = first.recipients.account(mailbox(ANNA).id);
   await desk('Revoke-MailboxAccess', { Identity: ANNA, WhatIf: true });
   const viewer = as(undefined, 'View-Only Administrator');
   await assert.rejects(viewer('Revoke-MailboxAccess', { Identity: ANNA }), DENIED);
@@ -118,7 +118,7 @@ test("mailbox access: a compromised account: everything is listed, and a revocat
 
   assert.deepEqual(brief(await desk('Revoke-MailboxAccess', { Identity: ANNA })), SET_BY_USER);
   assert.deepEqual([await access(ANNA), await targets()], [KEPT, []]);
-  assert.ok(first.people.account(mailbox(ANNA).id).generation > generation, 'her sessions end');
+  assert.ok(first.recipients.account(mailbox(ANNA).id).generation > generation, 'her sessions end');
   const scripts = await desk('Get-SieveScript', { Mailbox: ANNA });
   assert.deepEqual(
     scripts.map((row) => `${String(row['Name'])} ${String(row['Active'])}`),
@@ -335,11 +335,11 @@ test('Revoke-MailboxAccess: a session sets something up again before it closes: 
   adminLimits.sessionEnd = { ...sessionEnd, pauseMs: 0 };
   t.after(() => Object.assign(adminLimits, { sessionEnd }));
   const session = { protocol: 'IMAP', from: '192.0.2.9', connections: 1, sinceMs: 0, userGuid: guid };
-  const { generation } = first.people.account(id);
+  const { generation } = first.recipients.account(id);
   const lastActions = [() => share(ANNA, ANYONE), () => script(ANNA, 'mine', 'redirect "thief@far.test";', true)];
   cluster.answerHost = async (host) => {
     if (host !== 'hub1') return [];
-    const act = first.people.account(id).generation === generation ? () => undefined : lastActions.shift();
+    const act = first.recipients.account(id).generation === generation ? () => undefined : lastActions.shift();
     await act?.();
     return act === undefined ? [] : [{ ...session, user: ANNA, mailbox: ANNA }];
   };

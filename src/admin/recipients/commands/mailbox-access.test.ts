@@ -93,7 +93,7 @@ test('passkeys: listed and revoked by the help desk, and a new password warns of
   const { run, warnings, store } = await story();
   const { id } = store.mailboxByAddress(ANNA) ?? assert.fail();
   for (const name of ['Laptop', 'Phone', 'Tablet'])
-    await store.people.access.addPasskey(id, { id: name, name, site: 'example.test', publicKey: 'key' });
+    await store.recipients.access.addPasskey(id, { id: name, name, site: 'example.test', publicKey: 'key' });
   const names = async () => (await run('Get-Passkey', { Identity: 'anna' })).map((row) => row['Name']);
   await run('Remove-Passkey', { Identity: 'anna', Name: 'phone' });
   assert.deepEqual(await names(), ['Laptop', 'Tablet']);

@@ -21,14 +21,14 @@ async function office() {
   await hoster('Set-AcceptedDomain', { Identity: 'rival.test', MaxMailboxes: '1' });
   for (const address of [BO, CY]) await hoster('Set-Mailbox', { Identity: address, ForwardingAddress: ANNA });
   const { id = 0, guid = '' } = first.mailboxByAddress(ANNA) ?? {};
-  await first.people.access.addAppPassword(id, 'Phone');
-  await first.people.identities.bind(ANNA, 'entry-1');
+  await first.recipients.access.addAppPassword(id, 'Phone');
+  await first.recipients.identities.bind(ANNA, 'entry-1');
   const state = async () => ({
     shown: await hoster('Get-Mailbox', { Identity: guid }),
     credential: first.mailboxById(id)?.credential,
-    account: first.people.account(id),
-    appPasswords: first.people.access.appPasswords(id),
-    bound: first.people.identities.addressOf('entry-1'),
+    account: first.recipients.account(id),
+    appPasswords: first.recipients.access.appPasswords(id),
+    bound: first.recipients.identities.addressOf('entry-1'),
   });
   /** Runs `work` once, after the command has found its mailbox and just before its change reaches the copy. */
   const beforeChange = (work: () => Promise<unknown>): void => {
@@ -101,17 +101,17 @@ test('Set-Mailbox: parameters that depend on each other: the final state decides
 test('Set-Mailbox: the address changes hands while the command runs: the newcomer is not changed', async () => {
   const { hoster, first, id, beforeChange } = await office();
   const create = () => first.createMailbox({ address: ANNA, displayName: '', credential: 'his' });
-  beforeChange(() => first.people.rename(id, { address: 'berg@own.test', removed: [ANNA] }).then(create));
+  beforeChange(() => first.recipients.rename(id, { address: 'berg@own.test', removed: [ANNA] }).then(create));
   await hoster('Set-Mailbox', { Identity: ANNA, Password: 'new' });
   assert.deepEqual([first.mailboxById(id)?.credential, first.mailboxByAddress(ANNA)?.credential], ['$hash$new', 'his']);
-  beforeChange(() => first.people.remove(first.mailboxByAddress(ANNA)?.id ?? 0).then(create));
+  beforeChange(() => first.recipients.remove(first.mailboxByAddress(ANNA)?.id ?? 0).then(create));
   await assert.rejects(hoster('Set-Mailbox', { Identity: ANNA, Password: 'new' }), { code: 'MailboxNotFound' });
   assert.equal(first.mailboxByAddress(ANNA)?.credential, 'his');
 });
 
 test("Set-Mailbox: the mailbox goes to another customer while the command runs: the first one's change is refused", async () => {
   const { customer, first, id, beforeChange } = await office();
-  beforeChange(() => first.people.rename(id, { address: 'anna@rival.test' }));
+  beforeChange(() => first.recipients.rename(id, { address: 'anna@rival.test' }));
   await assert.rejects(customer('Set-Mailbox', { Identity: ANNA, Password: 'new' }), { code: 'MailboxNotFound' });
   assert.equal(first.mailboxById(id)?.credential, '$hash$old');
 });

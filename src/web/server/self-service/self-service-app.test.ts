@@ -29,7 +29,7 @@ async function deleteOne(store: StorageGroup, { id }: Mailbox, header: string) {
 }
 
 function stateOf(store: StorageGroup, { id }: Mailbox): string {
-  const { access } = store.people;
+  const { access } = store.recipients;
   const kept = [store.scripts.of(id), access.appPasswords(id), access.passkeys(id), store.deletedItems.list(id, 10)];
   return JSON.stringify([store.mailboxById(id), store.folders(id), ...kept]);
 }
@@ -40,7 +40,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
   const annas = await enter(ANNA);
   await ask(annas, 'add-app-password', { name: 'private' });
   await ask(annas, 'set-absence', { ...NO_ABSENCE, isOn: true, internal: 'private' });
-  await store.people.access.addPasskey(anna.id, { id: 'a', name: 'private', site: 'example.test', publicKey: 'b' });
+  await store.recipients.access.addPasskey(anna.id, { id: 'a', name: 'private', site: 'example.test', publicKey: 'b' });
   await store.createFolder(anna.id, 'private');
   const item = await deleteOne(store, anna, 'Subject: private');
   const before = stateOf(store, anna);
@@ -101,12 +101,12 @@ test('self-service: the port of administration: takes no session of a person, an
 test('self-service: the address passes to somebody else: the session stays with its mailbox, and the copy sees to it', async () => {
   const { ask, enter, first, groups, anna, bo, done } = await pageWorld();
   const session = await enter(ANNA);
-  await first.store.people.rename(anna.id, { address: 'berg@example.test' });
-  await first.store.people.rename(anna.id, { others: [] });
-  await first.store.people.rename(bo.id, { address: ANNA });
+  await first.store.recipients.rename(anna.id, { address: 'berg@example.test' });
+  await first.store.recipients.rename(anna.id, { others: [] });
+  await first.store.recipients.rename(bo.id, { address: ANNA });
   await ask(session, 'add-app-password', { name: 'Phone' });
   assert.deepEqual(
-    [anna, bo].map(({ id }) => first.store.people.access.appPasswords(id).length),
+    [anna, bo].map(({ id }) => first.store.recipients.access.appPasswords(id).length),
     [1, 0],
   );
 

@@ -29,7 +29,7 @@ test('self-service: login: a wrong password waits as in IMAP, and no app passwor
   const { password } = await ask(await enter('anna'), 'add-app-password', { name: 'Phone' });
   assert.equal((await logIn(ANNA, password)).outcome, 'ok');
   await assert.rejects(enter(ANNA, password), /403.*app password/);
-  await first.store.people.access.setDelegate(bo.id, anna.guid, true);
+  await first.store.recipients.access.setDelegate(bo.id, anna.guid, true);
   await assert.rejects(enter(`${ANNA}/${BO}`), /403.*your own mailbox only/);
 });
 
@@ -55,7 +55,7 @@ test('self-service: sessions: end with a lock, a logout, silence, a working day,
   const { ask, enter, isOpen, first, anna, clock } = await pageWorld();
   const locked = await enter(ANNA);
   await clock.advance(1_000);
-  for (const isLocked of [true, false]) await first.store.people.setLocked(anna.id, isLocked);
+  for (const isLocked of [true, false]) await first.store.recipients.setLocked(anna.id, isLocked);
   await clock.advance(2_000);
   assert.equal(await isOpen(locked), false, 'although it is open again');
   const left = await enter(ANNA);
@@ -115,9 +115,9 @@ test('self-service: passkey: opens its own mailbox only, moves with it, and its 
     { from: 'https://example.test' },
   ])
     await assert.rejects(byKey(how), /403.*not accepted/, JSON.stringify(how));
-  await first.store.people.setLocked(anna.id, true);
+  await first.store.recipients.setLocked(anna.id, true);
   await assert.rejects(byKey(), /403/);
-  await first.store.people.setLocked(anna.id, false);
+  await first.store.recipients.setLocked(anna.id, false);
 
   await moveMailbox(anna.guid, first.store, second.store);
   const [keyed, typed] = [await byKey(), await enter(ANNA)];
@@ -125,8 +125,8 @@ test('self-service: passkey: opens its own mailbox only, moves with it, and its 
   await ask(typed, 'remove-passkey', { name: 'Phone' });
   assert.deepEqual([await isOpen(keyed), await isOpen(typed)], [false, true]);
   await assert.rejects(byKey(), /403/);
-  await first.store.people.access.setShared(bo.id, true);
-  assert.deepEqual(first.store.people.access.passkeys(bo.id), []);
+  await first.store.recipients.access.setShared(bo.id, true);
+  assert.deepEqual(first.store.recipients.access.passkeys(bo.id), []);
 });
 
 test("self-service: passkey: an answer counts once, and nobody's question serves another's mailbox", async () => {
@@ -165,7 +165,7 @@ test("self-service: password confirmation: a credential or a forwarding needs th
   }
   assert.ok(delayMs >= 400, 'the third wrong password from this address');
   assert.deepEqual([first.journal.records.length, await isOpen(session)], [records, true]);
-  await first.store.people.rename(anna.id, { address: 'berg@example.test', removed: [ANNA] });
+  await first.store.recipients.rename(anna.id, { address: 'berg@example.test', removed: [ANNA] });
   for (const [name, input] of Object.entries(guarded))
     assert.equal((await post(session, name, { ...input, password: PASSWORD })).statusCode, 200);
   await ask(session, 'set-forwarding', { ...forwarding, isOn: false });

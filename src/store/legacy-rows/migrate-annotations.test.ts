@@ -11,7 +11,7 @@ import { SCHEMA_VERSION } from '../database/schema.ts';
 import { encodeFact } from '../facts.ts';
 import { checkRows } from '../maintenance/check-database.ts';
 import { checkSums } from '../maintenance/check-sums.ts';
-import { commandId } from '../messages/command-memory.ts';
+import { commandId } from '../messages/command-history.ts';
 import { Queries } from '../queries.ts';
 import { Replayer } from '../replay.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
@@ -29,7 +29,7 @@ const worldAtSix = (seed: number): World => makeWorld({ journal: new MemoryJourn
 async function history(seed: number): Promise<World> {
   const [world, other, random] = [worldAtSix(seed), worldAtSix(seed + 1_000), new SeededRandom(seed)];
   const { store } = world;
-  const { people, outbox, departing, arriving } = store;
+  const { recipients: people, outbox, departing, arriving } = store;
   const one = <T>(list: readonly T[], otherwise: T): T => list[random.below(list.length || 1)] ?? otherwise;
   const address = (): string => one(ADDRESSES, '');
   const id = (): number => one(idsOf(store.mailboxes()), 1);
@@ -37,7 +37,7 @@ async function history(seed: number): Promise<World> {
   const comes = async (steps: number): Promise<void> => {
     const { mailbox: there } = await makeMailbox(other.store, address());
     const { mailbox } = other.store.departing.describe(there.guid);
-    await other.store.people.remove(there.id);
+    await other.store.recipients.remove(there.id);
     await arriving.prepare(mailbox, 'Other');
     const item = { ...newMessage('x'), uid: 1, removedMs: 5 };
     const contents = { ...newDelivery(1, []), sender: null, trace: null };
@@ -87,7 +87,7 @@ function replayed({ journal }: World, at: number): Database {
 }
 
 function answersOf(database: Database) {
-  const { people, commands, outgoing } = new Queries(database);
+  const { recipients: people, commands, outgoing } = new Queries(database);
   const halfLsn = database.tally.commandHalfLsn;
   const steps = Array.from({ length: STEPS }, (_, step) => step + 1);
   const hex = (bytes: Uint8Array | undefined) => bytes && Buffer.from(bytes).toString('hex');
@@ -105,7 +105,7 @@ function answersOf(database: Database) {
     senders: IDS.map((id) => people.sendersOf(id).join() || undefined),
     moves: IDS.map((id) => people.moveOf(id)),
     arrivingFolders: IDS.map((id) => people.arrivingFolder(id, 77)),
-    commands: steps.map((step) => hex(commands.answerTo({ halfLsn, id: commandId(CONNECTION, step), part: 0 }))),
+    commands: steps.map((step) => hex(commands.responseTo({ halfLsn, id: commandId(CONNECTION, step), part: 0 }))),
     outgoing: steps.map((uid) => hex(outgoing.stateOf(outboxId, uid))),
   };
 }
@@ -131,7 +131,7 @@ test('leaving the annotations: at any place of a history: every answer is as wit
 });
 
 const DAMAGED: Readonly<Record<string, (store: World['store'], mailboxId: number) => Promise<unknown>>> = {
-  'right-guid': (store, id) => store.people.setSenders(id, ['right-guid']),
+  'right-guid': (store, id) => store.recipients.setSenders(id, ['right-guid']),
   'far@elsewhere.test': (store) => store.outbox.accept(newDelivery(1, ['far@elsewhere.test'])),
   '0303030303030303': (store, id) => store.createFolder(id, 'New', { id: commandId(CONNECTION, 1) }),
 };

@@ -10,7 +10,7 @@ import { MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxNotFound, type PlanContext } from '../messages/plan-folders.ts';
 import { refuseExpected } from './address-claims.ts';
-import { MOVED_TO, movingNote, peopleNote } from './recipient-annotations.ts';
+import { MOVED_TO, movingAnnotation, recipientAnnotation } from './recipient-annotations.ts';
 import type { NamedAddress } from './recipient-facts.ts';
 import type { NameChange } from './recipients.ts';
 
@@ -20,19 +20,19 @@ import type { NameChange } from './recipients.ts';
  * 'AddressUnknown' | 'TooManyAddresses')
  */
 export function planNames(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   change: NameChange,
 ): FactOf<'MailboxNamed'> | undefined {
-  const mailbox = mailboxOrProblem(present, mailboxId);
-  const known = present.queries.people.addressesOf(mailboxId);
+  const mailbox = mailboxOrProblem(state, mailboxId);
+  const known = state.queries.recipients.addressesOf(mailboxId);
   const address = change.address ?? mailbox.address;
   const isRenamed = canonicalAddress(address) !== canonicalAddress(mailbox.address);
   const kept = [...(isRenamed ? [mailbox.address] : []), ...(change.others ?? known), ...(change.added ?? [])];
   const others = without([address, ...kept], change.removed ?? []).filter((other) => !isSame(other, address));
   const before = named(mailbox, known);
   const after = named({ id: mailboxId, address, displayName: change.displayName ?? mailbox.displayName }, others);
-  for (const other of [after.address, ...after.others]) checkFree(present, mailboxId, other.address);
+  for (const other of [after.address, ...after.others]) checkFree(state, mailboxId, other.address);
   checkSizes(after);
   return isSameName(before, after) ? undefined : after;
 }
@@ -42,27 +42,28 @@ export function planNames(
  * taken since. Problem('AddressInvalid' | 'AddressTaken')
  */
 export function planReturnOfMailbox(
-  present: Pick<PlanContext, 'queries'>,
+  state: Pick<PlanContext, 'queries'>,
   removed: Mailbox,
   wanted: string | null,
 ): readonly Fact[] {
-  const { queries } = present;
+  const { queries } = state;
   const address = wanted ?? removed.address;
-  checkFree(present, removed.id, address);
-  const former = queries.people.addressesOf(removed.id);
-  const isFree = (other: string) => queries.mailboxByAddress(other) === undefined && !queries.people.isExpected(other);
+  checkFree(state, removed.id, address);
+  const former = queries.recipients.addressesOf(removed.id);
+  const isFree = (other: string) =>
+    queries.mailboxByAddress(other) === undefined && !queries.recipients.isExpected(other);
   const returned = named({ ...removed, address }, wanted === null ? former.filter(isFree) : []);
-  if (queries.people.moveOf(removed.id).storageGroup === undefined) return [returned];
+  if (queries.recipients.moveOf(removed.id).storageGroup === undefined) return [returned];
   // Its mail must no longer be sent after it.
   const left = [removed.address, ...former].filter(
-    (each) => queries.people.departureOf(each)?.mailboxId === removed.id,
+    (each) => queries.recipients.departureOf(each)?.mailboxId === removed.id,
   );
   const keys = left.map((each) => canonicalAddress(each));
-  return [returned, movingNote('moved', keys, null), peopleNote(removed.id, { [MOVED_TO]: null })];
+  return [returned, movingAnnotation('moved', keys, null), recipientAnnotation(removed.id, { [MOVED_TO]: null })];
 }
 
-function mailboxOrProblem(present: PlanContext, mailboxId: number): Mailbox {
-  const mailbox = present.queries.mailboxById(mailboxId);
+function mailboxOrProblem(state: PlanContext, mailboxId: number): Mailbox {
+  const mailbox = state.queries.mailboxById(mailboxId);
   if (mailbox !== undefined) return mailbox;
   throw mailboxNotFound(mailboxId);
 }
@@ -101,11 +102,11 @@ function isSameName(before: FactOf<'MailboxNamed'>, after: FactOf<'MailboxNamed'
   return texts(before) === texts(after);
 }
 
-function checkFree(present: Pick<PlanContext, 'queries'>, mailboxId: number, address: string): void {
+function checkFree(state: Pick<PlanContext, 'queries'>, mailboxId: number, address: string): void {
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is no mail address.`);
-  const owner = present.queries.mailboxByAddress(address);
-  if (owner === undefined) refuseExpected(present.queries, address);
+  const owner = state.queries.mailboxByAddress(address);
+  if (owner === undefined) refuseExpected(state.queries, address);
   if (owner === undefined || owner.id === mailboxId) return;
   throw new Problem('AddressTaken', `Cannot use ${address}: it belongs to mailbox ${owner.address}.`);
 }

@@ -2,27 +2,27 @@
 import { Problem } from '../../base/problem.ts';
 import type { FactOf } from '../facts.ts';
 import { MAX_ANNOTATIONS, MAX_RETENTION_MS } from '../limits.ts';
-import { ALL_MAILBOXES, type AnnotationChange, type MailboxLimits, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES, type AnnotationChange, type MailboxLimits, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
-import { quotaOf } from '../messages/room.ts';
+import { quotaOf } from '../messages/quota.ts';
 
 export function planLimits(
-  present: PlanContext,
+  state: PlanContext,
   mailboxId: number,
   change: Partial<MailboxLimits>,
 ): FactOf<'MailboxLimitsSet'> {
-  if (mailboxId !== ALL_MAILBOXES) quotaOf(present, mailboxId);
-  const limits = { ...present.keeping.limits(mailboxId), ...change };
+  if (mailboxId !== ALL_MAILBOXES) quotaOf(state, mailboxId);
+  const limits = { ...state.mailboxState.limits(mailboxId), ...change };
   for (const limit of Object.values(limits)) if (limit !== null && !isLimit(limit)) throw limitInvalid();
   if ((limits.retentionMs ?? 0) > MAX_RETENTION_MS) throw limitInvalid();
   return { type: 'MailboxLimitsSet', mailboxId, limits };
 }
 
 /** Only what changes something. Problem('TooManyAnnotations' | 'FolderNotFound') */
-export function planAnnotations(present: PlanContext, change: AnnotationChange): FactOf<'AnnotationsSet'> {
+export function planAnnotations(state: PlanContext, change: AnnotationChange): FactOf<'AnnotationsSet'> {
   const { mailboxId, folderId, owner } = change.place;
-  if (folderId !== WHOLE_MAILBOX) folderOrProblem(present, folderId);
-  const known = new Map(present.keeping.annotations(change.place).map(({ name, value }) => [name, value]));
+  if (folderId !== WHOLE_MAILBOX) folderOrProblem(state, folderId);
+  const known = new Map(state.mailboxState.annotations(change.place).map(({ name, value }) => [name, value]));
   const values = change.values.filter(({ name, value }) => {
     const before = known.get(name);
     return value === null ? before !== undefined : before === undefined || !before.equals(value);

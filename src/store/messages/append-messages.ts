@@ -12,43 +12,43 @@ import type { Fact } from '../facts.ts';
 import type { AppendResult, Folder, MessagePlace, NewMessage } from '../mail-store.ts';
 import { returnIdOfCommand } from './append-facts.ts';
 import type { CommandResponse } from './command-facts.ts';
-import { type IdempotencyKey, knownAnswer, noteOf, refuseSaidBefore, uidsOf } from './command-memory.ts';
-import { rememberedFromMs } from './delivery-memory.ts';
+import { type IdempotencyKey, knownResponse, planCommandRecord, refuseReplayed, uidsOf } from './command-history.ts';
+import { rememberedFromMs } from './delivery-history.ts';
 import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 import { planAppend, planRemoval } from './plan-messages.ts';
-import type { Growth } from './room.ts';
+import type { Growth } from './quota.ts';
 import { planSaved } from './save-dates.ts';
 
-interface Asked {
+interface AppendRequest {
   readonly folderId: number;
   readonly messages: readonly NewMessage[];
   readonly once: IdempotencyKey | undefined;
   readonly replaced: MessagePlace | undefined;
 }
 
-type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'present' | 'yieldTurn'>;
+type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'state' | 'yieldTurn'>;
 
-export async function appendMessages(port: Port, asked: Asked): Promise<AppendResult> {
+export async function appendMessages(port: Port, request: AppendRequest): Promise<AppendResult> {
   try {
-    return await append(port, asked);
+    return await append(port, request);
   } catch (error) {
     // A refusal would promise that the messages never appear, whether it is the mailbox's, the disk's or the mode's.
-    if (isProblem(error) && error.code !== 'NotActive') refuseSaidBefore(asked.once);
+    if (isProblem(error) && error.code !== 'NotActive') refuseReplayed(request.once);
     throw error;
   }
 }
 
-async function append(port: Port, given: Asked): Promise<AppendResult> {
+async function append(port: Port, given: AppendRequest): Promise<AppendResult> {
   // A later epoch may have heard it first, and keeps no id for it. So the lease is checked before, too: what a
   // superseded copy logs comes back from its quarantine.
-  if (given.once?.saidSinceLsn !== undefined) await port.committed(port.present().queries.tally.appliedLsn);
-  const mustBeWhole = given.messages.some(({ coming }) => coming) && port.present().formatLevel < neededLevel.pieces;
-  const asked = mustBeWhole ? { ...given, messages: await allMadeWhole(port, given.messages) } : given;
-  const { uidValidity, pairs } = await port.bringIn(asked.messages, (present) => {
-    const { once } = asked;
-    const known = knownAnswer(present, once);
-    if (known !== undefined) return { facts: planReplaced(present, asked), result: known };
-    return once?.saidSinceLsn === undefined ? plan(present, asked, 0) : planAgain(present, asked, once);
+  if (given.once?.saidSinceLsn !== undefined) await port.committed(port.state().queries.tally.appliedLsn);
+  const mustBeWhole = given.messages.some(({ coming }) => coming) && port.state().formatLevel < neededLevel.pieces;
+  const request = mustBeWhole ? { ...given, messages: await allMadeWhole(port, given.messages) } : given;
+  const { uidValidity, pairs } = await port.bringIn(request.messages, (state) => {
+    const { once } = request;
+    const known = knownResponse(state, once);
+    if (known !== undefined) return { facts: planReplaced(state, request), result: known };
+    return once?.saidSinceLsn === undefined ? plan(state, request, 0) : planAgain(state, request, once);
   });
   return { uidValidity, uids: uidsOf(pairs, 'target') };
 }
@@ -60,36 +60,39 @@ async function allMadeWhole(port: Port, messages: readonly NewMessage[]): Promis
 }
 
 /** The copy before may have it in its log, and brings it back from there sooner or later. */
-function planAgain(present: PlanContext, asked: Asked, once: IdempotencyKey): Plan<CommandResponse> {
-  const back = asked.messages.filter((_, index) => present.queries.delivery(returnIdOfCommand(once, index)));
-  if (back.length === asked.messages.length)
-    return { facts: planReplaced(present, asked), result: { uidValidity: 0, pairs: [] } };
-  if (back.length > 0) refuseSaidBefore(once);
-  return plan(present, asked, rememberedFromMs(present));
+function planAgain(state: PlanContext, request: AppendRequest, once: IdempotencyKey): Plan<CommandResponse> {
+  const back = request.messages.filter((_, index) => state.queries.delivery(returnIdOfCommand(once, index)));
+  if (back.length === request.messages.length)
+    return { facts: planReplaced(state, request), result: { uidValidity: 0, pairs: [] } };
+  if (back.length > 0) refuseReplayed(once);
+  return plan(state, request, rememberedFromMs(state));
 }
 
-function plan(present: PlanContext, asked: Asked, repeatedMs: number): Plan<CommandResponse> {
-  const { folderId, messages, once } = asked;
-  const folder = folderOrProblem(present, folderId);
-  const fact = planAppend(present, folder, messages, freedIn(present, folder, asked));
+function plan(state: PlanContext, request: AppendRequest, repeatedMs: number): Plan<CommandResponse> {
+  const { folderId, messages, once } = request;
+  const folder = folderOrProblem(state, folderId);
+  const fact = planAppend(state, folder, messages, freedIn(state, folder, request));
   const [first] = fact.messages;
   const { uidValidity } = folder;
   if (first === undefined) return { facts: [], result: { uidValidity, pairs: [] } };
   const result = { uidValidity, pairs: [{ source: 1, target: first.uid, count: messages.length }] };
   const namesCommand =
-    once !== undefined && fact.type === 'MessagesAppended' && present.formatLevel >= neededLevel.commandIds;
+    once !== undefined && fact.type === 'MessagesAppended' && state.formatLevel >= neededLevel.commandIds;
   const named = namesCommand ? { ...fact, command: { id: once.id, repeatedMs } } : fact;
   const saved = planSaved(
-    present,
+    state,
     folder,
     messages.length,
     messages.map(({ internalDateMs }) => internalDateMs),
   );
-  return { facts: [...noteOf(present, once, result), named, ...saved, ...planReplaced(present, asked)], result };
+  return {
+    facts: [...planCommandRecord(state, once, result), named, ...saved, ...planReplaced(state, request)],
+    result,
+  };
 }
 
 /** Only the difference counts against a limit (RFC 8508 3.4). Problem('MessageNotFound') */
-function freedIn({ queries }: PlanContext, target: Folder, { replaced }: Asked): Growth | undefined {
+function freedIn({ queries }: PlanContext, target: Folder, { replaced }: AppendRequest): Growth | undefined {
   if (replaced === undefined) return undefined;
   const row = queries.message(replaced.folder.id, replaced.uid);
   if (row === undefined)
@@ -97,9 +100,9 @@ function freedIn({ queries }: PlanContext, target: Folder, { replaced }: Asked):
   return replaced.folder.mailboxId === target.mailboxId ? { sizeBytes: row.sizeBytes, messages: 1 } : undefined;
 }
 
-function planReplaced(present: PlanContext, { replaced }: Asked): Fact[] {
+function planReplaced(state: PlanContext, { replaced }: AppendRequest): Fact[] {
   if (replaced === undefined) return [];
   const { folder, uid } = replaced;
-  if (present.queries.message(folder.id, uid) === undefined) return [];
-  return [planRemoval(present, folderOrProblem(present, folder.id), [{ first: uid, last: uid }])];
+  if (state.queries.message(folder.id, uid) === undefined) return [];
+  return [planRemoval(state, folderOrProblem(state, folder.id), [{ first: uid, last: uid }])];
 }

@@ -11,7 +11,7 @@ const limits = b.struct({
 });
 const annotation = b.struct({ name: b.string, value: b.optional(b.bytes, null) });
 
-export const keepingKinds = {
+export const settingsKinds = {
   /** All limits of a mailbox as they are from now on; mailbox 0 stands for the storage group's defaults. */
   MailboxLimitsSet: { kind: 17, fields: { mailboxId: id, limits } },
   /** Letters of RFC 4314 in their order; none takes the entry away. `granteeId`: a mailbox, or 0 for anyone. */

@@ -10,21 +10,21 @@ import { type OutgoingRows, OutgoingTable } from './outbox/outgoing-rows.ts';
 import type { RecipientRows } from './recipients/recipient-rows.ts';
 import { RecipientTables } from './recipients/recipient-tables.ts';
 
-export interface PresentRows {
-  readonly people: RecipientRows;
+export interface RowsBySchema {
+  readonly recipients: RecipientRows;
   readonly commands: CommandRows;
   readonly outgoing: OutgoingRows;
 }
 
 /** To be asked at each use: a migration may come, and a rollback may take it back. */
-export function presentRows(database: Database): () => PresentRows {
+export function rowsBySchema(database: Database): () => RowsBySchema {
   const tables = {
-    people: new RecipientTables(database),
+    recipients: new RecipientTables(database),
     commands: new CommandTable(database),
     outgoing: new OutgoingTable(database),
   };
   const annotated = {
-    people: new AnnotatedRecipients(database),
+    recipients: new AnnotatedRecipients(database),
     commands: new AnnotatedCommands(database),
     outgoing: new AnnotatedOutgoing(database),
   };

@@ -4,39 +4,39 @@
  */
 import { UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { endsOf, existingRuns } from '../database/existing.ts';
+import { endsOf, existingRuns } from '../database/existing-uids.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
-import type { CopyHow, CopyResult } from '../mail-store.ts';
-import { type IdempotencyKey, knownAnswer, noteOf, uidsOf } from './command-memory.ts';
+import type { CopyOptions, CopyResult } from '../mail-store.ts';
+import { type IdempotencyKey, knownResponse, planCommandRecord, uidsOf } from './command-history.ts';
 import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 import { checkCopy, planCopiedFlags, planCopy } from './plan-messages.ts';
 import { planSaved } from './save-dates.ts';
 
 type CopyType = 'MessagesCopied' | 'MessagesMoved';
 
-interface Asked extends CopyHow {
+interface CopyRequest extends CopyOptions {
   readonly folderId: number;
   readonly uids: UidSet;
   readonly targetFolderId: number;
 }
 
-type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'yieldTurn'>;
+type Port = Pick<ChangePort, 'state' | 'change' | 'record' | 'yieldTurn'>;
 
 /** Whether all of it fits is asked before the first slice. */
-export async function copyOrMove(port: Port, type: CopyType, asked: Asked): Promise<CopyResult> {
-  const { folderId, targetFolderId } = asked;
-  const { uidValidity } = folderOrProblem(port.present(), targetFolderId);
+export async function copyOrMove(port: Port, type: CopyType, request: CopyRequest): Promise<CopyResult> {
+  const { folderId, targetFolderId } = request;
+  const { uidValidity } = folderOrProblem(port.state(), targetFolderId);
   const result = { uidValidity, sourceUids: [] as number[], targetUids: [] as number[] };
-  let left: readonly number[] = existingRuns(port.present().queries, folderId, asked.uids).flat();
+  let left: readonly number[] = existingRuns(port.state().queries, folderId, request.uids).flat();
   for (let part = 0, isKnown = true; isKnown || left.length > 0; part++) {
     if (part > 0) await port.yieldTurn();
-    const once = asked.once && { ...asked.once, part };
-    await port.change((present) => {
-      const known = knownAnswer(present, once);
+    const once = request.once && { ...request.once, part };
+    await port.change((state) => {
+      const known = knownResponse(state, once);
       if (part === 0 && known === undefined && left.length > CHANGE_SLICE_MESSAGES)
-        checkCopy(present, type, { ...foldersOf(present, asked), uids: left });
+        checkCopy(state, type, { ...foldersOf(state, request), uids: left });
       const slice = left.slice(0, CHANGE_SLICE_MESSAGES);
-      const pairs = known?.pairs ?? copySlice(port, present, type, { ...asked, slice, once });
+      const pairs = known?.pairs ?? copySlice(port, state, type, { ...request, slice, once });
       const sources = uidsOf(pairs, 'source');
       result.sourceUids.push(...sources);
       result.targetUids.push(...uidsOf(pairs, 'target'));
@@ -49,28 +49,28 @@ export async function copyOrMove(port: Port, type: CopyType, asked: Asked): Prom
 
 function copySlice(
   port: Port,
-  present: PlanContext,
+  state: PlanContext,
   type: CopyType,
   {
     slice,
     once,
     keeps,
-    ...asked
-  }: Asked & { readonly slice: readonly number[]; readonly once: IdempotencyKey | undefined },
+    ...request
+  }: CopyRequest & { readonly slice: readonly number[]; readonly once: IdempotencyKey | undefined },
 ) {
-  const { queries } = present;
-  const folders = foldersOf(present, asked);
+  const { queries } = state;
+  const folders = foldersOf(state, request);
   // Looked at again: another session may have removed some since.
-  const uids = UidSet.of(slice).select(queries.uidsBetween(asked.folderId, ...endsOf([slice])));
-  const fact = planCopy(present, type, { ...folders, uids });
+  const uids = UidSet.of(slice).select(queries.uidsBetween(request.folderId, ...endsOf([slice])));
+  const fact = planCopy(state, type, { ...folders, uids });
   if (fact === undefined) return [];
   const flags = planCopiedFlags(queries, { ...folders, uids }, keeps);
-  const note = noteOf(present, once, { uidValidity: folders.target.uidValidity, pairs: fact.pairs });
+  const note = planCommandRecord(state, once, { uidValidity: folders.target.uidValidity, pairs: fact.pairs });
   port.record([
     ...note,
     fact,
     ...(flags === undefined ? [] : [flags]),
-    ...planSaved(present, folders.target, uids.length),
+    ...planSaved(state, folders.target, uids.length),
   ]);
   return fact.pairs;
 }
@@ -80,6 +80,6 @@ function without(uids: readonly number[], done: readonly number[]): number[] {
   return uids.filter((uid) => !gone.has(uid));
 }
 
-function foldersOf(present: PlanContext, { folderId, targetFolderId }: Pick<Asked, 'folderId' | 'targetFolderId'>) {
-  return { source: folderOrProblem(present, folderId), target: folderOrProblem(present, targetFolderId) };
+function foldersOf(state: PlanContext, { folderId, targetFolderId }: Pick<CopyRequest, 'folderId' | 'targetFolderId'>) {
+  return { source: folderOrProblem(state, folderId), target: folderOrProblem(state, targetFolderId) };
 }

@@ -14,7 +14,7 @@ import { OUTGOING_STATES } from './annotated-outgoing.ts';
 import { AnnotatedRecipients, RECIPIENTS, type RecipientsHere } from './annotated-recipients.ts';
 
 /** Problem('DatabaseDamaged') */
-export function leaveAnnotations(database: Database): void {
+export function migrateAnnotations(database: Database): void {
   const left = [
     ...movePeople(database),
     ...new AnnotatedCommands(database).asColumns().map(({ rows, select }) => move(database, 'command', rows, select)),
@@ -30,7 +30,7 @@ function movePeople(database: Database): readonly string[] {
   const [from, to] = [new AnnotatedRecipients(database), new RecipientTables(database)];
   for (const removal of from.removals()) to.setRemoved(removal);
   for (const id of from.groupIds()) to.addGroup(id);
-  for (const { mailboxId, name, value } of [...from.people.all(), ...from.senders.all()]) {
+  for (const { mailboxId, name, value } of [...from.recipients.all(), ...from.senders.all()]) {
     const [word, key] = wordsOf(name);
     if (name === RECIPIENTS) {
       const { keepsCopy, takerIds } = JSON.parse(value.toString()) as RecipientsHere;
@@ -39,7 +39,7 @@ function movePeople(database: Database): readonly string[] {
       to.addAddress(mailboxId, { key, address: value.toString() }, from.ownerOf(key) === mailboxId);
     else if (!['address', 'removed', 'group'].includes(word)) to.note({ mailboxId, values: [{ name, value }] });
   }
-  return [from.people.rows, from.senders.rows];
+  return [from.recipients.rows, from.senders.rows];
 }
 
 /**

@@ -19,7 +19,7 @@ import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, TestClock, type World } from '../testing/store-world.ts';
-import { commandId, type IdempotencyKey } from './command-memory.ts';
+import { commandId, type IdempotencyKey } from './command-history.ts';
 
 const PIECES = { wholeBytes: 300, pieceBytes: 128, underWayBytes: 1_024 };
 const CONNECTION = Buffer.alloc(16, 5);
@@ -93,7 +93,7 @@ for (const [name, command] of Object.entries(commands)) {
     for (let count = before; count <= ends; count++) {
       const next = takeover(world, count);
       const once = { ...first, saidSinceLsn };
-      const known = next.answerTo(once);
+      const known = next.responseTo(once);
       if (known === undefined || known.pairs.length > 0)
         assert.deepEqual(
           await command(next, inbox.id, once),
@@ -101,7 +101,7 @@ for (const [name, command] of Object.entries(commands)) {
           `${count - before} of ${ends - before} records`,
         );
       assert.deepEqual(contentsOf(next), contents, `${count - before} of ${ends - before} records`);
-      assert.ok(next.answerTo(once) !== undefined);
+      assert.ok(next.responseTo(once) !== undefined);
     }
   });
 }
@@ -187,7 +187,7 @@ test('command memory: below its format level: nothing is noted, and the records 
   const { store, journal } = makeWorld({ journal: new MemoryJournal({ formatLevel: 4 }) });
   const { inbox } = await makeMailbox(store, 'ada@example.test');
   await store.append(inbox.id, [newMessage('x')], first);
-  assert.equal(store.commandsNotedAt, undefined);
+  assert.equal(store.commandsRecordedAt, undefined);
   assert.ok(journal.records.every((each) => factIfKnown(each)?.type !== 'CommandNoted'));
 });
 
@@ -221,7 +221,7 @@ for (const [formatLevel, table] of [
     const sinceLsn = database.appliedLsn;
     const idAt = (position: number) => commandId(CONNECTION, position);
     const add = (position: number) => store.append(inbox.id, [newMessage('x')], { id: idAt(position) });
-    const answerTo = (position: number, saidSinceLsn: number) => store.answerTo({ id: idAt(position), saidSinceLsn });
+    const answerTo = (position: number, saidSinceLsn: number) => store.responseTo({ id: idAt(position), saidSinceLsn });
     await add(1);
     clock.nowMs += COMMAND_HALF_MS;
     await add(2);

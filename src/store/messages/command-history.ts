@@ -17,7 +17,7 @@ import { Problem } from '../../base/problem.ts';
 import type { UidPairs } from '../database/fact-fields.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { FactOf } from '../facts.ts';
-import { COMMAND_ID_BYTES, type CommandResponse, commandAnswer } from './command-facts.ts';
+import { COMMAND_ID_BYTES, type CommandResponse, commandResponse } from './command-facts.ts';
 import type { PlanContext } from './plan-folders.ts';
 
 /** A command that may be said to two copies. */
@@ -36,15 +36,15 @@ export function commandId(connectionId: Buffer, position: number): Buffer {
 }
 
 /** Undefined: it is to be done. Problem('CommandForgotten') */
-export function knownAnswer(
+export function knownResponse(
   { queries, tally }: PlanContext,
   once: IdempotencyKey | undefined,
 ): CommandResponse | undefined {
   if (once === undefined) return undefined;
   const { id, part = 0, saidSinceLsn } = once;
   for (const halfLsn of [tally.commandHalfLsn, tally.commandsFromLsn]) {
-    const response = queries.commands.answerTo({ halfLsn, id, part });
-    if (response !== undefined) return decodeStart(commandAnswer, response);
+    const response = queries.commands.responseTo({ halfLsn, id, part });
+    if (response !== undefined) return decodeStart(commandResponse, response);
   }
   if (saidSinceLsn !== undefined && saidSinceLsn < tally.commandsFromLsn) throw forgotten();
   return undefined;
@@ -53,7 +53,7 @@ export function knownAnswer(
 /**
  * To be recorded right before what decides. Nothing for a command that is said once, or that not every copy can know.
  */
-export function noteOf(
+export function planCommandRecord(
   { formatLevel, wallMs }: PlanContext,
   once: IdempotencyKey | undefined,
   { uidValidity, pairs }: CommandResponse = { uidValidity: 0, pairs: [] },
@@ -64,13 +64,13 @@ export function noteOf(
 }
 
 /** For a change that its command's answer does not tell. Problem('CommandDone') */
-export function refuseDone(present: PlanContext, once: IdempotencyKey | undefined): void {
-  if (knownAnswer(present, once) === undefined) return;
+export function refuseDone(state: PlanContext, once: IdempotencyKey | undefined): void {
+  if (knownResponse(state, once) === undefined) return;
   throw new Problem('CommandDone', 'Cannot do the command: it was done before.');
 }
 
 /** Problem('CommandForgotten') for a command that may have been done and is not noted. */
-export function refuseSaidBefore(once: IdempotencyKey | undefined): void {
+export function refuseReplayed(once: IdempotencyKey | undefined): void {
   if (once?.saidSinceLsn !== undefined) throw forgotten();
 }
 

@@ -2,13 +2,13 @@
  * What is asked of deleted items, limits, rights and annotations, as kept, checked
  * statements: as queries.ts for the rest.
  */
-import { MAX_UID } from '../../mail/limits.ts';
-import { UNLIMITED } from '../../settings/setting.ts';
-import type { Database, Prepared } from '../database/database.ts';
-import { type Dates, type Period, parsePeriods } from '../database/passed-time.ts';
-import { type CheckedRows, type Row, wholeRow } from '../database/row-sum.ts';
-import { PERIODS_ROW } from '../database/schema.ts';
-import { DELETED_ITEM_RETENTION_MS } from '../limits.ts';
+import { MAX_UID } from '../mail/limits.ts';
+import { UNLIMITED } from '../settings/setting.ts';
+import type { Database, Prepared } from './database/database.ts';
+import { type Dates, type Period, parsePeriods } from './database/passed-time.ts';
+import { type CheckedRows, type Row, wholeRow } from './database/row-sum.ts';
+import { PERIODS_ROW } from './database/schema.ts';
+import { DELETED_ITEM_RETENTION_MS } from './limits.ts';
 import type {
   Annotation,
   AnnotationPlace,
@@ -16,8 +16,8 @@ import type {
   FolderRights,
   MailboxLimits,
   MailboxQuota,
-} from '../mailbox-keeping.ts';
-import { GrantedRights } from '../sharing/granted-rights.ts';
+} from './mailbox-state.ts';
+import { GrantedRights } from './sharing/granted-rights.ts';
 
 const DELETED_ITEM = wholeRow('retained');
 

@@ -6,7 +6,7 @@ import { HOUR_MS } from '../../base/units.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
-import { planReturnOfMailbox } from '../recipients/plan-people.ts';
+import { planReturnOfMailbox } from '../recipients/plan-names.ts';
 import { addressKeysOf, planDeparture } from './departing-mailboxes.ts';
 
 /** Far more than clocks differ by, and far less than a removed mailbox is kept. */
@@ -41,7 +41,7 @@ export function mailboxStates(queries: Queries, storageGroup: string): MailboxSt
     return { storageGroup, guid, address, keys: addressKeysOf(queries, mailbox), modseq };
   };
   const removed = queries.removedMailboxes().flatMap((mailbox) => {
-    const { isArriving, storageGroup: leftFor } = queries.people.moveOf(mailbox.id);
+    const { isArriving, storageGroup: leftFor } = queries.recipients.moveOf(mailbox.id);
     return isArriving ? [] : { ...stateOf(mailbox), removal: { removedMs: mailbox.removedMs, leftFor } };
   });
   return [...queries.mailboxes().map(stateOf), ...removed];

@@ -5,20 +5,20 @@
 import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
 import type { UidRange, UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { slicesOf } from '../database/existing.ts';
+import { slicesOf } from '../database/existing-uids.ts';
 import type { FactOf } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { FlagChange, MessageRow } from '../mail-store.ts';
 import { keywordColumn } from '../queries.ts';
-import { knownAnswer, noteOf, sameUids } from './command-memory.ts';
+import { knownResponse, planCommandRecord, sameUids } from './command-history.ts';
 import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 
-type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'yieldTurn'>;
+type Port = Pick<ChangePort, 'state' | 'change' | 'record' | 'yieldTurn'>;
 type Flags = Pick<MessageRow, 'flags' | 'keywords'>;
 /** Of neighbours. */
 type Rows = readonly MessageRow[];
 
-interface Asked {
+interface FlagsRequest {
   readonly folderId: number;
   readonly uids: UidSet;
   readonly change: FlagChange;
@@ -28,17 +28,19 @@ interface Group extends Flags {
   readonly ranges: { first: number; last: number }[];
 }
 
-export async function changeFlags(port: Port, { folderId, uids, change }: Asked): Promise<readonly MessageRow[]> {
-  const { queries } = port.present();
-  folderOrProblem(port.present(), folderId);
+export async function changeFlags(
+  port: Port,
+  { folderId, uids, change }: FlagsRequest,
+): Promise<readonly MessageRow[]> {
+  const { queries } = port.state();
+  folderOrProblem(port.state(), folderId);
   const rows: MessageRow[] = [];
   for (const [index, ranges] of slicesOf(queries, folderId, uids, CHANGE_SLICE_MESSAGES).entries()) {
     if (index > 0) await port.yieldTurn();
     const part = (change.once?.part ?? 0) + index * CHANGE_SLICE_MESSAGES;
     const once = change.once && { ...change.once, part };
-    await port.change((present) => {
-      for (const run of changeSlice(port, present, { folderId, ranges, change: { ...change, once } }))
-        rows.push(...run);
+    await port.change((state) => {
+      for (const run of changeSlice(port, state, { folderId, ranges, change: { ...change, once } })) rows.push(...run);
     });
   }
   return rows;
@@ -47,11 +49,11 @@ export async function changeFlags(port: Port, { folderId, uids, change }: Asked)
 /** Returns those that were meant, now or when the same command was done before, as they are now. */
 function changeSlice(
   port: Port,
-  present: PlanContext,
-  { folderId, ranges, change }: Omit<Asked, 'uids'> & { readonly ranges: readonly UidRange[] },
+  state: PlanContext,
+  { folderId, ranges, change }: Omit<FlagsRequest, 'uids'> & { readonly ranges: readonly UidRange[] },
 ): readonly Rows[] {
-  const { queries } = present;
-  const known = knownAnswer(present, change.once);
+  const { queries } = state;
+  const known = knownResponse(state, change.once);
   if (known !== undefined)
     return known.pairs.map(({ source, count }) => queries.messages(folderId, source, source + count - 1, count));
   const meant = ranges.flatMap(({ first, last }) =>
@@ -60,7 +62,7 @@ function changeSlice(
   const fact = planFlags(folderId, meant, change);
   if (fact === undefined) return meant;
   const response = change.once && sameUids(meant.map((rows) => rows.map(({ uid }) => uid)));
-  const modseq = port.record([...noteOf(present, change.once, response), fact]);
+  const modseq = port.record([...planCommandRecord(state, change.once, response), fact]);
   const newFlagsOf = newFlagsBy(change);
   return meant.map((rows) => rows.map((row) => withFlags(row, newFlagsOf(row), modseq)));
 }

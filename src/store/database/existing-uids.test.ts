@@ -5,7 +5,7 @@ import { FLAG_DELETED } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Queries } from '../queries.ts';
 import { makeMailbox, makeWorld, newMessage } from '../testing/store-world.ts';
-import { existingRuns, sliceRuns } from './existing.ts';
+import { existingRuns, sliceRuns } from './existing-uids.ts';
 
 test('existing runs: few ranges and many: mean the same messages, in runs of neighbours', async () => {
   const { store, database } = makeWorld();

@@ -2,12 +2,12 @@
 import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Folder } from '../mail-store.ts';
-import type { MailboxQuota } from '../mailbox-keeping.ts';
+import type { MailboxQuota } from '../mailbox-state.ts';
 import { mailboxNotFound, type PlanContext } from './plan-folders.ts';
 
 /** Problem('MailboxNotFound') */
-export function quotaOf(present: Pick<PlanContext, 'keeping'>, mailboxId: number): MailboxQuota {
-  const quota = present.keeping.quota(mailboxId);
+export function quotaOf(state: Pick<PlanContext, 'mailboxState'>, mailboxId: number): MailboxQuota {
+  const quota = state.mailboxState.quota(mailboxId);
   if (quota !== undefined) return quota;
   throw mailboxNotFound(mailboxId);
 }
@@ -17,7 +17,7 @@ export interface Growth {
   readonly messages: number;
 }
 
-export function hasRoom(quota: MailboxQuota, growth: Growth): boolean {
+export function fitsQuota(quota: MailboxQuota, growth: Growth): boolean {
   return (
     quota.usedBytes + growth.sizeBytes <= quota.storageBytes && quota.usedMessages + growth.messages <= quota.messages
   );
@@ -28,13 +28,13 @@ export function hasRoom(quota: MailboxQuota, growth: Growth): boolean {
  * X.2.2); a message that never fits is not.
  */
 export function deliveryProblem(quota: MailboxQuota, sizeBytes: number): 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  if (hasRoom(quota, { sizeBytes, messages: 1 })) return undefined;
+  if (fitsQuota(quota, { sizeBytes, messages: 1 })) return undefined;
   return sizeBytes > quota.storageBytes ? 'MailboxTooSmall' : 'MailboxFull';
 }
 
 /** Problem('MailboxFull') */
-export function checkRoom(present: PlanContext, mailboxId: number, growth: Growth): void {
-  if (hasRoom(quotaOf(present, mailboxId), growth)) return;
+export function checkQuota(state: PlanContext, mailboxId: number, growth: Growth): void {
+  if (fitsQuota(quotaOf(state, mailboxId), growth)) return;
   throw new Problem('MailboxFull', 'Cannot add to the mailbox: it is full. Delete messages, or raise its limit.');
 }
 

@@ -1,0 +1,83 @@
+/** Creates, renames and deletes folders, once for each command (messages/command-history.ts). */
+import { present as mustBe } from '../base/assert.ts';
+import { UidSet } from '../mail/uid-set.ts';
+import type { ChangePort } from './database/change-port.ts';
+import type { Folder, SpecialUse } from './mail-store.ts';
+import { type IdempotencyKey, knownResponse, planCommandRecord, refuseDone } from './messages/command-history.ts';
+import { copyOrMove } from './messages/copy-messages.ts';
+import { folderNamed, type PlanContext, planDelete, planFolder, planRename } from './messages/plan-folders.ts';
+import { planFirstRemoval } from './retention/plan-retention.ts';
+import { inheritedRights } from './sharing/folder-rights.ts';
+
+interface FolderRequest {
+  readonly mailboxId: number;
+  readonly name: string;
+  readonly once: IdempotencyKey | undefined;
+}
+
+interface RenameRequest {
+  readonly mailboxId: number;
+  readonly from: string;
+  readonly to: string;
+  readonly once: IdempotencyKey | undefined;
+}
+
+export function createFolder(
+  port: ChangePort,
+  { mailboxId, name, once }: FolderRequest,
+  use?: SpecialUse,
+  isPrivate = false,
+): Promise<Folder> {
+  return port.change((state) => {
+    refuseDone(state, once);
+    const fact = planFolder(state, mailboxId, name, use);
+    const made = mustBe(fact.folders.at(-1), 'At least the wanted folder is missing');
+    const note = planCommandRecord(state, once, { uidValidity: made.uidValidity, pairs: [] });
+    port.record([...note, fact, ...(isPrivate ? [] : inheritedRights(state, fact))]);
+    return mustBe(state.queries.folderById(made.id), 'The folder was just made');
+  });
+}
+
+/** What was in it is removed first, in slices; the folder itself goes together with the last of them. */
+export async function deleteFolder(port: ChangePort, { mailboxId, name, once }: FolderRequest): Promise<void> {
+  for (let isGone = false; !isGone; ) {
+    isGone = await port.change((state) => {
+      refuseDone(state, once);
+      const deletion = planDelete(state, mailboxId, name);
+      const removals = deletion.folderIds.map((id) => planFirstRemoval(state, id));
+      const isLast = removals.every(({ isWhole }) => isWhole);
+      const facts = removals.flatMap(({ fact }) => fact ?? []);
+      port.record(isLast ? [...facts, ...planCommandRecord(state, once), deletion] : facts);
+      return isLast;
+    });
+    if (!isGone) await port.yieldTurn();
+  }
+}
+
+/**
+ * An INBOX stays, and its messages move to a new folder (RFC 3501 6.3.5). That is several changes. The first one makes
+ * the folder and notes which UIDs are to move, so the next copy can go on.
+ */
+export async function renameFolder(port: ChangePort, request: RenameRequest): Promise<void> {
+  const move = await port.change((state) => {
+    const lastUid = knownResponse(state, request.once)?.pairs[0]?.count ?? begin(port, state, request);
+    if (lastUid === undefined) return undefined;
+    const idOf = (name: string): number => folderNamed(state, request.mailboxId, name).id;
+    return { folderId: idOf(request.from), uids: new UidSet().add(1, lastUid), targetFolderId: idOf(request.to) };
+  });
+  // What has moved is no longer in the INBOX, so nothing moves twice.
+  if (move !== undefined) await copyOrMove(port, 'MessagesMoved', move);
+}
+
+/** Returns up to which UID messages are to move, if any are. */
+function begin(port: ChangePort, state: PlanContext, { mailboxId, from, to, once }: RenameRequest): number | undefined {
+  refuseDone(state, once);
+  const { facts, lastUid } = planRename(state, mailboxId, from, to);
+  const pairs = lastUid === undefined ? [] : [{ source: 1, target: 1, count: lastUid }];
+  port.record([
+    ...facts.slice(0, -1),
+    ...planCommandRecord(state, once, { uidValidity: 0, pairs }),
+    ...facts.slice(-1),
+  ]);
+  return lastUid;
+}
