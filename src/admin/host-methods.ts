@@ -15,16 +15,12 @@ import type { SecurityKey } from '../cluster/register/administrators.ts';
 import { isEtcdSettings } from '../cluster/register/etcd-settings.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleSettingsSchema } from '../copy-api/settings-methods.ts';
-import type { CopyComparison, CopyReport, HostCondition, HostProbe } from './context.ts';
+import type { CopyReport, HostCondition, HostProbe } from './context.ts';
 import type { ClusterOverview } from './monitoring/cluster-overview.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
 const ports = v.record(text, count);
-/** `copy` absent: the host's first one. */
-const copy = { storageGroup: text, copy: v.optional(text) };
-const ofCopy = v.object(copy);
-const backupType = v.picklist(['Full', 'Incremental']);
 /** As the configuration names it from now on; absent leaves it. */
 const witness = v.optional(
   v.union([
@@ -33,17 +29,15 @@ const witness = v.optional(
     v.object({ etcd: v.custom<EtcdSettings>(isEtcdSettings) }),
   ]),
 );
-/** `targetFolder` null: every message into the folder that it was in. */
-const mergeTarget = { address: text, guid: v.optional(text), targetFolder: v.nullable(text) };
 
 /** A report that a status waits for. */
 const report = { callers: commandHosts, timeoutMs: 1_500 };
-const order = { callers: commandHosts, timeoutMs: 10_000 };
+export const order = { callers: commandHosts, timeoutMs: 10_000 };
 /** A move drains the log to the target, which may have to catch up. */
-const slowOrder = { callers: commandHosts, timeoutMs: 60_000 };
+export const slowOrder = { callers: commandHosts, timeoutMs: 60_000 };
 /** It goes on a connection of its own, on which the host tells how far it is. */
 export const LONG_ORDER_MS = DAY_MS;
-const longOrder = { callers: commandHosts, timeoutMs: LONG_ORDER_MS };
+export const longOrder = { callers: commandHosts, timeoutMs: LONG_ORDER_MS };
 
 /** About the host itself. */
 export const hostMethods = {
@@ -222,240 +216,5 @@ export const descriptionMethods = {
     timeoutMs: directoryLimits.catchUpTimeoutMs,
     level: 7,
     answer: v.object({ storageGroups: texts, acceptedDomains: texts }),
-  }),
-};
-
-/** About a copy on the host. */
-export const storageMethods = {
-  release: defineMethod('release-copy', { ...order, level: 7, question: ofCopy }),
-  kill: defineMethod('kill-copy', { ...order, level: 6, question: ofCopy }),
-  /** In the register, and at the copy's host. */
-  suspend: defineMethod('suspend-copy', {
-    ...order,
-    question: v.object({ storageGroup: text, host: text, comment: text }),
-  }),
-  resume: defineMethod('resume-copy', { ...order, question: v.object({ storageGroup: text, host: text }) }),
-  /** `comment` null: it was resumed. */
-  suspended: defineMethod('copy-suspended', { ...order, question: v.object({ ...copy, comment: v.nullable(text) }) }),
-  activate: defineMethod('restore-copy', {
-    ...order,
-    question: v.object({
-      ...copy,
-      /** The point to which it goes back before: a time, or an LSN. Absent: it leads with everything that it has. */
-      restorePoint: v.optional(text),
-      /** Of the register, in which the owner before has given up. */
-      version: v.optional(count),
-    }),
-  }),
-  seed: defineMethod('update-copy', {
-    ...longOrder,
-    question: v.object({
-      ...copy,
-      deleteExistingFiles: truth,
-      manualResume: truth,
-      maxBytesPerSecond: v.nullable(number),
-      /** Absent from a host of an earlier version. */
-      network: v.nullish(text),
-      /** Only where there is an archive, and so from format level 7 on. */
-      fromArchive: v.optional(truth),
-    }),
-  }),
-  prepare: defineMethod('prepare-copy', {
-    ...order,
-    level: 6,
-    question: v.object({
-      storageGroup: text,
-      copy: text,
-      /** Absent: in the data folder of this host. */
-      folder: v.optional(text),
-      /** All hosts of the storage group reach the folder: who comes first writes this there, and the others find it. */
-      sharedToken: v.optional(text),
-      /** The files are there and in use: a host that reaches them leaves the token, and one more is to find it. */
-      inUse: v.optional(v.picklist(['leave', 'find'])),
-      /**
-       * The folder is on a file system that one host mounts at a time. With `detach`, the command for that: people have
-       * mounted it here, and it is marked and unmounted. Without: it must not be mounted here.
-       */
-      attached: v.optional(v.object({ detach: v.optional(text) })),
-      /** Folders of other copies on this host. */
-      others: v.optional(texts),
-    }),
-    answer: v.object({
-      /** As it is from the root on. */
-      folder: text,
-      port: count,
-      /** The disk that has the host's first copy, too: what it dies of, both die of. */
-      isSameDisk: truth,
-      /** Of shared storage: another host has left its token there. */
-      isShared: truth,
-    }),
-  }),
-  moveFiles: defineMethod('move-copy', {
-    ...longOrder,
-    level: 6,
-    question: v.object({
-      storageGroup: text,
-      copy: text,
-      /** Null: the usual folder, in the host's data folder. Absent in `tidy`: where the files in `to` came from. */
-      from: v.nullish(text),
-      to: v.nullable(text),
-      /**
-       * `begin`: while it runs, what may be copied then. `finish`: its process ends, and everything is there. `tidy`:
-       * the files that the register does not name any more are deleted.
-       */
-      step: v.picklist(['begin', 'finish', 'tidy']),
-    }),
-    answer: v.object({ wasLeft: v.optional(truth) }),
-  }),
-  lockStorage: defineMethod('lock-storage', {
-    ...order,
-    level: 6,
-    question: v.object({ folder: text, step: v.picklist(['hold', 'try', 'release']) }),
-    answer: v.object({ isHeld: truth }),
-  }),
-  /** `path`: absolute, on this host; the backups lie in a folder of the storage group's name in it. */
-  backUp: defineMethod('back-up-copy', {
-    ...longOrder,
-    question: v.object({ ...copy, path: text, type: backupType }),
-    answer: v.object({
-      id: text,
-      host: text,
-      takenMs: number,
-      startLsn: count,
-      endLsn: count,
-      files: count,
-      sizeBytes: count,
-    }),
-  }),
-  backupTaken: defineMethod('backup-taken', {
-    ...order,
-    question: v.object({ ...copy, taken: v.object({ type: backupType, takenMs: number, endLsn: count }) }),
-  }),
-  compare: defineMethod('compare-copy', {
-    ...slowOrder,
-    question: ofCopy,
-    answer: unchecked<readonly CopyComparison[]>(),
-  }),
-  optimize: defineMethod('optimize-copy', {
-    ...longOrder,
-    question: ofCopy,
-    answer: v.object(
-      v.entriesFromList(
-        ['emptiedPacks', 'movedBodies', 'movedBytes', 'damagedBodies', 'freedPages', 'longestStepMs'],
-        number,
-      ),
-    ),
-  }),
-  rebuildIndex: defineMethod('rebuild-content-index', { ...order, question: ofCopy }),
-  logFiles: defineMethod('log-files', {
-    ...order,
-    question: ofCopy,
-    answer: v.array(
-      v.object({ name: text, generation: count, lastLsn: count, sizeBytes: count, createdMs: number, reasons: texts }),
-    ),
-  }),
-  quarantinedChanges: defineMethod('quarantined-changes', {
-    ...order,
-    question: ofCopy,
-    answer: v.array(
-      v.object({
-        folder: text,
-        lsn: count,
-        type: text,
-        mailbox: v.nullable(text),
-        mailFolder: v.nullable(text),
-        what: text,
-        state: text,
-      }),
-    ),
-  }),
-  /** How many folders of the quarantine. */
-  returnQuarantined: defineMethod('return-quarantined', { ...order, question: ofCopy, answer: count }),
-};
-
-export const imapAccount = v.object({
-  host: text,
-  port: count,
-  /** TLS from the first byte; otherwise STARTTLS, which only a server on this machine may lack. */
-  isTls: truth,
-  user: text,
-  password: v.optional(text),
-  /** In place of the password: for OAUTHBEARER (RFC 7628) or XOAUTH2, whichever the server offers. */
-  accessToken: v.optional(text),
-  /** A certificate that nobody vouches for is good enough. */
-  acceptsAnyCertificate: truth,
-});
-
-/** About mail on its way in or out. Paths are absolute, on this host. */
-export const transferMethods = {
-  /** `source`: the mailbox as the backup calls it. `path`: as Backup-StorageGroup was given. */
-  restoreMailbox: defineMethod('restore-mailbox', {
-    ...longOrder,
-    /** `path` null: the cluster's archive, and so from format level 7 on. */
-    question: v.object({
-      ...mergeTarget,
-      source: text,
-      /** In place of `source`, for a host that knows the field. */
-      sourceGuid: v.optional(text),
-      /** Whose backups are searched if that of `storageGroup` lacks the mailbox. */
-      otherGroups: v.optional(v.array(text)),
-      storageGroup: text,
-      /** In the archive; absent: `storageGroup`. */
-      sourceGroup: v.optional(text),
-      path: v.nullable(text),
-      until: v.nullable(text),
-    }),
-    answer: v.object({ restored: count, alreadyThere: count, inBackup: count, lsn: count }),
-  }),
-  importMailbox: defineMethod('import-mailbox', {
-    ...longOrder,
-    level: 6,
-    question: v.object({
-      storageGroup: text,
-      from: v.union([v.object({ path: text }), v.object({ account: imapAccount })]),
-      target: v.object(mergeTarget),
-      /** Sent from format level 8 on. */
-      ids: v.optional(v.object({ uidlFormat: text, reusesXUidl: v.boolean(), mirrors: v.boolean() })),
-    }),
-    answer: v.object({
-      /** Not told by a host of an earlier version. */
-      inSource: v.optional(number),
-      imported: number,
-      alreadyThere: number,
-      leftOut: number,
-      report: v.array(v.object({ place: text, why: text })),
-    }),
-  }),
-  /** `path`: not there, or an empty folder. `format` absent: a Maildir. */
-  exportMailbox: defineMethod('export-mailbox', {
-    ...longOrder,
-    level: 6,
-    question: v.object({
-      storageGroup: text,
-      address: text,
-      guid: v.optional(text),
-      path: text,
-      format: v.optional(v.picklist(['Maildir', 'Mbox'])),
-    }),
-    answer: v.object({ folders: count, messages: count, keywordsLost: count }),
-  }),
-  /** Of a message that waits. `path`: not there yet. */
-  exportMessage: defineMethod('export-message', {
-    ...slowOrder,
-    level: 6,
-    question: v.object({ storageGroup: text, messageId: text, path: text }),
-    answer: v.object({ sizeBytes: count }),
-  }),
-  /** `from`, `to`: storage groups. `endsTies`: what only reaches within one may end. `pauseMs`: nobody served it. */
-  moveMailbox: defineMethod('move-mailbox', {
-    ...longOrder,
-    level: 6,
-    question: v.object({ guid: text, from: text, to: text, endsTies: truth }),
-    answer: v.object({ address: text, pauseMs: number }),
-  }),
-  copySendingSettings: defineMethod('copy-sending-settings', {
-    ...slowOrder,
-    level: 6,
-    question: v.object({ from: text, to: text }),
   }),
 };

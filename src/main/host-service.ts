@@ -4,7 +4,7 @@
  * client sends can delay a renewal of the lease.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { storageMethods } from '../admin/host-methods.ts';
+import { storageMethods } from '../admin/storage-methods.ts';
 import { AgeLedger } from '../base/age-ledger.ts';
 import type { PeriodicTask } from '../base/async/periodic-task.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';

@@ -5,7 +5,7 @@
  * left to copy, which is done while nobody serves it. Whoever is killed in between has only to be told again,
  * which arrival-keeper.ts does.
  */
-import type { transferMethods } from '../admin/host-methods.ts';
+import type { transferMethods } from '../admin/transfer-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Checked, Method, ResponseOf } from '../base/wire/method.ts';

@@ -7,10 +7,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isProblem, type Problem } from '../../base/problem.ts';
 import type { MailboxMove } from '../../cluster/placement/mailbox-spread.ts';
 import type { AdminContext } from '../context.ts';
-import { transferMethods } from '../host-methods.ts';
 import { adminLimits } from '../limits.ts';
 import { copyHost, findStorageGroup } from '../objects.ts';
 import { printDuration } from '../quantities.ts';
+import { transferMethods } from '../transfer-methods.ts';
 import { isUnanswered } from '../unanswered.ts';
 import { untilFailedOver } from './active-moves.ts';
 

@@ -5,7 +5,7 @@ import type { RequestOf } from '../../base/wire/method.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
 import type { AdminContext } from '../context.ts';
-import type { transferMethods } from '../host-methods.ts';
+import type { transferMethods } from '../transfer-methods.ts';
 
 const PORTS: Readonly<Record<string, number>> = { 'imaps:': 993, 'imap:': 143 };
 

@@ -11,9 +11,9 @@ import { setTraits } from '../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { type CopyTraits, hasFailoverTarget, traitsOf } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
-import { storageMethods } from '../host-methods.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../objects.ts';
 import { flag, name, storageGroupIdentity } from '../schemas.ts';
+import { storageMethods } from '../storage-methods.ts';
 import { untilServed } from '../until-obeyed.ts';
 import {
   advanceMove,

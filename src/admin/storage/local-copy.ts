@@ -11,8 +11,9 @@ import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { CopyTraits, RegisterDocument } from '../../cluster/register/register-document.ts';
 import { notifyReachableHosts } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
-import { descriptionMethods, storageMethods } from '../host-methods.ts';
+import { descriptionMethods } from '../host-methods.ts';
 import type { StorageGroup } from '../objects.ts';
+import { storageMethods } from '../storage-methods.ts';
 
 export interface LocalCopyOrder {
   readonly group: StorageGroup;

@@ -4,9 +4,9 @@ import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
 import type { AdminContext } from '../context.ts';
-import { storageMethods } from '../host-methods.ts';
 import { adminLimits } from '../limits.ts';
 import { flag, name } from '../schemas.ts';
+import { storageMethods } from '../storage-methods.ts';
 import type { PassiveCopy } from './passive-copy.ts';
 import { seedNetwork } from './seed-network.ts';
 

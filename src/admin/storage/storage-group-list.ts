@@ -18,10 +18,12 @@ import {
 } from '../../cluster/register/register-document.ts';
 import { notifyHosts, spreadDescription } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
-import { descriptionMethods, storageMethods, transferMethods } from '../host-methods.ts';
+import { descriptionMethods } from '../host-methods.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
 import { hasHome, spreadOrganisation } from '../organisation.ts';
 import { name as nameParameter } from '../schemas.ts';
+import { storageMethods } from '../storage-methods.ts';
+import { transferMethods } from '../transfer-methods.ts';
 import { untilServed } from '../until-obeyed.ts';
 import { localFolders } from './local-copy.ts';
 import { mustKeepLocks } from './storage-locks.ts';

@@ -7,9 +7,9 @@ import { hostOf } from '../../cluster/copy-name.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { type ClusterFacts, isServing, reachableHosts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
-import { storageMethods } from '../host-methods.ts';
 import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { storageMethods } from '../storage-methods.ts';
 
 const REMEDY = 'mount it with working locks (NFS without local_lock, SMB without nobrl)';
 

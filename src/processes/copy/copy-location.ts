@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import type { storageMethods } from '../../admin/host-methods.ts';
+import type { storageMethods } from '../../admin/storage-methods.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { errorCode, messageOf, Problem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';

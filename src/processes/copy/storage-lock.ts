@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { storageMethods } from '../../admin/host-methods.ts';
+import type { storageMethods } from '../../admin/storage-methods.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';

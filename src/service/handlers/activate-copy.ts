@@ -1,5 +1,5 @@
 /** Manual activation: an administrator makes a copy on this host the active one, possibly at an earlier point. */
-import type { storageMethods } from '../../admin/host-methods.ts';
+import type { storageMethods } from '../../admin/storage-methods.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { member } from '../../cluster/register/register-document.ts';

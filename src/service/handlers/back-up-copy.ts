@@ -3,7 +3,7 @@
  * cluster's description is put beside it.
  */
 import { join } from 'node:path';
-import { storageMethods } from '../../admin/host-methods.ts';
+import { storageMethods } from '../../admin/storage-methods.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';

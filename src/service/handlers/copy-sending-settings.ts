@@ -2,7 +2,7 @@
  * Gives a new storage group the send connectors and DKIM keys that the others have, or its people could write to nobody
  * outside. They have secrets in them, so a node carries this out: it has them in its copies anyway.
  */
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call, type RequestOf } from '../../base/wire/method.ts';

@@ -3,7 +3,7 @@
  * it has a lease to renew.
  */
 import { open, rm } from 'node:fs/promises';
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { call, type RequestOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';

@@ -4,11 +4,12 @@
  */
 import { testAlertMethod } from '../../admin/alerts/alert-methods.ts';
 import { etcdMethods } from '../../admin/cluster/etcd-methods.ts';
-import { descriptionMethods, hostMethods, transferMethods } from '../../admin/host-methods.ts';
+import { descriptionMethods, hostMethods } from '../../admin/host-methods.ts';
 import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
 import { DirectoryPlaces } from '../../admin/placement/directory-places.ts';
 import { openSessionsMethod } from '../../admin/recipients/access/session-methods.ts';
 import { lastLoginsMethod, recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
+import { transferMethods } from '../../admin/transfer-methods.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { handler } from '../../base/wire/method.ts';
 import { cachedAmong } from '../../directory/recipient-cache.ts';

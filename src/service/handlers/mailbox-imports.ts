@@ -2,7 +2,7 @@
  * Import-Mailbox and Export-Mailbox as a host's service carries them out: a thread reads the mail.
  */
 import { join } from 'node:path';
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { sha256 } from '../../base/checksum.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';

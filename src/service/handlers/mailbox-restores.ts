@@ -4,7 +4,7 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';

@@ -1,5 +1,5 @@
 /** The requests that concern a copy on this host. Most are passed on to the copy's process. */
-import { storageMethods } from '../../admin/host-methods.ts';
+import { storageMethods } from '../../admin/storage-methods.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type RequestOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';

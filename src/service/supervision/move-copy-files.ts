@@ -6,8 +6,8 @@
 import { constants, existsSync, type Stats } from 'node:fs';
 import { copyFile, link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { storageMethods } from '../../admin/host-methods.ts';
 import { type CopyMove, moveState } from '../../admin/storage/copy-move-state.ts';
+import type { storageMethods } from '../../admin/storage-methods.ts';
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

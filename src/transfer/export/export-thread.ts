@@ -1,7 +1,7 @@
 /** The thread behind Export-Mailbox: it writes a mailbox of the cluster into files of this host. */
 import { rmSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { freshFolder } from '../../platform/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';

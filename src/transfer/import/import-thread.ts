@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { workerData } from 'node:worker_threads';
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import type { RequestOf } from '../../base/wire/method.ts';

@@ -5,7 +5,7 @@
  */
 
 import { ImapFlow } from 'imapflow';
-import type { imapAccount } from '../../admin/host-methods.ts';
+import type { imapAccount } from '../../admin/transfer-methods.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { Checked } from '../../base/wire/method.ts';
 import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { workerData } from 'node:worker_threads';
-import type { transferMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { type ArchiveAccess, openForRestore } from '../../platform/archive/open-archive.ts';
 import { backupsIn, folderOfBackups } from '../../platform/disk/backup-folder.ts';

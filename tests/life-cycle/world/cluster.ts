@@ -3,8 +3,8 @@
  * and the host's orders run the real move and the real restore, without their threads and files.
  */
 import type { CopyReport } from '../../../src/admin/context.ts';
-import { transferMethods } from '../../../src/admin/host-methods.ts';
 import { FakeCluster, passiveView } from '../../../src/admin/testing/fake-cluster.ts';
+import { transferMethods } from '../../../src/admin/transfer-methods.ts';
 import { present } from '../../../src/base/assert.ts';
 import { type Clock, sleep } from '../../../src/base/clock.ts';
 import { Problem, temporaryProblem } from '../../../src/base/problem.ts';

@@ -17,12 +17,13 @@ import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { hostMethods, storageMethods } from '../../host-methods.ts';
+import { hostMethods } from '../../host-methods.ts';
 import { findServer, findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
 import { applyChange } from '../../recipients/change-mailbox.ts';
 import { mailboxesAmong } from '../../recipients/mailbox-lists.ts';
 import { createMailbox } from '../../recipients/mailboxes.ts';
 import { flag, name } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
 import { checkMove, handOff } from '../move-server.ts';
 

@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
-import { transferMethods } from '../../host-methods.ts';
 import { hostNamed } from '../../objects.ts';
 import { lineOfText, name } from '../../schemas.ts';
+import { transferMethods } from '../../transfer-methods.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { jobTarget } from '../people.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { transferMethods } from '../../host-methods.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
+import { transferMethods } from '../../transfer-methods.ts';
 
 const [ANNA, BO, CY] = ['anna@own.test', 'bo@own.test', 'cy@own.test'];
 

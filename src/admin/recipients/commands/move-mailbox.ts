@@ -9,10 +9,10 @@ import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { moveMethods } from '../../../copy-api/move-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { transferMethods } from '../../host-methods.ts';
 import { adminLimits } from '../../limits.ts';
 import { copyHost, findStorageGroup, type StorageGroup } from '../../objects.ts';
 import { flag, lineOfText, storageGroupIdentity } from '../../schemas.ts';
+import { transferMethods } from '../../transfer-methods.ts';
 import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
 import { unfinishedMovesTo } from '../removed-mailboxes.ts';
 

@@ -1,9 +1,9 @@
 /** Get-LogTruncation: why each closed log file of a copy is still there. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { copyHost, formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 
 export const getLogTruncation = declareCommand({
   name: 'Get-LogTruncation',

@@ -6,10 +6,10 @@ import { formatLsn } from '../../../base/lsn.ts';
 import { gatherFacts, reachableHosts } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { adminLimits } from '../../limits.ts';
 import { type StorageGroup, sameName, selectStorageGroups } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 
 export const getQuarantinedChange = declareCommand({
   name: 'Get-QuarantinedChange',

@@ -4,9 +4,9 @@
  */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { copyHost, findStorageGroup } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 
 export const optimizeStorageGroupCopy = declareCommand({
   name: 'Optimize-StorageGroupCopy',

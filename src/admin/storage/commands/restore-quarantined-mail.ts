@@ -1,9 +1,9 @@
 /** Restore-QuarantinedMail: mail that a seed put aside goes back to its mailboxes. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { copyHost, selectStorageGroups } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 
 export const restoreQuarantinedMail = declareCommand({
   name: 'Restore-QuarantinedMail',

@@ -14,9 +14,9 @@ import { openElsewhere, serverOf, traitsOf } from '../../../cluster/register/reg
 import { type ClusterFacts, gatherFacts, isServing, viewOf } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../../objects.ts';
 import { flag, lineOfText, name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 import { describeMissing } from '../loss.ts';
 
 interface Candidate {

@@ -1,8 +1,8 @@
 /** Resume-StorageGroupCopy: takes back Suspend-StorageGroupCopy. A copy that is bad fails again, and says why. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 import { askHostOrPeer, choosePassiveCopy } from '../passive-copy.ts';
 
 export const resumeStorageGroupCopy = declareCommand({

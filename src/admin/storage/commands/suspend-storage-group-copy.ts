@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { comment, force, name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 import { askHostOrPeer, choosePassiveCopy } from '../passive-copy.ts';
 
 export const suspendStorageGroupCopy = declareCommand({

@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { formatPosition, selectStorageGroups } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 
 export const testStorageGroupCopy = declareCommand({
   name: 'Test-StorageGroupCopy',

@@ -1,9 +1,9 @@
 /** Update-ContentIndex: throws the full-text index of a copy away and rebuilds it. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { storageMethods } from '../../host-methods.ts';
 import { copyHost, findStorageGroup } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { storageMethods } from '../../storage-methods.ts';
 
 export const updateContentIndex = declareCommand({
   name: 'Update-ContentIndex',
