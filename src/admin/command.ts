@@ -2,7 +2,7 @@
  * What a command is: one value that says everything about it. The shell, the help text, the HTTP API and its OpenAPI
  * document are derived from it, so that none of them can say something else.
  */
-import type { z } from 'zod';
+import { z } from 'zod';
 import type { AdminContext } from './context.ts';
 
 /**
@@ -60,15 +60,10 @@ export type Confinement = 'domains' | 'caller';
 
 export type ParameterShape = z.ZodObject<z.ZodRawShape>;
 
-export interface Command {
+interface CommandBasics {
   readonly name: string;
   readonly synopsis: string;
   readonly description: string;
-  readonly parameters: ParameterShape;
-  /** Parameters that may be given without their name, in this order. */
-  readonly positional: readonly string[];
-  /** Other names of a parameter, for those who know them from Exchange. */
-  readonly aliases: Readonly<Record<string, string>>;
   readonly permission: Permission;
   /** Names the use that these parameters ask for, if only a Server Administrator may do that. */
   readonly serverOnlyUse?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
@@ -78,21 +73,29 @@ export interface Command {
   readonly unboundOnly?: readonly string[];
   /** Runs before the handler, with the whole cluster even for such an administrator. It must show him nothing. */
   readonly prepare?: (whole: AdminContext) => Promise<void>;
+  readonly examples: readonly Example[];
+  /** The column that a shell prints alone and without a heading, as the lines of a file, unless -Format is given. */
+  readonly textColumn?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
+}
+
+export interface Command extends CommandBasics {
+  readonly parameters: ParameterShape;
+  /** Parameters that may be given without their name, in this order. */
+  readonly positional: readonly string[];
+  /** Other names of a parameter, for those who know them from Exchange. */
+  readonly aliases: Readonly<Record<string, string>>;
   /** Set for commands that change something; they take -WhatIf and -Confirm. */
   readonly change: Change | undefined;
   readonly columns: readonly Column[];
   /** Names of the columns of the default table, in order. */
   readonly table: readonly string[];
   readonly defaultFormat: Format;
-  readonly examples: readonly Example[];
   /** False for what the shell answers by itself. */
   readonly needsCluster: boolean;
   /** Whether these objects, of a command that could run, are a failure for the shell's exit code. */
   readonly isFailure: ((parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean) | undefined;
   /** Whether a shell leaves standard output empty, and prints objects, if there are any, on standard error. */
   readonly isQuiet: ((parameters: Readonly<Record<string, unknown>>) => boolean) | undefined;
-  /** The column that a shell prints alone and without a heading, as the lines of a file, unless -Format is given. */
-  readonly textColumn?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
   readonly handler: (
     context: AdminContext,
     parameters: Readonly<Record<string, unknown>>,
@@ -109,29 +112,19 @@ export interface Catalog {
 }
 
 /** A command as its file declares it: the parameters' types reach the handler, the rest has defaults. */
-export interface CommandDeclaration<Shape extends z.ZodRawShape> {
-  readonly name: string;
-  readonly synopsis: string;
-  readonly description: string;
+export interface CommandDeclaration<Shape extends z.ZodRawShape> extends CommandBasics {
   /** Called when it is needed: to make the schemas of all commands takes longer than a command. */
-  readonly parameters: () => z.ZodObject<Shape>;
+  readonly parameters?: () => z.ZodObject<Shape>;
   /** Absent: Identity, if it has one. */
   readonly positional?: readonly (keyof Shape & string)[];
   readonly aliases?: Readonly<Record<string, keyof Shape & string>>;
-  readonly permission: Permission;
-  readonly serverOnlyUse?: NonNullable<Command['serverOnlyUse']>;
-  readonly confinedTo?: Confinement;
-  readonly unboundOnly?: readonly string[];
-  readonly prepare?: NonNullable<Command['prepare']>;
   readonly change?: ChangeDeclaration<z.output<z.ZodObject<Shape>>>;
   /** Absent: it returns no objects. */
   readonly columns?: readonly Column[];
   /** Absent: all of them. */
   readonly table?: readonly string[];
   readonly defaultFormat?: Format;
-  readonly examples: readonly Example[];
   readonly needsCluster?: boolean;
-  readonly textColumn?: NonNullable<Command['textColumn']>;
   readonly isQuiet?: (parameters: Readonly<Record<string, unknown>>) => boolean;
   readonly isFailure?: (parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean;
   readonly handler: (
@@ -154,7 +147,7 @@ export function declareCommand<Shape extends z.ZodRawShape>(declaration: Command
   return {
     ...declaration,
     get parameters() {
-      parameters ??= declaration.parameters() as unknown as ParameterShape;
+      parameters ??= (declaration.parameters?.() ?? z.strictObject({})) as unknown as ParameterShape;
       return parameters;
     },
     get positional() {

@@ -15,7 +15,7 @@ import type { AdminContext } from './context.ts';
 import { listEach, orUndefinedOnProblem } from './each-storage-group.ts';
 import { hostMethods } from './host-methods.ts';
 import type { CheckResult } from './monitoring/replication-checks.ts';
-import { storageGroupsOf } from './objects.ts';
+import { type StorageGroup, storageGroupsOf } from './objects.ts';
 
 export function hasHome(document: RegisterDocument): boolean {
   return formatLevelOf(document) >= neededLevel.organisation;
@@ -126,7 +126,7 @@ export async function organisationChecks(context: AdminContext, facts: ClusterFa
   const { document } = facts;
   const groups = storageGroupsOf(document);
   if (groups.length === 1 || organisationOf(document).version === 0) return [];
-  const behind: (typeof groups)[number][] = [];
+  const behind: StorageGroup[] = [];
   // One after the other: each question looks at the register, which must stay free for leases.
   for (const group of groups)
     if (isServing(facts, group) && (await hasCurrent(context, document, group.name)) === false) behind.push(group);

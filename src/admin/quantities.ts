@@ -3,13 +3,13 @@
  * another program, an old habit from Exchange or our own tables print can be typed back. A number without
  * a unit is what the parameter says it is.
  */
-import { DAY_MS, HOUR_MS, SECOND_MS } from '../base/units.ts';
+import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS, SECOND_MS } from '../base/units.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 
-const UNITS: Readonly<Record<string, number>> = { '': 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30, T: 2 ** 40 };
+const UNITS: Readonly<Record<string, number>> = { '': 1, K: KIB, M: MIB, G: GIB, T: KIB * GIB };
 const SIZE = /^(\d{1,12}(?:\.\d{1,6})?) ?([KMGT]?)(?:i?B)?$/i;
 
-const TIME_UNITS: Readonly<Record<string, number>> = { s: SECOND_MS, m: 60 * SECOND_MS, h: HOUR_MS, d: DAY_MS };
+const TIME_UNITS: Readonly<Record<string, number>> = { s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS };
 const AMOUNT = /^(\d{1,6}(?:\.\d{1,6})?) ?(s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)$/i;
 /** As .NET prints a time span: days, then hours, minutes and seconds. */
 const SPAN = /^(?:(\d{1,5})\.)?(\d{1,2}):([0-5]\d)(?::([0-5]\d))?$/;
@@ -33,9 +33,7 @@ export function parseDuration(text: string, unitMs: number): number | undefined 
   }
   const [whole, days = '0', hours, minutes, seconds = '0'] = SPAN.exec(trimmed) ?? [];
   if (whole === undefined || Number(hours) > 23) return undefined;
-  return (
-    Number(days) * DAY_MS + Number(hours) * HOUR_MS + Number(minutes) * 60 * SECOND_MS + Number(seconds) * SECOND_MS
-  );
+  return Number(days) * DAY_MS + Number(hours) * HOUR_MS + Number(minutes) * MINUTE_MS + Number(seconds) * SECOND_MS;
 }
 
 /** As Exchange does, `1.02:30:00`; `parseDuration` reads it. Whole seconds. */

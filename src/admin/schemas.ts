@@ -47,7 +47,13 @@ export function flag(description: string): z.ZodDefault<z.ZodBoolean> {
   return z.boolean().default(false).describe(description);
 }
 
+export function resultSize(description: string, max = adminLimits.maxResultSize): z.ZodDefault<z.ZodInt> {
+  return z.int().min(1).max(max).default(adminLimits.defaultResultSize).describe(description);
+}
+
 export const storageGroupIdentity = name('The storage group, as server\\name or by its name.');
+export const mailboxIdentity = name('The mailbox: its mail address, local part, display name or GUID.');
+export const machineList = z.array(name('A host with the mailbox role.')).min(1).max(16);
 export const force = flag('Skips the confirmation.');
 
 const NO_COMMAND = 'none';

@@ -1,12 +1,11 @@
 /** What the searches of the tracking log and of the audit log share: a period, and a bound. */
 
-import { z } from 'zod';
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
 import { DAY_MS } from '../base/units.ts';
 import { adminLimits } from './limits.ts';
 import { parseDay, parseDuration, parseTime } from './quantities.ts';
-import { lineOfText } from './schemas.ts';
+import { lineOfText, resultSize } from './schemas.ts';
 
 /** A day alone is its beginning or its end in UTC; a duration counts back from now. */
 function timeOf(text: string, side: 'start' | 'end', nowMs: number): number | undefined {
@@ -35,12 +34,10 @@ export function periodOf(start: string | undefined, end: string | undefined): { 
   throw new Problem('ParameterInvalid', 'Cannot search: the period ends before it starts. Swap the two times.');
 }
 
-export const logResultSize = z
-  .int()
-  .min(1)
-  .max(adminLimits.maxLogEntries)
-  .default(adminLimits.defaultResultSize)
-  .describe('The maximum number of entries. The newest are shown.');
+export const logResultSize = resultSize(
+  'The maximum number of entries. The newest are shown.',
+  adminLimits.maxLogEntries,
+);
 
 export function olderNotShown(limit: number): string {
   return `Not shown: older entries, because the list is cut at ${limit}. Narrow the search, or raise -ResultSize.`;

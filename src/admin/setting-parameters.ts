@@ -7,6 +7,7 @@ import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { present } from '../base/assert.ts';
+import { Problem } from '../base/problem.ts';
 import { DAY_MS } from '../base/units.ts';
 import { isAddressOrNetwork } from '../base/wire/address-set.ts';
 import { formatLevelOf, mustWriteLevel } from '../cluster/register/format-level.ts';
@@ -153,6 +154,11 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
   hosts: listOf(isAddress, 'an IP address is expected, such as 192.0.2.7'),
   servers: listOf(isServer, 'an IP address is expected, such as 192.0.2.53 or 192.0.2.53:5353'),
 };
+
+/** The error for a Set- command without any setting. `next` has no full stop. */
+export function nothingGiven(cannot: string, next: string): Problem {
+  return new Problem('NothingToSet', `${cannot}: nothing was given. ${next}.`);
+}
 
 const LIST_HINT = ' The list replaces the previous one; none clears it.';
 

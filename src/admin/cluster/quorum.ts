@@ -1,15 +1,22 @@
 /**
  * What the commands on the set of votes have in common: the set as it is, and a witness as an administrator names it.
  */
+import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorReport, AdminContext } from '../context.ts';
 import { quoted, sameName } from '../objects.ts';
 
-export interface WitnessParameters {
-  readonly WitnessShare?: string | undefined;
-  readonly WitnessHost?: string | undefined;
-}
+export const witnessParameters = {
+  WitnessShare: z
+    .string()
+    .regex(/^\/.{0,4000}$/, 'a path from the root, such as /mnt/witness')
+    .describe('A directory to use as the witness, at the same path on every host.')
+    .optional(),
+  WitnessHost: z.string().min(1).max(63).describe('A host that runs the witness process.').optional(),
+};
+
+export type WitnessParameters = z.infer<z.ZodObject<typeof witnessParameters>>;
 
 export const WITNESS_MISSING =
   'an even number of nodes votes without a witness. Join one with New-ClusterToken -Witness, or run Set-ClusterQuorum -WitnessShare';

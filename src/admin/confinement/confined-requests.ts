@@ -39,10 +39,8 @@ import { openSessionsMethod } from '../recipients/access/session-methods.ts';
 import { lastLoginsMethod } from '../recipients/login-methods.ts';
 import { connectRemoved } from '../recipients/removed-mailboxes.ts';
 import { auditMethods } from '../security/audit-methods.ts';
-import { mustRespectLock } from './operator-lock.ts';
+import { type Ask, mustRespectLock } from './operator-lock.ts';
 
-/** Asks the copy or the host that the command meant, unconfined. */
-type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
 /** `to`: the storage group or host that is asked. */
 type ConfinedCall<Q, A> = (request: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
 type Rule = readonly [Method, ConfinedCall<unknown, unknown>];

@@ -11,7 +11,8 @@ import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import type { DomainView } from '../hosting/domain-view.ts';
 
-type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
+/** Sends a request to the copy or host that the command addressed, without confinement. */
+export type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
 /** Returns the address of the mailbox if the request would bypass a lock on it. */
 type Detour<Q> = (request: Q, ask: Ask) => string | null | false | Promise<string | false>;
 

@@ -38,7 +38,7 @@ const host = lineOfText(270);
 
 export const connectorName = name('The name of the send connector.');
 
-export const connectorParameters = {
+export const connectorParameters = z.object({
   AddressSpaces: z
     .array(lineOfText(270))
     .min(1)
@@ -59,7 +59,7 @@ export const connectorParameters = {
   ),
   RequireTLS: z.boolean().describe('Whether TLS is required: a server without TLS is treated as unreachable.'),
   Enabled: z.boolean().describe('Whether the connector is enabled.'),
-};
+});
 
 /** In their order of names. */
 export async function listConnectors(context: AdminContext): Promise<readonly ShownConnector[]> {

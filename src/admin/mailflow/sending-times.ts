@@ -3,11 +3,12 @@
  * settings. Mail to other domains keeps those with which it was sent.
  */
 
-import { isProblem, Problem } from '../../base/problem.ts';
+import { Problem } from '../../base/problem.ts';
 import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { defaultSendingTimes, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
+import { orUndefinedOnProblem } from '../each-storage-group.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { parseDuration, printDuration } from '../quantities.ts';
 import { lineOfText } from '../schemas.ts';
@@ -33,12 +34,7 @@ export const timeParameters = {
 
 /** Undefined: no storage group says it now. */
 export async function sendingTimes(context: AdminContext): Promise<SendingTimes | undefined> {
-  try {
-    return (await askOrganisation(context, settingsMethods.sendingTimes))[0];
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    return undefined;
-  }
+  return (await orUndefinedOnProblem(askOrganisation(context, settingsMethods.sendingTimes)))?.[0];
 }
 
 /** What is not given stays. Problem('ParameterInvalid') */

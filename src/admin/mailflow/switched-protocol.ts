@@ -1,6 +1,5 @@
 /** What the commands for POP3, ManageSieve and the self-service page have in common. */
 import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
 import { setSwitched } from '../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { selfServiceSettings } from '../../settings/self-service-settings.ts';
@@ -11,7 +10,7 @@ import {
   switchedSettings,
 } from '../../settings/switched-protocols.ts';
 import type { AdminContext } from '../context.ts';
-import { givenSettings } from '../setting-parameters.ts';
+import { givenSettings, nothingGiven } from '../setting-parameters.ts';
 import { untilSettingsHold } from '../until-obeyed.ts';
 
 const commands = {
@@ -26,11 +25,7 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   const cannot = `Cannot change the ${label} settings`;
   const declared = protocol === 'selfService' ? selfServiceSettings : switchedSettings;
   const settings = givenSettings(declared, parameters) as NonNullable<SwitchedProtocols[SwitchedProtocol]>;
-  if (Object.keys(settings).length === 0)
-    throw new Problem(
-      'NothingToSet',
-      `${cannot}: nothing was given. Get-Help ${commands[protocol]} lists what there is.`,
-    );
+  if (Object.keys(settings).length === 0) throw nothingGiven(cannot, `See Get-Help ${commands[protocol]}`);
   mustWriteLevel(await context.register(), neededLevel.switchedProtocols, cannot);
   if ('confirmsPassword' in settings)
     mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);

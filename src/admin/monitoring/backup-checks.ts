@@ -6,6 +6,7 @@
  * first day of a storage group. That day is counted in time of service, which no wrong clock and no folder that lay
  * unused for a year makes longer.
  */
+import { MINUTE_MS } from '../../base/units.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import { type DescriptionReport, descriptionStatus, successorWarning } from '../archive/description-status.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
@@ -130,7 +131,7 @@ function dayOf(ms: number): string {
 }
 
 function span(ms: number): string {
-  const minutes = Math.floor(ms / 60_000);
+  const minutes = Math.floor(ms / MINUTE_MS);
   if (minutes < 2) return `${Math.floor(ms / 1000)} seconds`;
   if (minutes < 120) return `${minutes} minutes`;
   return minutes < 48 * 60 ? `${Math.floor(minutes / 60)} hours` : `${Math.floor(minutes / (24 * 60))} days`;

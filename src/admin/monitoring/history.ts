@@ -151,7 +151,7 @@ export class OverviewSampler {
       const before = this.#counted.get(host);
       return before === undefined ? [] : [increase(before, now)];
     });
-    const minutes = (atMs - (this.#atMs ?? atMs)) / 60_000;
+    const minutes = (atMs - (this.#atMs ?? atMs)) / MINUTE_MS;
     this.#atMs = atMs;
     this.#counted = counted;
     const replies = sum(grown.map((each) => each.replies));

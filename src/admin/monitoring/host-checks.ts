@@ -2,7 +2,7 @@
  * The checks of what a host says of itself: can people come in there, do its certificates last, has the disk of its
  * queue room? Pure functions; undefined = nothing is wrong.
  */
-import { DAY_MS } from '../../base/units.ts';
+import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { overloadLimits } from '../../cluster/ownership/overload-watch.ts';
 import { MAX_GRACE_MS } from '../../cluster/timing.ts';
@@ -88,8 +88,8 @@ function overloadChecks({ host: server, overload }: HostCondition): readonly Che
   if (overload === undefined) return [];
   const { failovers, stalls, graceMs } = overload;
   const facts = [
-    `failovers in the last ${overloadLimits.failoverWindowMs / 60_000} minutes: ${failovers}`,
-    `stalls in the last ${overloadLimits.stallWindowMs / 60_000}: ${stalls}`,
+    `failovers in the last ${overloadLimits.failoverWindowMs / MINUTE_MS} minutes: ${failovers}`,
+    `stalls in the last ${overloadLimits.stallWindowMs / MINUTE_MS}: ${stalls}`,
   ];
   const longerSeconds = Math.ceil(Math.min(4 * graceMs, MAX_GRACE_MS) / 1_000);
   const setting = graceMs < MAX_GRACE_MS ? `, or run Set-Cluster -TakeoverTime ${longerSeconds}s` : '';

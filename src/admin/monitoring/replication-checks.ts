@@ -1,5 +1,6 @@
 /** The checks of Test-ReplicationHealth, each a pure function from facts to what is wrong; undefined = nothing. */
 
+import { MIB } from '../../base/units.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { HEALTHY_COPY_QUEUE } from '../../cluster/copy-status.ts';
 import { checkNetworks } from '../../cluster/networks/check-networks.ts';
@@ -245,7 +246,7 @@ function roomFault(facts: ClusterFacts, group: StorageGroup, host: string): stri
   const room = reportOf(facts, group.name, host)?.upkeep?.room;
   if (room === undefined) return undefined;
   const { freeBytes, isLogFull, isShort } = room;
-  const free = freeBytes === null ? '' : `, ${Math.floor(freeBytes / 1024 ** 2)} MiB free`;
+  const free = freeBytes === null ? '' : `, ${Math.floor(freeBytes / MIB)} MiB free`;
   if (isLogFull) return `the disk is full: no further log file fits${free}`;
   if (isShort) return `the disk is nearly full${free}: this copy takes no more of what is new`;
   return lowRoom(freeBytes);
@@ -254,7 +255,7 @@ function roomFault(facts: ClusterFacts, group: StorageGroup, host: string): stri
 /** Null: the disk does not tell. */
 export function lowRoom(freeBytes: number | null): string | undefined {
   if (freeBytes === null || freeBytes >= adminLimits.lowRoomBytes) return undefined;
-  return `the disk is nearly full, ${Math.floor(freeBytes / 1024 ** 2)} MiB free`;
+  return `the disk is nearly full, ${Math.floor(freeBytes / MIB)} MiB free`;
 }
 
 export function each(

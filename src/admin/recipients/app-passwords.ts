@@ -6,12 +6,9 @@ import { accessMethods } from '../../copy-api/access-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { isoTime } from '../objects.ts';
-import { name } from '../schemas.ts';
 import type { FoundMailbox } from './mailboxes.ts';
 
 type Listed = ResponseOf<typeof accessMethods.appPasswords>;
-
-export const appPasswordOwner = name('The mailbox: its mail address, local part, display name or GUID.');
 
 export const appPasswordColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The mailbox.' },

@@ -17,7 +17,7 @@ import { askEach } from '../each-storage-group.ts';
 import { roomFor, type Within } from '../hosting/domain-use.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { printSize } from '../quantities.ts';
-import { settingColumns, shownSettings } from '../setting-parameters.ts';
+import { nothingGiven, settingColumns, shownSettings } from '../setting-parameters.ts';
 import { firstMailboxes, mailboxesAmong } from './mailbox-lists.ts';
 
 type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
@@ -73,7 +73,7 @@ export async function setLimits(
   measured?: Within,
 ): Promise<void> {
   if (Object.keys(request.limits).length === 0) {
-    throw new Problem('NothingToSet', 'Cannot change limits: nothing was given. Give at least one limit.');
+    throw nothingGiven('Cannot change limits', 'Give at least one limit');
   }
   const { address, limits } = request;
   const takesRoom = address !== null && limits.storageBytes !== undefined;

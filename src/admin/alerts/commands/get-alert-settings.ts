@@ -1,5 +1,4 @@
 /** Get-AlertSettings: where alerts go, and which settings of holdfast.yaml still apply. */
-import { z } from 'zod';
 import { HIDDEN_COMMAND, shownWebhook } from '../../../settings/alert-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { fileSettingsOf } from '../file-settings.ts';
@@ -9,7 +8,6 @@ export const getAlertSettings = declareCommand({
   synopsis: 'Shows where alerts are sent.',
   description:
     "Shows the cluster's alert settings, and those in the holdfast.yaml of each running host. Where both have a value, the cluster's applies. The relay's password, the path of a webhook and the text of a command are never shown.",
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   defaultFormat: 'List',
   columns: [

@@ -1,4 +1,5 @@
 /** Set-AlertSettings: where all hosts send alerts. */
+
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -9,6 +10,7 @@ import { type AlertSettings, alertSettingLimits, hasDestination } from '../../..
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { lineOfText, mailAddress, SECRET_FORMAT } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
 import { fileSettingsOf } from '../file-settings.ts';
 
@@ -77,10 +79,7 @@ export const setAlertSettings = declareCommand({
   ],
   handler: async (context, given) => {
     if (Object.values(given).every((value) => value === undefined))
-      throw new Problem(
-        'NothingToSet',
-        `${CANNOT}: nothing was given. Get-Help Set-AlertSettings lists what there is.`,
-      );
+      throw nothingGiven(CANNOT, 'See Get-Help Set-AlertSettings');
     mustWriteLevel(await context.register(), neededLevel.alerts, CANNOT);
     const change = changeOf(given, (text) => context.sealSetting(text));
     let alerts: AlertSettings = {};

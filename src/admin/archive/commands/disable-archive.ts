@@ -1,5 +1,4 @@
 /** Disable-Archive: nothing more is sent. The store is not asked, so this works when it is gone for good. */
-import { z } from 'zod';
 import { withArchive } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
@@ -9,7 +8,6 @@ export const disableArchive = declareCommand({
   synopsis: 'Stops archiving; what is in the store stays.',
   description:
     'Nothing more is sent to the archive or removed from it, and the cluster forgets its key and credentials. `holdfast restore` can still read it with the key file. A later Enable-Archive starts again with full bases.',
-  parameters: () => z.strictObject({}),
   permission: 'Server Administrator',
   change: { asks: true, describe: () => 'Stop archiving all storage groups' },
   examples: [{ line: 'Disable-Archive', what: 'Stops archiving.' }],

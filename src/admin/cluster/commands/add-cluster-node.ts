@@ -4,6 +4,7 @@
  * it gets a vote, and may serve; a copy it gets by Enable-StorageGroupCopy. Every step may be repeated, so an
  * interrupted command is simply given again.
  */
+
 import { z } from 'zod';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { RequestOf } from '../../../base/wire/method.ts';
@@ -16,8 +17,8 @@ import { descriptionMethods } from '../../host-methods.ts';
 import { networkCalled } from '../../network-facts.ts';
 import { sameName } from '../../objects.ts';
 import { addressOfMachine, name, nameOfHost } from '../../schemas.ts';
+import { witnessParameters } from '../quorum.ts';
 import { learnShownKey } from '../shown-key.ts';
-import { witnessParameters } from '../witness-parameters.ts';
 
 const port = z.int().min(1).max(65_535).optional();
 const hostRoles = z

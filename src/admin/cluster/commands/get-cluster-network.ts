@@ -1,5 +1,4 @@
 /** Get-ClusterNetwork: the networks of the cluster, and which of them work, by the heartbeats of its hosts. */
-import { z } from 'zod';
 import { networkStatus } from '../../../cluster/networks/network-status.ts';
 import { declareCommand } from '../../command.ts';
 import { heartbeatReports } from '../../network-facts.ts';
@@ -9,7 +8,6 @@ export const getClusterNetwork = declareCommand({
   synopsis: 'Shows the cluster networks and their state.',
   description:
     "Shows each network's role, priority, hosts and heartbeat state: Up, Down, Partitioned (only some hosts reach each other) or Unknown (no heartbeats are sent). Losing a network causes no failover: connections use the next one.",
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Name', type: 'text', description: 'The network.' },

@@ -1,5 +1,4 @@
 /** Get-ClusterQuorum: who votes on the register, and whether each vote counts now. */
-import { z } from 'zod';
 import { majorityOf } from '../../../cluster/register/vote-set.ts';
 import { FORCE_QUORUM_ADVICE } from '../../../cluster/votes/acceptor-places.ts';
 import { declareCommand } from '../../command.ts';
@@ -17,7 +16,6 @@ export const getClusterQuorum = declareCommand({
   synopsis: 'Shows the quorum: who votes on the register.',
   description:
     'One row for each vote, as seen by the queried host. Every decision needs a majority of them. With an odd number of nodes, the witness does not vote and is not shown.',
-  parameters: () => z.strictObject({}),
   positional: [],
   permission: 'View-Only Administrator',
   columns: [

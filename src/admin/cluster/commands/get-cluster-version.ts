@@ -1,7 +1,6 @@
 /**
  * Get-ClusterVersion: which versions of the software run where, what they read, and at which level the cluster writes.
  */
-import { z } from 'zod';
 import {
   announcedBy,
   formatLevelOf,
@@ -18,7 +17,6 @@ export const getClusterVersion = declareCommand({
   synopsis: 'Shows the versions of the hosts and the format level of the cluster.',
   description:
     'One row for each host with copies, as reported when it last joined. The cluster writes at FormatLevel, whatever is installed, until Set-ClusterVersion raises it; CanRaiseTo is the highest level that all hosts support. A warning names each hub or access host that blocks this.',
-  parameters: () => z.strictObject({}),
   positional: [],
   permission: 'View-Only Administrator',
   columns: [

@@ -1,5 +1,4 @@
 /** Get-Cluster: what holds for the whole cluster, and who does not obey it yet. */
-import { z } from 'zod';
 import { formatLevelOf, membersOf } from '../../../cluster/register/format-level.ts';
 import { obeyedTimes, slowToObey } from '../../../cluster/register/takeover-times.ts';
 import { usualTimes } from '../../../cluster/timing.ts';
@@ -12,7 +11,6 @@ export const getCluster = declareCommand({
   synopsis: 'Shows the cluster-wide settings.',
   description:
     'TakeoverTime is the failover timeout: how long hosts wait before taking over from an unresponsive one. Each host reports the value it uses; while they differ, the longer one applies.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'The cluster name, as in holdfast.yaml.' },

@@ -7,7 +7,7 @@ import { MAX_CLUSTERED_MAILBOX_SERVERS } from '../../../cluster/limits.ts';
 import { addServer } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { findServer, refuseServerName, serverRefused } from '../../objects.ts';
-import { name, nameOfHost } from '../../schemas.ts';
+import { machineList, nameOfHost } from '../../schemas.ts';
 import { sharedStorageOf, sharedStorageParameters } from '../../storage/shared-storage.ts';
 import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../../storage/storage-group-list.ts';
 import { serverColumns, serverRow, serverTable } from '../server-row.ts';
@@ -22,10 +22,7 @@ export const newClusteredMailboxServer = declareCommand({
     z.strictObject({
       Identity: nameOfHost('Its name, unique among servers and hosts.'),
       StorageGroup: newStorageGroupName('The name of its first storage group, which is also created.'),
-      Machines: z
-        .array(name('A host with the mailbox role.'))
-        .min(1)
-        .max(16)
+      Machines: machineList
         .describe('The machines that may run it; it starts on the first. Default: all with the mailbox role.')
         .optional(),
       ...sharedStorageParameters(),

@@ -1,7 +1,7 @@
 /** Set-ClusterNode: where a node stands, so that the copies of a storage group are chosen apart. */
+
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { Problem } from '../../../base/problem.ts';
 import { sharedBy } from '../../../cluster/placement/measures.ts';
 import {
   LOCATION_NAME,
@@ -15,6 +15,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { name } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import { machinesNamed } from '../../storage/storage-group-list.ts';
 
 const part = (description: string) => name(description).trim().regex(LOCATION_NAME, LOCATION_NAME_RULE).optional();
@@ -36,8 +37,7 @@ export const setClusterNode = declareCommand({
   handler: async (context, { Identity: identity, Site: site, Rack: rack }) => {
     const [host = ''] = machinesNamed(context, [identity]);
     const cannot = `Cannot set the location of ${host}`;
-    if (site === undefined && rack === undefined)
-      throw new Problem('NothingToSet', `${cannot}: nothing was given. Give -Site or -Rack.`);
+    if (site === undefined && rack === undefined) throw nothingGiven(cannot, 'Give -Site or -Rack');
     mustWriteLevel(await context.register(), neededLevel.placement, cannot);
     const given = (text: string | undefined) => (text?.toLowerCase() === NO_LOCATION ? null : text);
     await context.changeRegister((document) => setLocation(document, host, { site: given(site), rack: given(rack) }));

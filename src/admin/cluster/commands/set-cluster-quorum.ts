@@ -10,8 +10,7 @@ import { declareCommand } from '../../command.ts';
 import type { AcceptorReport, AdminContext } from '../../context.ts';
 import { flag, force } from '../../schemas.ts';
 import { type EtcdParameters, etcdFrom, etcdParameters, mustReachEtcd } from '../etcd.ts';
-import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from '../quorum.ts';
-import { witnessParameters } from '../witness-parameters.ts';
+import { describePlaces, nodesOf, type WitnessParameters, witnessFrom, witnessParameters } from '../quorum.ts';
 
 export const setClusterQuorum = declareCommand({
   name: 'Set-ClusterQuorum',

@@ -1,11 +1,12 @@
 /**
  * Set-ClusteredMailboxServer: the addresses that lead people to a clustered mailbox server, whichever host serves it.
  */
+
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { findServer } from '../../objects.ts';
 import { name } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import { addressParameters, changeMovingAddresses } from '../moving-addresses.ts';
 
 export const setClusteredMailboxServer = declareCommand({
@@ -35,7 +36,7 @@ export const setClusteredMailboxServer = declareCommand({
     const server = findServer(await context.register(), identity);
     if (given.Address === undefined && given.AddressCommand === undefined) {
       const cannot = `Cannot change the addresses of ${server.name}`;
-      throw new Problem('NothingToSet', `${cannot}: nothing was given. Give -Address or -AddressCommand.`);
+      throw nothingGiven(cannot, 'Give -Address or -AddressCommand');
     }
     await changeMovingAddresses(context, server.name, given);
   },

@@ -23,6 +23,7 @@ import { findServer, refuseServerName } from '../../objects.ts';
 import { parseDuration } from '../../quantities.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
 import { name, nameOfHost } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 
 /** From one full hour to another, UTC. */
 const WINDOW = /^([01]?\d|2[0-3])-([01]?\d|2[0-3])$/;
@@ -76,9 +77,9 @@ export const setMailboxServer = declareCommand({
     const document = await context.register();
     const server = findServer(document, parameters.Identity);
     if ([dial, after, failback, postmaster, wanted].every((given) => given === undefined)) {
-      throw new Problem(
-        'NothingToSet',
-        `Cannot change ${server.name}: nothing was given. Give -AutoDatabaseMountDial, -ForcedDatabaseMountAfter, -Failback, -Postmaster or -Name.`,
+      throw nothingGiven(
+        `Cannot change ${server.name}`,
+        'Give -AutoDatabaseMountDial, -ForcedDatabaseMountAfter, -Failback, -Postmaster or -Name',
       );
     }
     if (wanted !== undefined && wanted !== server.name) refuseServerName(context, document, wanted, 'name');

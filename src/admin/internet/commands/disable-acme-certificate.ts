@@ -1,5 +1,4 @@
 /** Disable-AcmeCertificate: certificates are the administrator's own affair again. */
-import { z } from 'zod';
 import { setInternet } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
@@ -8,7 +7,6 @@ export const disableAcmeCertificate = declareCommand({
   name: 'Disable-AcmeCertificate',
   synopsis: 'Stops renewing certificates by ACME.',
   description: 'The front ends keep their present certificates until these expire, or you replace their files.',
-  parameters: () => z.strictObject({}),
   permission: 'Server Administrator',
   change: { asks: true, describe: () => 'Stop renewing certificates automatically' },
   examples: [{ line: 'Disable-AcmeCertificate', what: 'Do this before you install a certificate of your own.' }],

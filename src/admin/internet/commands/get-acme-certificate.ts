@@ -1,5 +1,4 @@
 /** Get-AcmeCertificate: the certificates that come by ACME, and how their renewal stands. */
-import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { acmeColumns, acmeHost, acmeRow } from '../acme-certificates.ts';
 import { internetMethods } from '../internet-methods.ts';
@@ -9,7 +8,6 @@ export const getAcmeCertificate = declareCommand({
   synopsis: 'Shows the TLS certificates obtained by ACME, and when they are renewed.',
   description:
     'Shows nothing while ACME is off. Get-ExchangeCertificate shows which certificate each host presents to clients.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: acmeColumns,
   examples: [{ line: 'Get-AcmeCertificate', what: 'Shows each certificate, and why a renewal has failed.' }],

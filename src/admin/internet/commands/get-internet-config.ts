@@ -1,5 +1,4 @@
 /** Get-InternetConfig: the public name, and what stands between the cluster and the internet. */
-import { z } from 'zod';
 import { internetSettings } from '../../../settings/internet-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';
@@ -8,7 +7,6 @@ export const getInternetConfig = declareCommand({
   name: 'Get-InternetConfig',
   synopsis: 'Shows the public name of the mail server, and its settings for NAT, load balancers and DNS.',
   description: 'Shows what Set-InternetConfig has set, and the ACME directory of Enable-AcmeCertificate.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     ...settingColumns(internetSettings),

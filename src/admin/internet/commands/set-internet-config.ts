@@ -7,7 +7,7 @@ import { type InternetSettings, internetSettings } from '../../../settings/inter
 import { addressesOfHosts } from '../../cluster/address-checks.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
 import { internetOf } from '../internet-facts.ts';
 import { mtaStsId } from '../public-services.ts';
@@ -31,11 +31,7 @@ export const setInternetConfig = declareCommand({
   ],
   handler: async (context, parameters) => {
     const given = givenSettings(internetSettings, parameters);
-    if (Object.keys(given).length === 0)
-      throw new Problem(
-        'NothingToSet',
-        `${CANNOT}: nothing was given. Get-Help Set-InternetConfig lists the settings.`,
-      );
+    if (Object.keys(given).length === 0) throw nothingGiven(CANNOT, 'See Get-Help Set-InternetConfig');
     const document = await context.register();
     const change = allowedSettings(document, internetSettings, given, CANNOT) as Partial<InternetSettings>;
     const before = internetOf(document);

@@ -1,5 +1,4 @@
 /** Get-ImapSettings: what is set for all front ends of mail programs. */
-import { z } from 'zod';
 import { imapSettings } from '../../../settings/imap-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';
@@ -10,7 +9,6 @@ export const getImapSettings = declareCommand({
   name: 'Get-ImapSettings',
   synopsis: 'Shows the IMAP connection limits and login methods.',
   description: 'Shows how many concurrent IMAP connections each access host accepts, in total and per address.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns,
   examples: [{ line: 'Get-ImapSettings', what: 'Shows all settings.' }],

@@ -1,5 +1,4 @@
 /** Get-ManageSieveSettings: whether the front ends speak ManageSieve, and with how many clients. */
-import { z } from 'zod';
 import { switchedSettings } from '../../../settings/switched-protocols.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';
@@ -9,7 +8,6 @@ export const getManageSieveSettings = declareCommand({
   synopsis: 'Shows whether ManageSieve is on, and its connection limits.',
   description:
     'Shows whether the access hosts listen for ManageSieve, and how many concurrent connections each accepts.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: settingColumns(switchedSettings),
   examples: [{ line: 'Get-ManageSieveSettings', what: 'Shows all settings.' }],

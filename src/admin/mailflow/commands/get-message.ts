@@ -1,8 +1,10 @@
 /** Get-Message: messages for other domains that wait. */
+
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { askFirst } from '../../cut-list.ts';
 import { adminLimits } from '../../limits.ts';
+import { resultSize } from '../../schemas.ts';
 import {
   listMessages,
   messageColumns,
@@ -20,12 +22,7 @@ export const getMessage = declareCommand({
     z.strictObject({
       Identity: messageIdentity.optional(),
       Queue: queueIdentity.describe('Only mail for this domain.').optional(),
-      ResultSize: z
-        .int()
-        .min(1)
-        .max(adminLimits.maxRecoverableItems)
-        .default(adminLimits.defaultResultSize)
-        .describe('The maximum number of messages.'),
+      ResultSize: resultSize('The maximum number of messages.', adminLimits.maxRecoverableItems),
     }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',

@@ -1,5 +1,4 @@
 /** Get-PopSettings: whether the front ends speak POP3, and with how many clients. */
-import { z } from 'zod';
 import { switchedSettings } from '../../../settings/switched-protocols.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';
@@ -8,7 +7,6 @@ export const getPopSettings = declareCommand({
   name: 'Get-PopSettings',
   synopsis: 'Shows whether POP3 is on, and its connection limits.',
   description: 'Shows whether the access hosts listen for POP3, and how many concurrent connections each accepts.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: settingColumns(switchedSettings),
   examples: [{ line: 'Get-PopSettings', what: 'Shows all settings.' }],

@@ -1,5 +1,4 @@
 /** Get-TransportConfig: what is set for all hubs. */
-import { z } from 'zod';
 import { hubSettings, sendingLimitSettings, smtpConnectionSettings } from '../../../settings/transport-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { printDuration } from '../../quantities.ts';
@@ -11,7 +10,6 @@ export const getTransportConfig = declareCommand({
   synopsis: 'Shows the hub settings: spam filter, sender authentication and limits.',
   description:
     'Shows whether the hubs authenticate the senders of incoming mail, their connection limits, and the limits of the transport dumpster: delivered mail that every hub keeps for a while in async mode, and redelivers after a lossy failover. Get-StorageGroupCopyStatus -DumpsterStatistics shows its contents.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     ...settingColumns(hubSettings),

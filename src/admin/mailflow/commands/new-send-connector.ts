@@ -15,9 +15,6 @@ import {
   setConnector,
 } from '../send-connectors.ts';
 
-const { AddressSpaces, SmartHosts, AuthenticationCredential, Password, Fqdn, RequireTLS, Enabled } =
-  connectorParameters;
-
 export const newSendConnector = declareCommand({
   name: 'New-SendConnector',
   synopsis: 'Creates a send connector for outgoing mail, direct or through a smarthost.',
@@ -26,13 +23,9 @@ export const newSendConnector = declareCommand({
   parameters: () =>
     z.strictObject({
       Name: connectorName,
-      AddressSpaces,
-      SmartHosts: SmartHosts.default([]),
-      AuthenticationCredential: AuthenticationCredential.optional(),
-      Password: Password.optional(),
-      Fqdn: Fqdn.optional(),
-      RequireTLS: RequireTLS.optional(),
-      Enabled: Enabled.optional(),
+      ...connectorParameters.partial().shape,
+      AddressSpaces: connectorParameters.shape.AddressSpaces,
+      SmartHosts: connectorParameters.shape.SmartHosts.default([]),
       ...optionParameters,
     }),
   positional: ['Name'],

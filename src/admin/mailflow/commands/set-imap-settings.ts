@@ -1,13 +1,12 @@
 /** Set-ImapSettings: what holds for all front ends of mail programs. */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { Problem } from '../../../base/problem.ts';
 import { setImap } from '../../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { imapSettings } from '../../../settings/imap-settings.ts';
 import type { ValuesOf } from '../../../settings/setting.ts';
 import { declareCommand } from '../../command.ts';
-import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
 
 export const setImapSettings = declareCommand({
@@ -29,8 +28,7 @@ export const setImapSettings = declareCommand({
   handler: async (context, parameters) => {
     const cannot = 'Cannot change the IMAP settings';
     const settings = givenSettings(imapSettings, parameters);
-    if (Object.keys(settings).length === 0)
-      throw new Problem('NothingToSet', `${cannot}: nothing was given. Get-Help Set-ImapSettings lists what there is.`);
+    if (Object.keys(settings).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-ImapSettings');
     const before = await context.register();
     mustWriteLevel(before, neededLevel.frontEndSettings, cannot);
     const allowed = allowedSettings(before, imapSettings, settings, cannot) as Partial<ValuesOf<typeof imapSettings>>;

@@ -11,9 +11,6 @@ import {
   setConnector,
 } from '../send-connectors.ts';
 
-const { AddressSpaces, SmartHosts, AuthenticationCredential, Password, Fqdn, RequireTLS, Enabled } =
-  connectorParameters;
-
 export const setSendConnector = declareCommand({
   name: 'Set-SendConnector',
   synopsis: 'Changes a send connector.',
@@ -22,13 +19,7 @@ export const setSendConnector = declareCommand({
   parameters: () =>
     z.strictObject({
       Identity: connectorName,
-      AddressSpaces: AddressSpaces.optional(),
-      SmartHosts: SmartHosts.optional(),
-      AuthenticationCredential: AuthenticationCredential.optional(),
-      Password: Password.optional(),
-      Fqdn: Fqdn.optional(),
-      RequireTLS: RequireTLS.optional(),
-      Enabled: Enabled.optional(),
+      ...connectorParameters.partial().shape,
       ...optionParameters,
     }),
   permission: 'Server Administrator',

@@ -1,7 +1,6 @@
 /** Set-TransportConfig: what holds for all hubs. */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { Problem } from '../../../base/problem.ts';
 import { setTransport } from '../../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { Settings, ValuesOf } from '../../../settings/setting.ts';
@@ -14,7 +13,7 @@ import {
 } from '../../../settings/transport-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { printSize } from '../../quantities.ts';
-import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
 import { setSendingTimes, timeParameters } from '../sending-times.ts';
 import { sealedSpamPassword, spamPassword } from '../spam-filter.ts';
@@ -55,10 +54,7 @@ export const setTransportConfig = declareCommand({
   handler: async (context, parameters) => {
     const cannot = 'Cannot change the settings of the hubs';
     if (Object.values(parameters).every((each) => each === undefined))
-      throw new Problem(
-        'NothingToSet',
-        `${cannot}: nothing was given. Get-Help Set-TransportConfig lists what there is.`,
-      );
+      throw nothingGiven(cannot, 'See Get-Help Set-TransportConfig');
     const before = await context.register();
     const given = <S extends Settings>(settings: S) =>
       allowedSettings(before, settings, givenSettings(settings, parameters), cannot) as Partial<ValuesOf<S>>;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { hostNamed } from '../../objects.ts';
-import { lineOfText, name } from '../../schemas.ts';
+import { lineOfText, mailboxIdentity, name } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { jobTarget } from '../people.ts';
@@ -17,7 +17,7 @@ export const exportMailbox = declareCommand({
     'Writes all messages of a mailbox to a new folder, with their folders, flags, keywords and dates: as a Maildir for other mail servers and Import-Mailbox, or as mbox files for mail clients. A Maildir also gets the Sieve scripts. The mailbox is unchanged and stays online. The folder gets its final name only when the export is complete.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
+      Identity: mailboxIdentity,
       To: lineOfText(PATH_CHARACTERS)
         .startsWith('/', 'an absolute path is expected')
         .describe('The folder to create; it must be new or empty.'),

@@ -1,14 +1,16 @@
 /** Get-AppPassword: which of a user's devices have a password of their own. */
+
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { appPasswordColumns, appPasswordOwner, appPasswordRow, appPasswordsOf } from '../app-passwords.ts';
+import { mailboxIdentity } from '../../schemas.ts';
+import { appPasswordColumns, appPasswordRow, appPasswordsOf } from '../app-passwords.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 export const getAppPassword = declareCommand({
   name: 'Get-AppPassword',
   synopsis: "Shows a user's app passwords.",
   description: 'Lists their names. The passwords themselves are not stored and cannot be shown.',
-  parameters: () => z.strictObject({ Identity: appPasswordOwner }),
+  parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
   columns: appPasswordColumns,

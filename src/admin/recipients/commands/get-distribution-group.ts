@@ -7,7 +7,7 @@ import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { storageGroupsOf } from '../../objects.ts';
-import { name } from '../../schemas.ts';
+import { name, resultSize } from '../../schemas.ts';
 import { peopleNamed } from '../further-recipients.ts';
 import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, namesAsMember, noGroup } from '../groups.ts';
 import { addressesOf, selectNamed } from '../mailboxes.ts';
@@ -23,12 +23,7 @@ export const getDistributionGroup = declareCommand({
       Anr: name('Only groups that have all these words in their display name or addresses.').optional(),
       Member: name('Only groups that have this mailbox, group or external address as a direct member.').optional(),
       Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many groups to skip, for paging.'),
-      ResultSize: z
-        .int()
-        .min(1)
-        .max(adminLimits.maxResultSize)
-        .default(adminLimits.defaultResultSize)
-        .describe('How many groups are shown at most.'),
+      ResultSize: resultSize('How many groups are shown at most.'),
     }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',

@@ -1,5 +1,4 @@
 /** Get-LdapDirectory: where people are kept by somebody else. */
-import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { directoryColumns, directoryRow, directorySettings } from '../ldap-directory.ts';
 
@@ -7,7 +6,6 @@ export const getLdapDirectory = declareCommand({
   name: 'Get-LdapDirectory',
   synopsis: 'Shows the LDAP directory used to look up users, aliases and groups.',
   description: "Shows the directory's connection settings, or nothing if none is configured.",
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: directoryColumns,
   table: ['Servers', 'BaseDN', 'User', 'RequireTLS'],

@@ -2,8 +2,7 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { firstOf } from '../../cut-list.ts';
-import { adminLimits } from '../../limits.ts';
-import { name } from '../../schemas.ts';
+import { mailboxIdentity, resultSize } from '../../schemas.ts';
 import { accessEntryColumns, accessEntryRow, inListingOrder } from '../access/access-rows.ts';
 import { externalForwardings } from '../access/external-forwardings.ts';
 import { allAccess } from '../access/find-access.ts';
@@ -16,13 +15,8 @@ export const getMailboxAccess = declareCommand({
     "Lists the mailbox's credentials, open sessions, delegates, folder rights, Send As, forwardings, redirects and automatic replies, and the user's rights on other mailboxes. Without a mailbox, lists the external forwardings and redirects of all mailboxes. A redirect is listed if any message could trigger it.",
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.').optional(),
-      ResultSize: z
-        .int()
-        .min(1)
-        .max(adminLimits.maxResultSize)
-        .default(adminLimits.defaultResultSize)
-        .describe('The maximum number of entries.'),
+      Identity: mailboxIdentity.optional(),
+      ResultSize: resultSize('The maximum number of entries.'),
     }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',

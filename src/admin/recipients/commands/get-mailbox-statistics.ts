@@ -10,7 +10,7 @@ import { askEachHost, reachableWith } from '../../each-host.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
-import { name } from '../../schemas.ts';
+import { name, resultSize } from '../../schemas.ts';
 import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
 import {
   addressesOf,
@@ -39,12 +39,7 @@ export const getMailboxStatistics = declareCommand({
       Identity: name('The address, alias, display name or GUID of one mailbox.').optional(),
       Anr: name('Only mailboxes that have all these words in their display name or addresses.').optional(),
       Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many mailboxes are skipped.'),
-      ResultSize: z
-        .int()
-        .min(1)
-        .max(adminLimits.maxResultSize)
-        .default(adminLimits.defaultResultSize)
-        .describe('The maximum number of mailboxes.'),
+      ResultSize: resultSize('The maximum number of mailboxes.'),
     }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',

@@ -5,9 +5,8 @@ import { type Column, declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
-import { adminLimits } from '../../limits.ts';
 import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
-import { flag, name, storageGroupIdentity } from '../../schemas.ts';
+import { flag, name, resultSize, storageGroupIdentity } from '../../schemas.ts';
 import { redirectTargets } from '../access/external-forwardings.ts';
 import { firstMailboxes } from '../mailbox-lists.ts';
 import {
@@ -40,12 +39,7 @@ export const getMailbox = declareCommand({
       StorageGroup: storageGroupIdentity.optional(),
       SoftDeletedMailbox: flag('Shows removed mailboxes instead.'),
       ImportedPassword: flag('Only users who still have a password hash from another server.'),
-      ResultSize: z
-        .int()
-        .min(1)
-        .max(adminLimits.maxResultSize)
-        .default(adminLimits.defaultResultSize)
-        .describe('The maximum number of mailboxes.'),
+      ResultSize: resultSize('The maximum number of mailboxes.'),
     }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',

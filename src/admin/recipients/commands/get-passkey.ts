@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { isoTime } from '../../objects.ts';
-import { name } from '../../schemas.ts';
+import { mailboxIdentity } from '../../schemas.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { passkeysOf } from '../passkeys.ts';
 
@@ -10,8 +10,7 @@ export const getPasskey = declareCommand({
   name: 'Get-Passkey',
   synopsis: "Shows a user's passkeys.",
   description: 'Lists the passkeys that the user has added on the self-service page.',
-  parameters: () =>
-    z.strictObject({ Identity: name('The mailbox: its mail address, local part, display name or GUID.') }),
+  parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
   columns: [

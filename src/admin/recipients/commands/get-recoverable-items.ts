@@ -5,7 +5,7 @@ import { askFirst } from '../../cut-list.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { printSize } from '../../quantities.ts';
-import { name } from '../../schemas.ts';
+import { mailboxIdentity, resultSize } from '../../schemas.ts';
 import { findMailbox, type ListedItem, listDeletedItems } from '../mailboxes.ts';
 
 export const getRecoverableItems = declareCommand({
@@ -15,13 +15,8 @@ export const getRecoverableItems = declareCommand({
     'Shows the expunged messages of a mailbox that Restore-RecoverableItems can still recover, most recently deleted first. The default retention is 14 days.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
-      ResultSize: z
-        .int()
-        .min(1)
-        .max(adminLimits.maxRecoverableItems)
-        .default(adminLimits.defaultResultSize)
-        .describe('The maximum number of items.'),
+      Identity: mailboxIdentity,
+      ResultSize: resultSize('The maximum number of items.', adminLimits.maxRecoverableItems),
     }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',

@@ -1,5 +1,4 @@
 /** Get-SelfServiceSettings: whether users have their page. */
-import { z } from 'zod';
 import { selfServiceSettings } from '../../../settings/self-service-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';
@@ -8,7 +7,6 @@ export const getSelfServiceSettings = declareCommand({
   name: 'Get-SelfServiceSettings',
   synopsis: 'Shows whether the self-service page is on.',
   description: 'Shows whether the access hosts serve the page, and where it sends LDAP users to change their password.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: settingColumns(selfServiceSettings),
   examples: [{ line: 'Get-SelfServiceSettings', what: 'Shows all settings.' }],

@@ -4,8 +4,8 @@ import { neededLevel } from '../../../base/format-levels.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { declareCommand } from '../../command.ts';
-import { name } from '../../schemas.ts';
-import { appPasswordColumns, appPasswordOwner, appPasswordRow } from '../app-passwords.ts';
+import { mailboxIdentity, name } from '../../schemas.ts';
+import { appPasswordColumns, appPasswordRow } from '../app-passwords.ts';
 import { directorySettings } from '../ldap-directory.ts';
 import { findMailbox, mayLogIn } from '../mailboxes.ts';
 
@@ -15,7 +15,7 @@ export const newAppPassword = declareCommand({
   description:
     "Generates a password that works in mail clients in place of the user's own, and can be revoked by itself. It is shown only once. It works while the account is not locked and has a local password or is enabled in the LDAP directory.",
   parameters: () =>
-    z.strictObject({ Identity: appPasswordOwner, Name: name('The device or program that will use it.') }),
+    z.strictObject({ Identity: mailboxIdentity, Name: name('The device or program that will use it.') }),
   positional: ['Identity', 'Name'],
   permission: 'Recipient Administrator',
   confinedTo: 'domains',

@@ -4,9 +4,8 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { declareCommand } from '../../command.ts';
-import { flag, name } from '../../schemas.ts';
+import { flag, mailboxIdentity, name } from '../../schemas.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
-import { appPasswordOwner } from '../app-passwords.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 export const removeAppPassword = declareCommand({
@@ -15,7 +14,7 @@ export const removeAppPassword = declareCommand({
   description: "Connections that logged in with it are closed within about two seconds. The user's others stay open.",
   parameters: () =>
     z.strictObject({
-      Identity: appPasswordOwner,
+      Identity: mailboxIdentity,
       Name: name('The app password, as Get-AppPassword shows it.').optional(),
       All: flag('Revokes all app passwords of the user.'),
     }),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { currentDomainIds } from '../../hosting/domain-owners.ts';
-import { name } from '../../schemas.ts';
+import { mailboxIdentity } from '../../schemas.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { bindPostmaster } from '../postmaster.ts';
 
@@ -14,7 +14,7 @@ export const removeMailbox = declareCommand({
     'Soft-deletes a mailbox. Its sessions are closed, its logins and mail are rejected, and its addresses can be reused. Get-Mailbox -SoftDeletedMailbox lists it, and Connect-Mailbox restores it with all its contents. It is deleted permanently after its storage group has been online for 30 days.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
+      Identity: mailboxIdentity,
     }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { declareCommand } from '../../command.ts';
-import { flag, name } from '../../schemas.ts';
+import { flag, mailboxIdentity, name } from '../../schemas.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { findMailbox } from '../mailboxes.ts';
 
@@ -14,7 +14,7 @@ export const removePasskey = declareCommand({
   description: 'Sessions of the self-service page that began with it end at once.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
+      Identity: mailboxIdentity,
       Name: name('The passkey, as Get-Passkey shows it.').optional(),
       All: flag('Revokes all passkeys of the user.'),
     }),

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
-import { name } from '../../schemas.ts';
+import { mailboxIdentity, name } from '../../schemas.ts';
 import { findMailbox, restoreDeletedItems } from '../mailboxes.ts';
 
 const IDENTITY = /^(\d{1,15}):(\d{1,10})$/;
@@ -14,7 +14,7 @@ export const restoreRecoverableItems = declareCommand({
     "Restores a mailbox's deleted messages, with their flags and dates, to their original folder or the given one; a missing folder is recreated. Clients see them as new messages. Without -Item, restores all of them, most recently deleted first, 10,000 per run. They count toward the quota again.",
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
+      Identity: mailboxIdentity,
       Item: z
         .array(z.string().regex(IDENTITY, 'an Identity from Get-RecoverableItems is expected'))
         .max(adminLimits.maxRecoverableItems)

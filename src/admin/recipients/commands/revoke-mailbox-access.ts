@@ -1,10 +1,17 @@
 /** Revoke-MailboxAccess: ends everything that somebody with the user's password could have set up. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
+import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';
 import { declareCommand } from '../../command.ts';
-import { name } from '../../schemas.ts';
+import type { AdminContext } from '../../context.ts';
+import { orUndefinedOnProblem } from '../../each-storage-group.ts';
+import { adminLimits } from '../../limits.ts';
+import { mailboxIdentity } from '../../schemas.ts';
 import { accessEntryColumns, accessEntryRow, inListingOrder } from '../access/access-rows.ts';
+import { openSessions, scopeOf, sessionEntry } from '../access/find-access.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
-import { endUserAccess } from '../access/revoke-access.ts';
+import { type OpenSession, openSessionsMethod } from '../access/session-methods.ts';
+import type { FoundMailbox } from '../mailboxes.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 const columns = accessEntryColumns.filter((column) => !/^(SuspendedBy|EndWith)$/.test(column.name));
@@ -14,8 +21,7 @@ export const revokeMailboxAccess = declareCommand({
   synopsis: "Ends everything that an attacker could have set up with a user's password.",
   description:
     "Removes app passwords, passkeys and folder rights, closes the user's sessions, and turns off the user's own forwarding, rules and automatic replies. Scripts are kept for inspection with Get-SieveScript. The password and what administrators have granted stay, and are named in warnings. The result lists what was ended.",
-  parameters: () =>
-    z.strictObject({ Identity: name('The mailbox: its mail address, local part, display name or GUID.') }),
+  parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   change: {
@@ -36,3 +42,30 @@ export const revokeMailboxAccess = declareCommand({
     });
   },
 });
+
+/**
+ * Returns what was ended. The sessions of delegates stay open. Front ends close the user's sessions up to two seconds
+ * after the revocation, and until then a session can share a folder or activate a script again. So if there were
+ * sessions, the revocation is repeated after they have closed.
+ */
+async function endUserAccess(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
+  const { guid } = found.mailbox;
+  const revoke = () => context.askActiveCopy(found.group.name, reviewMethods.revoke, { guid, ...scopeOf(context) });
+  const sessions = (await openSessions(context, found)).filter(({ userGuid }) => userGuid === guid);
+  const ended = await revoke();
+  if (sessions.length === 0) return ended;
+  const byHost = Map.groupBy(sessions, ({ host }) => host);
+  await Promise.all([...byHost].map(([host, open]) => untilClosed(context, host, guid, open)));
+  const entries = new Map([...ended, ...(await revoke())].map((entry) => [JSON.stringify(entry), entry]));
+  return [...entries.values(), ...sessions.map((session) => sessionEntry(found, session))];
+}
+
+/** A client that still has the password logs in again, so only the sessions of `open` are waited for. */
+async function untilClosed(context: AdminContext, host: string, guid: string, open: readonly OpenSession[]) {
+  const starts = new Set(open.map(({ sinceMs }) => sinceMs));
+  for (let check = 0; check < adminLimits.sessionEnd.checks; check++) {
+    await pause(adminLimits.sessionEnd.pauseMs);
+    const now = (await orUndefinedOnProblem(context.askHost(host, openSessionsMethod, { guid }))) ?? [];
+    if (!now.some(({ userGuid, sinceMs }) => userGuid === guid && starts.has(sinceMs))) return;
+  }
+}

@@ -1,8 +1,9 @@
 /** Set-DistributionGroup: a group's name and addresses. */
+
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import { applyChange } from '../change-mailbox.ts';
 import { findGroup } from '../groups.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
@@ -24,8 +25,7 @@ export const setDistributionGroup = declareCommand({
   ],
   handler: async (context, { Identity: identity, ...given }) => {
     const names = givenNames(given);
-    if (names === undefined)
-      throw new Problem('NothingToSet', 'Cannot change the group: nothing was given. Give a name or an address.');
+    if (names === undefined) throw nothingGiven('Cannot change the group', 'Give a name or an address');
     const found = await findGroup(context, identity);
     await applyChange(context, found, { names: await namesPart(context, found, names) });
   },

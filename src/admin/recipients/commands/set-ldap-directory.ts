@@ -1,7 +1,9 @@
 /** Set-LdapDirectory: people log in with the passwords that they have in an organisation's directory. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import {
   askDirectoryFrom,
   changedDirectory,
@@ -39,10 +41,7 @@ export const setLdapDirectory = declareCommand({
   ],
   handler: async (context, given) => {
     if (Object.values(given).every((each) => each === undefined))
-      throw new Problem(
-        'NothingToSet',
-        'Cannot change the directory: nothing was given. Get-Help Set-LdapDirectory lists what there is.',
-      );
+      throw nothingGiven('Cannot change the directory', 'See Get-Help Set-LdapDirectory');
     const settings = changedDirectory(await directorySettings(context), given);
     const { fault, isInvalid } = await askDirectoryFrom(context, context.hostName, settings, null);
     if (fault !== null && isInvalid) throw new Problem('ParameterInvalid', fault);

@@ -10,8 +10,8 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { warnOfNewCustomer } from '../../hosting/domain-owners.ts';
 import { roomFor } from '../../hosting/domain-use.ts';
-import { flag, name, password } from '../../schemas.ts';
-import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { flag, mailboxIdentity, name, password } from '../../schemas.ts';
+import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { applyChange } from '../change-mailbox.ts';
 import { confirmForwarding, recipientsNamed } from '../further-recipients.ts';
@@ -29,7 +29,7 @@ export const setMailbox = declareCommand({
     "Omitted settings are unchanged. If one parameter is refused, nothing is changed. Every address of the mailbox receives mail and works as a login. For quotas, default reverts to the storage group's setting (Set-MailboxDatabase). Over quota, incoming mail is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.",
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
+      Identity: mailboxIdentity,
       ...nameParameters,
       ...settingParameters(limitSettings),
       ...settingParameters(mailboxSettings),
@@ -98,7 +98,7 @@ export const setMailbox = declareCommand({
     const found = await findMailbox(context, identity);
     const { RemovePassword: removesPassword, ResetDirectoryBinding: unbinds, ...values } = given;
     if (!removesPassword && !unbinds && Object.values(values).every((value) => value === undefined))
-      throw new Problem('NothingToSet', `Cannot change ${identity}: nothing was given. See Get-Help Set-Mailbox.`);
+      throw nothingGiven(`Cannot change ${identity}`, 'See Get-Help Set-Mailbox');
     // Nothing is changed before applyChange, and the active copy accepts or refuses that request as a whole.
     const { address } = found.mailbox;
     const names = givenNames(given);

@@ -4,15 +4,14 @@ import { ruleMethods } from '../../../copy-api/rule-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { isoTime } from '../../objects.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
-import { name } from '../../schemas.ts';
+import { mailboxIdentity } from '../../schemas.ts';
 
 export const getMailboxAutoReplyConfiguration = declareCommand({
   name: 'Get-MailboxAutoReplyConfiguration',
   synopsis: "Shows a mailbox's automatic replies (out of office, absence note).",
   description:
     'Shows the note that was set in Holdfast. A note that was set in a mail program or in webmail is in OtherScript; Get-SieveScript prints it.',
-  parameters: () =>
-    z.strictObject({ Identity: name('The mailbox: its mail address, local part, display name or GUID.') }),
+  parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
   columns: [

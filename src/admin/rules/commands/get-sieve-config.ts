@@ -1,5 +1,4 @@
 /** Get-SieveConfig: what the rules of users may do. */
-import { z } from 'zod';
 import { ruleMethods } from '../../../copy-api/rule-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { askOrganisation } from '../../organisation.ts';
@@ -8,7 +7,6 @@ export const getSieveConfig = declareCommand({
   name: 'Get-SieveConfig',
   synopsis: "Shows what users' mail rules (Sieve scripts) may do.",
   description: 'Set-Mailbox -ExternalRedirect makes exceptions for single mailboxes.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'ExternalRedirect', type: 'boolean', description: 'Whether users may forward mail to other domains.' },

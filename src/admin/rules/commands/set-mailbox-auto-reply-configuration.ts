@@ -12,7 +12,7 @@ import { parseDay, parseTime } from '../../quantities.ts';
 import { printable } from '../../recipients/access/access-rows.ts';
 import { accessAfter, warnOfRemainingAccess } from '../../recipients/access/remaining-access.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
-import { lineOfText, name } from '../../schemas.ts';
+import { lineOfText, mailboxIdentity } from '../../schemas.ts';
 
 const TIME_FORMS = "a time with its zone such as '2026-12-24 18:00+01:00', or a day in UTC";
 
@@ -23,7 +23,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
     "Omitted settings are unchanged. Each sender is answered once in 7 days. Mailing lists, automatic mail and spam are never answered. The user's own rules go on running.",
   parameters: () =>
     z.strictObject({
-      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
+      Identity: mailboxIdentity,
       AutoReplyState: z
         .enum(['Enabled', 'Disabled', 'Scheduled'])
         .describe('Enabled: from now until it is disabled. Scheduled: from StartTime to EndTime.')

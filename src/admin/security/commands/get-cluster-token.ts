@@ -1,5 +1,4 @@
 /** Get-ClusterToken: the tokens by which machines may join, and what became of them. */
-import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
 
@@ -8,7 +7,6 @@ export const getClusterToken = declareCommand({
   synopsis: 'Lists the join tokens for new machines.',
   description:
     'Shows whether each token was used, and when it expires. The tokens themselves are not stored: if you lose one, create a new one.',
-  parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: tokenColumns,
   examples: [{ line: 'Get-ClusterToken', what: 'Shows all of them.' }],

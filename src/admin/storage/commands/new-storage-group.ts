@@ -10,7 +10,7 @@ import type { RegisterDocument } from '../../../cluster/register/register-docume
 import { declareCommand } from '../../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../../objects.ts';
 import { copyCount, nodesForNewGroup } from '../../placement/place-copies.ts';
-import { name } from '../../schemas.ts';
+import { machineList, name } from '../../schemas.ts';
 import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
 import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
 
@@ -23,10 +23,7 @@ export const newStorageGroup = declareCommand({
     z.strictObject({
       Identity: newStorageGroupName('Its name.'),
       Server: name('The clustered mailbox server; required only if there are several.').optional(),
-      Machines: z
-        .array(name('A host with the mailbox role.'))
-        .min(1)
-        .max(16)
+      Machines: machineList
         .describe('The machines that get a copy; the first is active. Default: all redundant machines.')
         .optional(),
       Copies: copyCount('The number of copies, including the active one. The cluster chooses their machines.'),

@@ -1,4 +1,5 @@
 /** Set-StorageGroupCopy: when a copy takes over, and how late a standby copy is, changed while it runs. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { setTraits } from '../../../cluster/register/configuration-changes.ts';
@@ -6,6 +7,7 @@ import { type CopyTraits, traitsOf } from '../../../cluster/register/register-do
 import { declareCommand } from '../../command.ts';
 import { findStorageGroup, sameName } from '../../objects.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import { lagOf, lagTime } from '../standby-lag.ts';
 
 export const setStorageGroupCopy = declareCommand({
@@ -68,10 +70,7 @@ function nextTraits(before: CopyTraits, wanted: Wanted, cannot: string): CopyTra
   const { AutomaticActivation: isAutomatic } = wanted;
   const standby = lagOf(wanted, before.standby);
   if (standby === undefined && isAutomatic === undefined) {
-    throw new Problem(
-      'NothingToSet',
-      `${cannot}: nothing was given. Give -ReplayLagTime, -TruncationLagTime or -AutomaticActivation.`,
-    );
+    throw nothingGiven(cannot, 'Give -ReplayLagTime, -TruncationLagTime or -AutomaticActivation');
   }
   if (standby !== undefined && before.standby === undefined) {
     throw new Problem('CopyRefused', `${cannot}: a lag is for standby copies. Enable-StorageGroupCopy creates one.`);

@@ -1,4 +1,5 @@
 /** Set-StorageGroup: its name, when a change of it counts as done, and when its log files go. */
+
 import { z } from 'zod';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { wantCopies } from '../../../cluster/placement/wanted-copies.ts';
@@ -17,6 +18,7 @@ import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../../objects.ts';
 import { copyCount, mustAllowCopies } from '../../placement/place-copies.ts';
 import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../../schemas.ts';
+import { nothingGiven } from '../../setting-parameters.ts';
 import { untilServed } from '../../until-obeyed.ts';
 import { newStorageGroupName, refused } from '../storage-group-list.ts';
 import { mustKeepLocks } from '../storage-locks.ts';
@@ -86,9 +88,9 @@ export const setStorageGroup = declareCommand({
     const group = findStorageGroup(before, parameters.Identity);
     const cannot = `Cannot change ${group.identity}`;
     if ([mode, circular, seeding, fence, attach, detach, newName, copies].every((given) => given === undefined)) {
-      throw new Problem(
-        'NothingToSet',
-        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled, -Copies, -AttachCommand, -DetachCommand or -FenceCommand.`,
+      throw nothingGiven(
+        cannot,
+        'Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled, -Copies, -AttachCommand, -DetachCommand or -FenceCommand',
       );
     }
     if (fence !== undefined && !group.record.sharedStorage) {
