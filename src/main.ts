@@ -108,7 +108,7 @@ try {
 } catch (error) {
   const isService = serviceCommands.includes(words[0] ?? '');
   const hint = isService
-    ? 'The log is in the folder log of the data folder.'
+    ? 'The log of the host has more: the journal, or log/host.log in a demo.'
     : 'Run it with NODE_DEBUG=holdfast to see where.';
   if (isService) sendExitReason(messageOf(error));
   process.stderr.write(`${errorLine(error, hint)}\n`);

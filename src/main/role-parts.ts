@@ -162,7 +162,7 @@ function findGroups(
       const scope = await links.ask(config.host, descriptionMethods.mailScope, undefined);
       if (!covers(config, scope)) groups.reread();
       if (covers(config, scope)) return scope.storageGroups;
-      const message = `Cannot take up every storage group and domain on ${config.host}. See Test-ReplicationHealth.`;
+      const message = `Cannot load every storage group and domain on ${config.host}. See Test-ReplicationHealth.`;
       throw temporaryProblem('HostBehind', message);
     },
     place: (address) => links.ask(config.host, hostMethods.placeMailbox, { address }),

@@ -303,7 +303,7 @@ const stories: Record<string, (site: Site) => Promise<void>> = {
     await site.round();
     site.dns.set(DISCOVER, []);
     await site.round('renew');
-    assert.match(site.alarm, /DNS does not lead autodiscover.example.test to this server.*-Renew replaces it/);
+    assert.match(site.alarm, /DNS does not point autodiscover.example.test to this server.*-Renew replaces it/);
     await site.round();
     await site.round('renew');
     await site.rounds(2);

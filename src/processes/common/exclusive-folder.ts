@@ -46,7 +46,7 @@ export async function takeFolder(options: TakeFolderOptions): Promise<FolderLock
 function killLeftOver(folder: string, dataFolder: string, logger: Logger): boolean {
   const processId = lockHolder(folder);
   if (processId === undefined || processId === process.pid || !isSameRole(processId, dataFolder)) return false;
-  logger.warn({ processId, folder }, 'a process of the service before did not end: it is killed');
+  logger.warn({ processId, folder }, 'a process of the previous service did not exit: it is killed');
   try {
     process.kill(processId, 'SIGKILL');
   } catch {

@@ -67,7 +67,7 @@ test('register notes: they cannot be written: the log says so', async (t) => {
   const { folder, see, warnings } = story(t);
   rmSync(folder, { recursive: true });
   await see(small);
-  assert.deepEqual(warnings, ['settings cannot be noted on this host']);
+  assert.deepEqual(warnings, ['settings cannot be saved on this host']);
 });
 
 test('register notes: postmaster: whom the register names, nobody, and a host that never looked', async (t) => {

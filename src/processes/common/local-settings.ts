@@ -33,7 +33,7 @@ export class LocalSettingsWriter {
   #latest: { readonly document: RegisterDocument; readonly seenMs: number } | undefined;
   readonly #writer = new Coalescer(() =>
     this.#write(present(this.#latest, 'A document was seen').document).catch((error: unknown) =>
-      this.#options.logger.warn({ reason: messageOf(error) }, 'settings cannot be noted on this host'),
+      this.#options.logger.warn({ reason: messageOf(error) }, 'settings cannot be saved on this host'),
     ),
   );
 

@@ -109,7 +109,7 @@ export class AdminService {
       const context = this.#options.context(() => undefined);
       if (await context.changeRegister((document) => addSecurityKey(document, given))) return;
       const state = `there are ${MAX_SECURITY_KEYS} of them already, or the login has changed meanwhile`;
-      throw new Problem('KeyRefused', `Cannot keep the key: ${state}. Log in again, then try again.`);
+      throw new Problem('KeyRefused', `Cannot add the security key: ${state}. Log in again, then try again.`);
     });
   }
 
@@ -123,6 +123,6 @@ export class AdminService {
 function onlyVotes(host: string): Problem {
   return temporaryProblem(
     'HostOnlyVotes',
-    `Cannot carry out commands on ${host}: it runs nothing but its vote, and no other host answered. Start one.`,
+    `Cannot carry out commands on ${host}: it is only a witness, and no other host answered. Start one.`,
   );
 }

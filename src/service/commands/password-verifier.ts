@@ -25,7 +25,7 @@ export class PasswordVerifier {
   async isRight(password: string, { name, phc }: { readonly name: string; readonly phc: string }): Promise<boolean> {
     const isRight = await this.#check.isRight(password, phc, name);
     if (isRight === undefined)
-      throw temporaryProblem('Busy', 'Cannot set the password: it is being tried already. Try again.');
+      throw temporaryProblem('Busy', 'Cannot set the password: another attempt is in progress. Try again.');
     if (!isRight) await sleep(this.#clock, this.#delays.failed(name));
     return isRight;
   }

@@ -19,7 +19,7 @@ export async function writeBesideBackups(path: string, name: string, description
     await makeFolderOnPool(join(path, FOLDER));
     await replaceFileOnPool(join(path, FOLDER, name + ENDING), encodeCheckedJson({ ...description }));
   } catch (cause) {
-    const next = 'The backup of the storage group is whole. Fix that, and take another one';
+    const next = 'The backup of the storage group is complete. Fix that, and take another one';
     const message = `Cannot write the cluster's description to ${path}: ${messageOf(cause)}. ${next}.`;
     throw new Problem('DescriptionNotWritten', message, { cause });
   }

@@ -87,7 +87,7 @@ export class FailoverDrill {
     const { address, host, smtpPort: port } = this.#account;
     for (let number = 1; !this.#isOver; number++) {
       const subject = `${this.#run} ${number}`;
-      const text = `From: ${address}\r\nTo: ${address}\r\nSubject: ${subject}\r\n\r\nA test of a takeover.\r\n`;
+      const text = `From: ${address}\r\nTo: ${address}\r\nSubject: ${subject}\r\n\r\nA failover test.\r\n`;
       const startedMs = this.#clock.monotonicMs();
       while (!(await this.#send({ host, port }, address, text))) {
         this.#retried.add(subject);

@@ -51,7 +51,7 @@ function movingFault(
   networks: PlannedAddresses['networks'],
 ): string | undefined {
   const repeated = findRepeated(moving);
-  if (repeated !== undefined) return `${repeated} is there twice. Write it once`;
+  if (repeated !== undefined) return `${repeated} is listed twice. Write it once`;
   for (const written of moving) {
     const host = own.get(bareAddress(written));
     if (host !== undefined) return `${written} is ${host}'s own address, which cannot float. Use an unused one`;

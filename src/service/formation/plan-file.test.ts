@@ -92,7 +92,7 @@ test('plan: addresses that cannot be, or that two have: refused with the field a
       clean.replace('node2: 192.0.2.2', 'node2: 192.0.2.1'),
       /networks: Office: node1 and node2 both have .*192\.0\.2\.1/,
     ],
-    [`${frontEnds}address: [192.0.2.20, 192.0.2.20/24]\n`, /address: 192\.0\.2\.20\/24 is there twice\. Write it once/],
+    [`${frontEnds}address: [192.0.2.20, 192.0.2.20/24]\n`, /address: 192\.0\.2\.20\/24 is listed twice\. Write it once/],
     [`${frontEnds}address: 192.0.2.255\n`, /address: 192\.0\.2\.255 means the whole subnet of Office/],
     [`${frontEnds.replaceAll(': 192.0.2.1,', ': 192.0.2.9,')}address: 192.0.2.9\n`, /192\.0\.2\.9 is node1's own/],
   ];
@@ -109,7 +109,7 @@ test('plan: a second disk, a standby copy, shared storage: taken; what does not 
   assert.deepEqual(planOf(clean + shared).sharedStorage, { folder: '/mnt/mail' });
   assert.throws(() => planOf(given('node1', 'secondDisk: disk2')), /an absolute path/);
   assert.throws(() => planOf(given('node2', 'standby: { replayLag: 8d }')), /up to 7 days/);
-  assert.throws(() => planOf(given('node1', 'standby: {}')), /Put a host that serves before it/);
+  assert.throws(() => planOf(given('node1', 'standby: {}')), /Put a host without standby copies before it/);
   assert.throws(() => planOf(late + shared), /node2 has copies of its own beside sharedStorage/);
 });
 

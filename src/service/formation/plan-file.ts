@@ -142,7 +142,10 @@ export function readPlan(path: string): ClusterSpecification {
   };
   if (plan.quorumDisk !== undefined) {
     if (witness !== undefined)
-      throw invalid(path, 'quorumDisk: it alone votes, and there is a witness too. Leave one of the two out');
+      throw invalid(
+        path,
+        'quorumDisk: it must be the only vote, but there is also a witness. Leave one of the two out',
+      );
     mustBeDirectory('quorumDisk', plan.quorumDisk, path);
     return { ...specification, witness: 'disk' };
   }
@@ -198,7 +201,10 @@ function specificationOf({ standby, ...host }: z.infer<typeof planSchema>['hosts
 function mustServe(hosts: readonly HostSpecification[], path: string): void {
   const [first] = hosts.filter(({ roles }) => roles.includes('mailbox'));
   if (first?.standby === undefined) return;
-  throw invalid(path, `hosts: ${first.name} has standby copies and comes first. Put a host that serves before it`);
+  throw invalid(
+    path,
+    `hosts: ${first.name} has standby copies and comes first. Put a host without standby copies before it`,
+  );
 }
 
 /** All have the same files, so none has them late, or twice. */

@@ -60,6 +60,6 @@ async function notifyCopy(
     else await links.ask(hostOf(copy), storageMethods.backupTaken, notice);
   } catch (error) {
     if (!isProblem(error)) throw error;
-    logger.warn({ peer: copy, reason: error.message }, 'a copy was not told of a backup');
+    logger.warn({ peer: copy, reason: error.message }, 'a copy was not notified of a backup');
   }
 }

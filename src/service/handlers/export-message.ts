@@ -49,7 +49,7 @@ async function writeNew(path: string, first: Buffer, piece: (from: number) => Pr
 function unwritable(path: string, error: unknown): Problem {
   return new Problem(
     'FileUnwritable',
-    `Cannot write ${path}: ${messageOf(error)}. Give the path of a new file in a folder that is there.`,
+    `Cannot write ${path}: ${messageOf(error)}. Give the path of a new file in an existing folder.`,
     { cause: error },
   );
 }

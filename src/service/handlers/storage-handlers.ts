@@ -64,7 +64,10 @@ async function setSuspended(parts: HandlerParts, storageGroup: string, copy: str
   } catch (error) {
     if (!isProblem(error)) throw error;
     // The change is in the register, so it takes effect when the copy's process starts.
-    logger.warn({ copy, storageGroup, reason: error.message }, 'a copy learns later that it was suspended or resumed');
+    logger.warn(
+      { copy, storageGroup, reason: error.message },
+      'a copy was not notified that it was suspended or resumed',
+    );
   }
 }
 

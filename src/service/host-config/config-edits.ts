@@ -54,7 +54,7 @@ export function startOf(agreed: HostConfig, written: HostConfig): Start {
   }));
   const config = possible.find((each) => networkFaults(each).length === 0);
   if (config !== undefined) return { config, refused };
-  const unfit = `its networks are unfit: ${networkFaults(written).join('; ')}. Correct networks`;
+  const unfit = `its networks are invalid: ${networkFaults(written).join('; ')}. Correct networks`;
   return { config: { ...common, hosts: agreed.hosts, networks: agreed.networks }, refused: [...refused, unfit] };
 }
 

@@ -135,14 +135,14 @@ test('edited configuration: this host has another address: it tells the cluster;
   assert.match(edited.faults().join(), /192\.0\.2\.77/);
 });
 
-test('edited configuration: its networks are unfit: the keys of hosts are learned all the same', async () => {
+test('edited configuration: its networks are invalid: the keys of hosts are learned all the same', async () => {
   edit('prefixLength: 24', 'prefixLength: 32');
   const { config, hostList } = await started();
   await hostList.saveKeys(new Map([['hub1', 'a1']]));
   assert.equal(hostEntry(config, 'hub1').key, 'a1');
 });
 
-test('edited configuration: its networks are unfit: commands are given from its folder all the same', () => {
+test('edited configuration: its networks are invalid: commands are given from its folder all the same', () => {
   assert.throws(() => loadConfig(dataFolder), { code: 'NetworksUnfit' });
   assert.equal(findCluster(dataFolder).hosts.length, 3);
 });

@@ -38,7 +38,7 @@ export async function startConfig(
     });
   } catch (error) {
     // On a full disk the host serves all the same. The next start finds the same edits.
-    logger.warn({ reason: messageOf(error) }, 'what holds of holdfast.yaml cannot be noted');
+    logger.warn({ reason: messageOf(error) }, 'the configuration in effect cannot be saved');
   }
   return { ...start, moved: agreed === undefined ? [] : movedHosts(agreed.config, start.config) };
 }
@@ -124,7 +124,7 @@ export class EditedConfig {
     const place = ownPlace(config);
     await changeRegister((document) => placeNode(document, config.host, place));
     await hostList.saveState({ hasMoved: false });
-    logger.warn({ address: place.address }, 'the cluster knows where this host is now');
+    logger.warn({ address: place.address }, 'the register now has the new address of this host');
   }
 
   async #apply(edit: ConfigEdit): Promise<void> {
@@ -138,14 +138,14 @@ export class EditedConfig {
     }
     if (agree !== undefined) await hostList.agree(line, agree);
     this.#wanted.delete(line);
-    logger.warn({ command: line }, 'an edit of holdfast.yaml is taken over');
+    logger.warn({ command: line }, 'an edit of holdfast.yaml was applied');
   }
 
   async #refused(line: string, reason: string, isTemporary: boolean): Promise<void> {
     const { hostList, logger } = this.#options;
     const isNew = this.#waiting.get(line) !== reason;
     this.#waiting.set(line, reason);
-    if (isNew) logger.warn({ command: line, reason, isTemporary }, 'an edit of holdfast.yaml is not taken over');
+    if (isNew) logger.warn({ command: line, reason, isTemporary }, 'an edit of holdfast.yaml was not applied');
     if (isTemporary) return;
     await hostList.saveState({ refused: { ...this.#agreed()?.refused, [line]: reason } });
   }

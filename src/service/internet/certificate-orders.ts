@@ -171,7 +171,7 @@ export class CertificateOrders {
       const addresses = found[index];
       if (addresses === undefined) this.#fail(task, name, `DNS does not answer for ${name}`, { kind: 'transient' });
       else if (!addresses.some((address) => ours.includes(address)))
-        this.#fail(task, name, `DNS does not lead ${name} to this server`, { kind: 'dns', isHarmless: true });
+        this.#fail(task, name, `DNS does not point ${name} to this server`, { kind: 'dns', isHarmless: true });
     }
   }
 
@@ -253,7 +253,7 @@ export class CertificateOrders {
     const faults = new Set(shown.filter(({ isHarmless }) => !isHarmless).map(({ fault }) => fault));
     const missing = isUnserved ? wanted.names.filter((name) => note.names[name]?.isHarmless) : [];
     if (missing.length > 0)
-      faults.add(`DNS does not lead ${missing.join(', ')} to this server. Test-Domain says what to publish`);
+      faults.add(`DNS does not point ${missing.join(', ')} to this server. Test-Domain says what to publish`);
     if (heldUntilMs !== undefined && names.length > 0)
       faults.add(
         'The present certificate stays for now, so as not to lose a name. Enable-AcmeCertificate -Renew replaces it',

@@ -25,7 +25,7 @@ const setbackSchema = z.object({
   delayMs: z.number(),
   /** It holds up the orders of all certificates. */
   isGeneral: z.boolean(),
-  /** An optional name that DNS does not lead here: no fault as long as it costs nothing. */
+  /** An optional name that DNS does not point here: no fault as long as it costs nothing. */
   isHarmless: z.boolean(),
 });
 export type Setback = z.infer<typeof setbackSchema>;

@@ -122,7 +122,7 @@ export class JoinListener {
       } catch (error) {
         if (!isProblem(error) || !FAULTS_OF_VOTES.has(error.code) || tries === joinLimits.tries) throw error;
         this.#options.logger.warn({ reason: error.message }, 'a step of a join is tried again');
-        context.reportProgress('The votes did not agree. It is tried again');
+        context.reportProgress('The votes did not agree. Retrying');
         await sleep(this.#options.clock, joinLimits.pauseMs);
       }
     }

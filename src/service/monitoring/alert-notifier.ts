@@ -60,7 +60,7 @@ export class AlertNotifier {
     const { path, clock, logger, host, file } = options;
     this.#file = new WriteBehind(path, (error) => {
       this.#written = '';
-      logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts could not be written');
+      logger.warn({ path, reason: messageOf(error) }, 'the state of sent alerts could not be written');
     });
     this.#options = options;
     this.#fileDigest = file === undefined ? '' : createHash('sha256').update(JSON.stringify(file)).digest('hex');
@@ -164,7 +164,7 @@ function readState({ path, logger }: AlertNotifierOptions): SavedState {
   try {
     if (existsSync(path)) return stateSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
-    logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts cannot be read');
+    logger.warn({ path, reason: messageOf(error) }, 'the state of sent alerts cannot be read');
   }
   return { ways: '', told: [] };
 }

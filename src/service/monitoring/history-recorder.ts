@@ -97,7 +97,7 @@ function readHistory({ path, logger }: HistoryRecorderOptions): History {
   try {
     return historySchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
-    logger.warn({ path, reason: messageOf(error) }, 'the history for plots cannot be read, and begins again');
+    logger.warn({ path, reason: messageOf(error) }, 'the history for plots cannot be read, and is reset');
     return noHistory;
   }
 }

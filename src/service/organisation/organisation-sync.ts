@@ -124,7 +124,9 @@ export class OrganisationSync {
       ).keys(),
     ];
     for (const name of replaced.filter((each) => versionOf(each) === chosen.version))
-      notes.push(`The last change that was made in ${name} did not count, and is undone. Run that command again.`);
+      notes.push(
+        `The last change that was made in ${name} did not take effect, and was undone. Run that command again.`,
+      );
     return replaced;
   }
 
@@ -146,7 +148,7 @@ export class OrganisationSync {
     if (silent.length > 0) return undefined;
     const left = await this.#fetch(newestName);
     notes.push(
-      `Version ${counting.version} of connectors, keys and the directory is lost. Those of version ${newest.version} count; check them.`,
+      `Version ${counting.version} of connectors, keys and the directory is lost. Those of version ${newest.version} now apply; check them.`,
     );
     return (
       left && {

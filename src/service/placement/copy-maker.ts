@@ -160,7 +160,10 @@ export class CopyMaker {
     const { measures } = await measureCluster(context);
     if (chooseNextNode(facts.document, measures, group.name, host).nodes.length === 0) return;
     if (await context.changeRegister((document) => giveUpFilling(document, group.name, host)))
-      this.#options.logger.warn({ storageGroup: group.name, copy: host }, 'a new copy is given up: its node is silent');
+      this.#options.logger.warn(
+        { storageGroup: group.name, copy: host },
+        'a new copy is abandoned: its node does not respond',
+      );
   }
 
   /** Those with the fewest good copies first. A seed that another node has ordered counts like one's own. */

@@ -24,5 +24,5 @@ test('kept register: versions come in any order: a restart finds the newest, unl
   assert.deepEqual(warnings, []);
   truncateSync(path, 100);
   assert.equal(open().document, undefined);
-  assert.deepEqual(warnings, ['the kept register cannot be read']);
+  assert.deepEqual(warnings, ['the saved register cannot be read']);
 });

@@ -44,7 +44,7 @@ export class KeptRegister implements RegisterMemory {
     try {
       await replaceFileOnPool(path, encodeCheckedJson({ format: 1, document: this.#document }));
     } catch (error) {
-      logger.warn({ path, reason: messageOf(error) }, 'the register cannot be kept on this host');
+      logger.warn({ path, reason: messageOf(error) }, 'the register cannot be saved on this host');
     }
   }
 
@@ -56,7 +56,7 @@ export class KeptRegister implements RegisterMemory {
       );
       return document.clusterId === clusterId ? document : undefined;
     } catch (error) {
-      if (!isMissing(error)) logger.warn({ path, reason: messageOf(error) }, 'the kept register cannot be read');
+      if (!isMissing(error)) logger.warn({ path, reason: messageOf(error) }, 'the saved register cannot be read');
       return undefined;
     }
   }

@@ -61,6 +61,6 @@ export class ShareVotes {
 function notRunning(path: string): Problem {
   return temporaryProblem(
     'AcceptorUnreachable',
-    `Cannot reach the share ${path}: the process that asks it is not running.`,
+    `Cannot reach the share ${path}: the process that accesses it is not running.`,
   );
 }

@@ -36,7 +36,7 @@ export class VoteMemory {
       replaceFile(path, encodeVotes(config.cluster.id, whole));
     } catch (error) {
       // The acceptors say it again at the next start.
-      logger.warn({ path, reason: messageOf(error) }, 'the set of acceptors cannot be remembered');
+      logger.warn({ path, reason: messageOf(error) }, 'the set of acceptors cannot be saved');
     }
   }
 
@@ -47,7 +47,7 @@ export class VoteMemory {
       return clusterId === config.cluster.id ? set : undefined;
     } catch (error) {
       if (!isMissing(error))
-        logger.warn({ path, reason: messageOf(error) }, 'the remembered set of acceptors cannot be read');
+        logger.warn({ path, reason: messageOf(error) }, 'the saved set of acceptors cannot be read');
       return undefined;
     }
   }

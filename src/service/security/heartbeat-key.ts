@@ -12,7 +12,7 @@ export function readHeartbeatKey(dataFolder: string, logger: Logger): Buffer | u
   try {
     const key = readFileSync(path);
     if (key.length === HEARTBEAT_KEY_BYTES) return key;
-    logger.warn({ path, sizeBytes: key.length }, 'no heartbeats: the key has another length');
+    logger.warn({ path, sizeBytes: key.length }, 'no heartbeats: the key has the wrong length');
   } catch (error) {
     logger.warn({ path, reason: messageOf(error) }, 'no heartbeats: the key cannot be read');
   }

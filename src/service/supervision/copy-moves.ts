@@ -166,7 +166,7 @@ export class CopyMoves {
       else replaceFile(path, encodeCheckedJson({ format: 1, moves }));
     } catch (error) {
       // A full disk is a good reason to move.
-      logger.warn({ reason: messageOf(error) }, 'a move of files cannot be noted');
+      logger.warn({ reason: messageOf(error) }, 'the state of a move of files cannot be saved');
     }
   }
 }

@@ -373,7 +373,7 @@ export class HostCopies {
     const hasEnded = (): boolean =>
       (cluster.status().document?.version ?? 0) >= version && !this.#entries.has(keyOf(own));
     if (await pollUntil(clock, OPEN_WAIT, hasEnded)) return;
-    const message = `Cannot touch the files of ${own.copy}: its process has not ended. Try again.`;
+    const message = `Cannot move the files of ${own.copy}: its process has not ended. Try again.`;
     throw temporaryProblem('CopyNotEnded', message);
   }
 
@@ -390,7 +390,7 @@ export class HostCopies {
     if (await pollUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
     throw new Problem(
       'MoveUnfinished',
-      `Cannot confirm that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
+      `Cannot confirm that ${copy} serves ${storageGroup} yet: it was activated, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
     );
   }
 

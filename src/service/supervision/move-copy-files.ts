@@ -147,7 +147,7 @@ async function syncFolder({ from, to, part, clock, onProgress }: FolderSync): Pr
     const folders = wanted.filter(({ isFolder }) => isFolder).map(({ path }) => join(to, path));
     for (const folder of [...folders, join(to, part), dirname(to)]) await syncPathOnPool(folder);
   } catch (error) {
-    throw diskProblem(error, `bring the files of ${from} to ${to}`);
+    throw diskProblem(error, `move the files of ${from} to ${to}`);
   }
 }
 

@@ -125,7 +125,7 @@ export class RoleProcess {
     } catch (error) {
       this.#options.logger.error(
         { role: this.#options.name, reason: messageOf(error) },
-        'the end of a role process was not noted',
+        'the exit of a role process was not handled',
       );
     }
     this.#options.clock.after(pauseMs, () => {
