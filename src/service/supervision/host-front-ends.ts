@@ -124,7 +124,10 @@ export class HostFrontEnds {
     const access = this.processes.find(({ role }) => role === 'access');
     const results = await access?.testAlert(TEST_ALERT_MS + REREAD_LIMIT_MS);
     if (results !== undefined) return results;
-    throw temporaryProblem('TimedOut', 'Cannot send an alert: the access process does not respond. See host.log.');
+    throw temporaryProblem(
+      'TimedOut',
+      "Cannot send an alert: the access process does not respond. See the host's log.",
+    );
   }
 
   /** Whether each of them runs and says something within `limitMs`. */
