@@ -80,7 +80,7 @@ const stories: Record<string, (world: World) => Promise<void>> = {
     await demo.cmdlet('Set-ClusterQuorum', parametersOf(etcd.settings));
     const [vote] = await demo.cmdlet('Get-ClusterQuorum');
     assert.equal(vote?.['Path'], `${etcd.settings.endpoints.join(',')} /holdfast/`);
-    await assert.rejects(demo.cmdlet('Set-ClusterQuorum', parametersOf(etcd.settings)), /so already/);
+    await assert.rejects(demo.cmdlet('Set-ClusterQuorum', parametersOf(etcd.settings)), /it is the current set/);
     await untilServed(world);
     assert.deepEqual(await demo.cmdlet('Get-FailoverHistory'), before);
   },

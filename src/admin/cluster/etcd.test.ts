@@ -53,7 +53,7 @@ test('etcd: wrong settings, or a host that cannot use them: refused with the cau
   await refused({ Etcd: undefined, EtcdUser: 'me' }, /Give -Etcd/);
   await refused({ EtcdUser: 'me' }, /a user and a password file/);
   await refused({ EtcdKeyFile: '/key' }, /needs its key/);
-  await refused({ EtcdAuthorityFile: 'ca.pem' }, /no absolute path/);
+  await refused({ EtcdAuthorityFile: 'ca.pem' }, /not an absolute path/);
   await refused({ EtcdPrefix: 'my prefix' }, /without spaces/);
   await refused({ NodeMajority: true }, /give one of/);
   cluster.onAskHost = ({ to }) => {

@@ -31,13 +31,13 @@ function reasonOf(
 
 test('address: nobody has it: the host that serves takes it at once, another one after a moment', () => {
   assert.equal(reasonOf({}), undefined);
-  assert.equal(reasonOf({}, { stoodStillMs: 1_000 }), 'nobody has it');
-  assert.equal(reasonOf({}, { active: 'B' }), 'nobody has it');
+  assert.equal(reasonOf({}, { stoodStillMs: 1_000 }), 'no host holds it');
+  assert.equal(reasonOf({}, { active: 'B' }), 'no host holds it');
 });
 
 test('address: nobody has it, and the front end of the host that serves is closed: the other one need not wait for it', () => {
-  assert.equal(reasonOf({}, { theirFrontEnd: 'closed' }), 'nobody has it');
-  assert.equal(reasonOf({}, { theirFrontEnd: 'closed', frontEnd: 'doubtful' }), 'nobody has it');
+  assert.equal(reasonOf({}, { theirFrontEnd: 'closed' }), 'no host holds it');
+  assert.equal(reasonOf({}, { theirFrontEnd: 'closed', frontEnd: 'doubtful' }), 'no host holds it');
 });
 
 test('address: its holder lives and people reach it: it stays, unless the mail is served elsewhere', () => {

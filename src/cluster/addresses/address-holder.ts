@@ -50,7 +50,7 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
     (each) => each === host || (each !== holder && frontEndOf(document, each) !== 'closed'),
   );
   const courtesyMs = maintenanceLast(document, others).indexOf(host) * 2 * timing.watchMs;
-  if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', delayMs: 0 } : undefined;
+  if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'no host holds it', delayMs: 0 } : undefined;
   if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, delayMs: 0 };
   const theirs = frontEndOf(document, holder);
   if (isBetterFrontEnd(frontEnd, theirs)) {

@@ -35,7 +35,7 @@ test('failback: immediate: back to the preferred copy once it has been in sync f
 });
 
 test('failback: the preferred copy is not in sync, or suspended, or it is where it belongs: it stays', () => {
-  const none = 'no copy that is preferred is in sync';
+  const none = 'no preferred copy is in sync';
   assert.equal(decide({ inSync: ['B'] }, { failback: immediate }), none);
   assert.equal(decide({ suspended: { A: 'new disk' } }, { failback: immediate }), none);
   assert.equal(decide({ copies: ['B', 'A'] }, { failback: immediate }), none);
@@ -49,8 +49,11 @@ test('failback: an administrator moved it here: it stays; a move that was undone
 });
 
 test('failback: dismounted, stopped, or active elsewhere: nothing', () => {
-  assert.equal(decide({ mounted: false }, { failback: immediate }), 'it is not meant to be served');
-  assert.equal(decide({}, { failback: immediate, stopped: { reason: 'x' } }), 'it is not meant to be served');
+  assert.equal(decide({ mounted: false }, { failback: immediate }), 'it is dismounted or its server is stopped');
+  assert.equal(
+    decide({}, { failback: immediate, stopped: { reason: 'x' } }),
+    'it is dismounted or its server is stopped',
+  );
   assert.equal(decide({ active: 'A' }, { failback: immediate }), 'it is not active here');
 });
 

@@ -50,11 +50,11 @@ export function decideFailback(facts: FailbackFacts, policy: { readonly failback
   if (isInMaintenance(facts.document, facts.copy)) return decideLeaving(facts, group);
   const failback = server?.failback ?? { policy: 'prevent' };
   if (server === undefined || failback.policy === 'prevent') return stay('failback is prevented');
-  if (!group.mounted || server.stopped !== undefined) return stay('it is not meant to be served');
+  if (!group.mounted || server.stopped !== undefined) return stay('it is dismounted or its server is stopped');
   if (server.lastMove?.to === hostOf(facts.copy)) return stay('an administrator moved it here');
-  if (!isWithin(failback, facts.wallMs)) return stay('it is not the time of the day for it');
+  if (!isWithin(failback, facts.wallMs)) return stay('it is outside the failback window');
   const [target] = fitAmong(facts.document, group, group.copies.slice(0, group.copies.indexOf(facts.copy)));
-  if (target === undefined) return stay('no copy that is preferred is in sync');
+  if (target === undefined) return stay('no preferred copy is in sync');
   const waitedMs = facts.inSyncForMs(target);
   return waitedMs < policy.failbackAfterMs
     ? stay(`${target} has been in sync for ${Math.floor(waitedMs / 1_000)} s only`)
@@ -70,7 +70,7 @@ function decideLeaving(
   { document, storageGroup, inSyncForMs }: FailbackFacts,
   group: StorageGroupRecord,
 ): FailbackDecision {
-  if (!isWanted(document, storageGroup)) return stay('it is not meant to be served');
+  if (!isWanted(document, storageGroup)) return stay('it is dismounted or its server is stopped');
   const target = fitAmong(document, group, group.copies).find(
     (copy) =>
       member(document.nodes, hostOf(copy))?.door === undefined && inSyncForMs(copy) >= LEAVE_MAINTENANCE_AFTER_MS,

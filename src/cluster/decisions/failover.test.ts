@@ -69,7 +69,7 @@ test('take over: obstacles at the copy or by administrators: wait, with the reas
     [{ view: { state: 'failed', failedMessage: 'disk is full' } }, /failed: disk is full/],
     [{ view: { seeding: true } }, /seeded/],
     [{ view: { mayTakeOver: false } }, /not verified/],
-    [{ view: { durableLsn: 999 } }, /ends at 999, but 1000 was promised/],
+    [{ view: { durableLsn: 999 } }, /ends at 999, but 1000 was acknowledged/],
     [{ group: { mounted: false } }, /dismounted/],
     [{ group: { suspended: { B: 'new disks' } } }, /suspended: new disks/],
     [{ server: { stopped: { reason: 'move of the rack' } } }, /stopped: move of the rack/],

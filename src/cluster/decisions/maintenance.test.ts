@@ -70,7 +70,7 @@ test('maintenance: its copy counts for nothing now, or the storage group is dism
 });
 
 test('maintenance: the quorum: votes that are lost or in maintenance count as gone, and etcd needs no node', () => {
-  const lost = 'no: the other votes are no quorum without it';
+  const lost = 'no: the other votes do not form a quorum without it';
   assert.equal(verdictOn(three, {}, ['D']), '');
   assert.equal(verdictOn(three, {}, ['D', 'E']), lost);
   const pair = [

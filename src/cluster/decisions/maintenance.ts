@@ -52,7 +52,7 @@ export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
     objections: [
       ...told('unserved', (names) => `no other node has a healthy copy of ${names}`),
       ...told('refusing', (names) => `${names} would accept no mail, because sync-strict needs two copies`),
-      ...(losesQuorum(facts) ? ['the other votes are no quorum without it'] : []),
+      ...(losesQuorum(facts) ? ['the other votes do not form a quorum without it'] : []),
     ],
     risks: [
       ...told('one-disk', (names) => `while ${host} is off, new mail in ${names} is on one disk only`),

@@ -72,13 +72,16 @@ function behindHint({ copy, group, view }: MountFacts): MayNotMount | undefined 
   // Whoever led wrote a record, and who joined the set held it: an empty log beside that is a new disk, not a small
   // loss, however few log files the dial tolerates.
   if (view.durableLsn === 0 && group.epoch > 0 && !(isInSync && group.inSync.length === 1)) {
-    return lasting('behind-hint', 'the log here is empty, but records were promised; it is filled from another copy');
+    return lasting(
+      'behind-hint',
+      'the log here is empty, but records were acknowledged; it is filled from another copy',
+    );
   }
   if (!isInSync) return undefined;
   if (view.durableLsn >= group.hint.lsn) return undefined;
   return lasting(
     'behind-hint',
-    `the log here ends at ${view.durableLsn}, but ${group.hint.lsn} was promised; bring back a copy that has it, or accept the loss with Restore-StorageGroupCopy`,
+    `the log here ends at ${view.durableLsn}, but ${group.hint.lsn} was acknowledged; bring back a copy that has it, or accept the loss with Restore-StorageGroupCopy`,
   );
 }
 

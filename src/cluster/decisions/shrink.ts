@@ -54,7 +54,7 @@ export interface ShrinkDecision {
 export function decideShrink(facts: ShrinkFacts, policy: ShrinkPolicy): ShrinkDecision | undefined {
   if (facts.mode !== 'sync') return undefined;
   const outdated = facts.copies.find(({ isOutdated, isInSync }) => isOutdated && isInSync);
-  if (outdated !== undefined) return { kind: 'shrink', host: outdated.host, why: 'it came back older than it was' };
+  if (outdated !== undefined) return { kind: 'shrink', host: outdated.host, why: 'it reconnected with a shorter log' };
   for (const copy of facts.copies) {
     const why = reasonToGiveUp(copy, facts, policy);
     if (why === undefined) continue;

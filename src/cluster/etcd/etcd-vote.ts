@@ -118,9 +118,12 @@ export class EtcdVote {
     const isNewest = (record?.state.identity.incarnation ?? 0) <= known.incarnation;
     // It may merely have been away while the hosts were asked. What they have decided since would be lost.
     if (isNewest && record && isLive(record) && faultOf(loaded) === undefined && loaded.version >= known.version)
-      throw new Problem('VoteCounts', 'Cannot restore the register in etcd: it is whole. Nothing is to be done.');
+      throw new Problem('VoteCounts', 'Cannot restore the register in etcd: it is intact. There is nothing to do.');
     if (isNewest && (await this.#admit(loaded, state, document))) return;
-    throw temporaryProblem('VotesChanged', 'Cannot restore the register in etcd: somebody else does so. Look again.');
+    throw temporaryProblem(
+      'VotesChanged',
+      'Cannot restore the register in etcd: another host is restoring it. Check Get-ClusterQuorum.',
+    );
   }
 
   /** undefined: somebody else was faster. */

@@ -66,7 +66,7 @@ export function parseJoinToken(typed: string): JoinToken {
   if (!/^[0-9a-f]+$/i.test(text)) throw invalid('a token has only the digits 0 to 9 and the letters a to f');
   const bytes = Buffer.from(text, 'hex');
   const [format, length = 0] = bytes;
-  if (format !== FORMAT) throw invalid('it does not begin as a token does');
+  if (format !== FORMAT) throw invalid('it does not begin like a token');
   if (text.length < 2 * length || bytes.length < 2)
     throw invalid(`it is cut off${bytes.length < 2 ? '' : ` after ${text.length} of ${2 * length} characters`}`);
   if (text.length > 2 * length) throw invalid(`${text.length - 2 * length} characters follow its end`);
@@ -80,7 +80,7 @@ function readBody(body: Buffer): JoinToken {
   const secretAt = 2 + AUTHORITY_BYTES;
   const places = readPlaces(body.subarray(HEAD_BYTES));
   if (places === undefined || places.length !== body[HEAD_BYTES - 1] || places.length === 0)
-    throw invalid('it names no host that could be asked');
+    throw invalid('it names no host to contact');
   return {
     authority: body.subarray(2, secretAt),
     secret: body.subarray(secretAt, secretAt + JOIN_SECRET_BYTES),
@@ -113,6 +113,6 @@ function addressText(bytes: Buffer, isName: boolean): string | undefined {
 function invalid(state: string): Problem {
   return new Problem(
     'TokenInvalid',
-    `Cannot use this token: ${state}. Copy the whole line again that New-ClusterToken has printed.`,
+    `Cannot use this token: ${state}. Copy the whole line again from the output of New-ClusterToken.`,
   );
 }

@@ -42,7 +42,7 @@ test('networks: private and public in one subnet: refused', () => {
 test('networks: an address by DHCP, a name, a self-drawn one: refused, each by name', () => {
   const loose = { ...privately, addresses: { 'mbx01-node1': 'dhcp', 'mbx01-node2': '169.254.7.7' } };
   match(refusal([loose, publicly]), /mbx01-node1 on Private \(dhcp\) is not a fixed IP address/);
-  match(refusal([loose, publicly]), /mbx01-node2 on Private \(169\.254\.7\.7\) is one that a machine draws/);
+  match(refusal([loose, publicly]), /mbx01-node2 on Private \(169\.254\.7\.7\) is a link-local address/);
 });
 
 test('networks: addresses of one network in two subnets: refused', () => {

@@ -45,7 +45,7 @@ function addressFaults(network: ClusterNetwork): readonly string[] {
     const address = parseIpAddress(text);
     const place = `the address of ${host} on ${network.name} (${text})`;
     if (address === undefined) return [`${place} is not a fixed IP address; names and addresses given by DHCP change`];
-    if (isLinkLocal(address)) return [`${place} is one that a machine draws for itself; give it a fixed one`];
+    if (isLinkLocal(address)) return [`${place} is a link-local address; give the host a fixed one`];
     if (network.prefixLength > address.bytes.length * 8) return [`${network.name} has no prefix length for ${text}`];
     const isApart = first !== undefined && !isSameSubnet(first, address, network.prefixLength);
     return isApart ? [`${place} is not in the subnet of the others (/${network.prefixLength})`] : [];

@@ -87,13 +87,13 @@ export class Activator {
     const decide: typeof decideForced = (facts, timing) => decideForced({ ...facts, isOwnerIdle, isSetBack }, timing);
     const decision = decide(resource.facts(document, clock.monotonicMs()), timing);
     if (decision.kind !== 'take') {
-      return { kind: 'not-moved', reason: 'reason' in decision ? decision.reason : 'nothing is to be done' };
+      return { kind: 'not-moved', reason: 'reason' in decision ? decision.reason : 'there is nothing to do' };
     }
     await this.#take(resource, document, decide);
     if (resource.unsettledEpoch !== undefined)
       return { kind: 'unknown', reason: 'the register did not answer in time' };
     return resource.active === undefined
-      ? { kind: 'not-moved', reason: resource.waitReason ?? 'somebody else was faster' }
+      ? { kind: 'not-moved', reason: resource.waitReason ?? 'another host changed the register first' }
       : { kind: 'moved' };
   }
 

@@ -66,7 +66,10 @@ export class PlannedMove {
       return { kind: 'unknown', reason: outcome.reason };
     }
     resume(resource, epoch);
-    return { kind: 'not-moved', reason: outcome.kind === 'unavailable' ? outcome.reason : `${target} may not lead it` };
+    return {
+      kind: 'not-moved',
+      reason: outcome.kind === 'unavailable' ? outcome.reason : `${target} may not become its active copy`,
+    };
   }
 
   async #drained(resource: CopyResource, target: string): Promise<boolean> {

@@ -61,7 +61,7 @@ const RUN_ID_BYTES = 8;
 /** Between two tries to complete a set on what this host sees by the way. */
 const COMPLETE_PAUSE_MS = 1_000;
 const HOW_TO_EMPTY =
-  'Stop its host, remove the file "acceptor" from the folder "acceptor" there (for the share: all files), start the host, do it again';
+  'Stop its host, remove the file "acceptor" from the folder "acceptor" there (for the share: all files), start the host, and try again';
 
 /** One acceptor, without an incarnation: each request names its own. */
 export interface Vote {
@@ -179,7 +179,7 @@ export class AcceptorSet implements Register {
     await this.#readDocument();
     const target = await this.#etcd.placed(wanted, this.#present.set, this.#options.clusterId);
     if (areSamePlaces(target, this.places)) {
-      throw new Problem('VotesSame', 'Cannot change the set of votes: it is so already. Nothing is to be done.');
+      throw new Problem('VotesSame', 'Cannot change the set of votes: it is the current set. There is nothing to do.');
     }
     for (let step = 0; step < MAX_ACCEPTORS && !areSamePlaces(target, this.places); step++) {
       await this.#changeTo(stepTowards(target, this.places), undefined);
@@ -194,7 +194,8 @@ export class AcceptorSet implements Register {
     const { set } = this.#present;
     // A move out of etcd may have been carried out, and no node has heard of it.
     await this.askAround(kept?.votes?.places.filter(({ kind }) => kind !== 'etcd') ?? []);
-    if (set !== this.#present.set) throw cannotAdmit(ETCD_NAME, 'the set of votes has changed. Look at it again');
+    if (set !== this.#present.set)
+      throw cannotAdmit(ETCD_NAME, 'the set of votes has changed. Check Get-ClusterQuorum');
     this.#learn(await this.#etcd.restore(set, kept));
   }
 
@@ -231,7 +232,7 @@ export class AcceptorSet implements Register {
     if (decided === undefined || Object.entries(invitations).some(([name, text]) => decided.awaited[name] !== text)) {
       throw temporaryProblem(
         'VotesChanged',
-        'Cannot change the set of votes: somebody else changes it, or the register does not answer. Look at it, and try again.',
+        'Cannot change the set of votes: another change is in progress, or the register does not answer. Check Get-ClusterQuorum, and try again.',
       );
     }
     await this.#complete(decided, false);
@@ -417,7 +418,7 @@ export class AcceptorSet implements Register {
     const said = 'reason' in outcome ? ` (${outcome.reason})` : '';
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot change the set of votes: no majority of the present one answers${said}. ${howToRegainQuorum(this.places)}.`,
+      `Cannot change the set of votes: no majority of the current set answers${said}. ${howToRegainQuorum(this.places)}.`,
     );
   }
 
@@ -431,11 +432,11 @@ export class AcceptorSet implements Register {
     });
     if (reply.kind !== 'not-admitted') {
       if (isExcluded) return incarnation;
-      throw cannotAdmit(name, 'it has it. Nothing is to be done');
+      throw cannotAdmit(name, 'it already has one. There is nothing to do');
     }
     if (reply.why === 'empty' || reply.why === 'older-incarnation') return reply.incarnation ?? 0;
     if (reply.why === 'other-cluster') throw cannotAdmit(name, `it belongs to another cluster. ${HOW_TO_EMPTY}`);
-    throw cannotAdmit(name, 'the set of votes has changed. Look at it again');
+    throw cannotAdmit(name, 'the set of votes has changed. Check Get-ClusterQuorum');
   }
 
   #runId(): string {

@@ -59,7 +59,7 @@ export class EtcdVotes {
     if (kept === undefined || decided < place.since) {
       throw new Problem(
         'CannotAdmit',
-        'Cannot restore the register in etcd: no node that answers has kept it. Start the other nodes, or use holdfast restore-cluster.',
+        'Cannot restore the register in etcd: no reachable node has a copy of it. Start the other nodes, or use holdfast restore-cluster.',
       );
     }
     const incarnation = Math.max(set.incarnation, decided) + 1;

@@ -120,6 +120,6 @@ function newestOf(accepted: readonly (Accepted | undefined)[]): Accepted | undef
 function notMoved(failures: readonly string[]): Problem {
   return temporaryProblem(
     'VotesNotMoved',
-    `Cannot change the set of votes: no majority answers (${failures.join('; ')}). It goes on when one does.`,
+    `Cannot change the set of votes: no majority answers (${failures.join('; ')}). The change continues when a majority answers.`,
   );
 }

@@ -20,12 +20,12 @@ export async function changeRegister(
   if (outcome.kind === 'unavailable') {
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot change the cluster register: ${outcome.reason}. Test-ReplicationHealth says which acceptors answer.`,
+      `Cannot change the cluster register: ${outcome.reason}. Test-ReplicationHealth shows which votes answer.`,
     );
   }
   throw temporaryProblem(
     'OutcomeUnknown',
-    `Cannot tell whether the cluster register was changed: ${outcome.reason}. Look, then try again.`,
+    `Cannot tell whether the cluster register was changed: ${outcome.reason}. Check the result, then try again.`,
   );
 }
 

@@ -47,14 +47,14 @@ const each = <S extends v.GenericSchema>(names: readonly string[], schema: S) =>
 
 function shortList<S extends v.GenericSchema>(item: S, most: number) {
   const isShort = (value: unknown) => Array.isArray(value) && value.length <= most;
-  return v.pipe(v.custom<unknown[]>(isShort, 'is not a short list'), v.array(item));
+  return v.pipe(v.custom<unknown[]>(isShort, 'is not a list, or is too long'), v.array(item));
 }
 
 /** The library passes over names such as `constructor` in silence, so the names are looked at first. */
 function named<S extends v.GenericSchema>(item: S, most: number) {
   const hasNames = (value: Record<string, unknown>) =>
     Object.keys(value).length <= most && Object.keys(value).every(isValidRegisterName);
-  return v.pipe(anObject, v.check(hasNames, 'has too many members, or an impossible name'), v.record(v.string(), item));
+  return v.pipe(anObject, v.check(hasNames, 'has too many members, or an invalid name'), v.record(v.string(), item));
 }
 
 const truth = v.boolean();
@@ -62,9 +62,9 @@ const comment = text(MAX_COMMENT_LENGTH);
 const name = v.custom<string>(isValidRegisterName, 'is not a name');
 const names = v.pipe(
   shortList(name, MAX_STORAGE_GROUPS),
-  v.check((all) => new Set(all).size === all.length, 'names something twice'),
+  v.check((all) => new Set(all).size === all.length, 'has a duplicate name'),
 );
-const epoch = v.pipe(count, v.maxValue(MAX_EPOCH, 'is used up'));
+const epoch = v.pipe(count, v.maxValue(MAX_EPOCH, 'exceeds the highest epoch'));
 const notGrace = `is not between ${MIN_GRACE_MS} and ${MAX_GRACE_MS}`;
 const grace = v.pipe(count, v.minValue(MIN_GRACE_MS, notGrace), v.maxValue(MAX_GRACE_MS, notGrace));
 const hour = v.pipe(count, v.maxValue(23));
@@ -142,9 +142,9 @@ const storageGroup = v.pipe(
   groupFields,
   v.check(
     ({ traits = {}, copies }) => Object.keys(traits).every((copy) => copies.includes(copy)),
-    'has traits of no copy',
+    'has traits of an unknown copy',
   ),
-  v.check(({ inSync }) => inSync.length > 0, 'has nobody in sync'),
+  v.check(({ inSync }) => inSync.length > 0, 'has no copy in sync'),
   v.check(({ inSync, copies }) => inSync.every((host) => copies.includes(host)), 'has a host in sync that has no copy'),
   v.check(
     ({ mode, sharedStorage, inSync }) => mode !== 'async' || sharedStorage || inSync.length === 1,
@@ -326,7 +326,6 @@ const documentSchema = v.pipe(
 
 /** The first fault of a parsed JSON value, in words; undefined: it is a register document. */
 export function checkDocument(value: unknown): string | undefined {
-  const [issue] =
-    v.safeParse(documentSchema, value, { abortEarly: true, message: 'is not as it must be' }).issues ?? [];
+  const [issue] = v.safeParse(documentSchema, value, { abortEarly: true, message: 'is invalid' }).issues ?? [];
   return issue && `${v.getDotPath(issue) ?? 'it'} ${issue.message}`;
 }

@@ -34,7 +34,7 @@ export function settingsError(settings: EtcdSettings): string | undefined {
   if ((user === undefined) !== (passwordFile === undefined))
     return 'a login at etcd needs a user and a password file. Give both';
   const relative = FILES.map((name) => settings[name]).find((path) => path?.startsWith('/') === false);
-  return relative && `${relative} is no absolute path. Give the path that the file has on every host`;
+  return relative && `${relative} is not an absolute path. Give the path that the file has on every host`;
 }
 
 export function areSameSettings(left: EtcdSettings, right: EtcdSettings): boolean {

@@ -22,7 +22,7 @@ export function encodeAcceptorState(state: AcceptorState): Buffer {
 
 /** Throws Problem('AcceptorDamaged'). */
 export function decodeAcceptorState(bytes: Buffer): AcceptorState {
-  if (bytes.length < HEAD_BYTES || bytes.length > MAX_ACCEPTOR_STATE_BYTES) throw damaged('its length is impossible');
+  if (bytes.length < HEAD_BYTES || bytes.length > MAX_ACCEPTOR_STATE_BYTES) throw damaged('its length is invalid');
   const body = bytes.subarray(HEAD_BYTES);
   if (bytes.toString('latin1', 0, HEAD_BYTES) !== headFor(body)) throw damaged('its checksum does not match');
   const value: unknown = JSON.parse(body.toString('utf8'));

@@ -88,7 +88,7 @@ function isOptionalAccepted(value: unknown): boolean {
 function invalid(what: string): Problem {
   return new Problem(
     'AcceptorMessageInvalid',
-    `Cannot read an acceptor's ${what}: it has no known form. Check versions.`,
+    `Cannot read an acceptor's ${what}: its format is unknown. Check the versions of the hosts.`,
   );
 }
 

@@ -35,7 +35,7 @@ test('places: sets that make no sense: refused, each with what to do', () => {
   refused({ nodes: [] }, /there is no node/);
   refused({ nodes: ['a', 'b'] }, /2 nodes are an even number.*Add a witness/);
   refused({ nodes: ['a', 'b', 'a'] }, /a is named twice/);
-  refused({ nodes: ['a', 'witness', 'c'] }, /a host called witness would be taken for another vote/);
+  refused({ nodes: ['a', 'witness', 'c'] }, /a host called witness would be mistaken for another vote/);
   refused({ nodes: ['a', 'b'], witness: { host: 'b' } }, /b is the witness and a node/);
   refused({ nodes: ['a', 'b'], witness: share, quorumDisk: '/q' }, /a quorum disk is the only vote/);
   const many = Array.from({ length: 11 }, (_, index) => `n${index}`);

@@ -84,22 +84,23 @@ function quorumError({ nodes, witness, quorumDisk }: QuorumDescription): string 
   const reserved = nodes.find((name) => name === SHARE_NAME || name === DISK_NAME);
   if (nodes.length === 0) return 'there is no node. Give at least one host the role mailbox';
   if (twice !== undefined) return `${twice} is named twice, and would vote twice. Name it once`;
-  if (reserved !== undefined) return `a host called ${reserved} would be taken for another vote. Give it another name`;
+  if (reserved !== undefined)
+    return `a host called ${reserved} would be mistaken for another vote. Give it another name`;
   if (quorumDisk !== undefined) {
     return witness === undefined
       ? undefined
-      : 'a quorum disk is the only vote, and there is a witness beside it. Take one of them away';
+      : 'a quorum disk is the only vote, and there is a witness beside it. Remove one of them';
   }
   if (witness !== undefined && 'etcd' in witness) return settingsError(witness.etcd);
   if (witness === undefined && !isOdd(nodes.length)) {
-    return `${nodes.length} nodes are an even number, and when they lose each other nobody has a majority. Add a witness, or one more node`;
+    return `${nodes.length} nodes are an even number, so neither half has a majority after a partition. Add a witness, or one more node`;
   }
   if (witness !== undefined && 'host' in witness && nodes.includes(witness.host)) {
-    return `${witness.host} is the witness and a node, and would vote twice. Take another host as the witness`;
+    return `${witness.host} is the witness and a node, and would vote twice. Use another host as the witness`;
   }
   const count = nodes.length + (isOdd(nodes.length) ? 0 : 1);
   return count > MAX_ACCEPTORS
-    ? `${count} votes are more than ${MAX_ACCEPTORS}. Take fewer nodes, or keep the register in etcd`
+    ? `${count} votes are more than ${MAX_ACCEPTORS}. Use fewer nodes, or keep the register in etcd`
     : undefined;
 }
 

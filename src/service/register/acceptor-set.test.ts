@@ -180,7 +180,7 @@ test('acceptor set: admission is refused: it counts already, it is unknown, no m
   const { votes, open } = cluster();
   const set = open('A');
   await set.change(formCluster(clusterId), TIME);
-  await assert.rejects(set.admit('vote3'), { code: 'CannotAdmit', message: /it has it/ });
+  await assert.rejects(set.admit('vote3'), { code: 'CannotAdmit', message: /it already has one/ });
   await assert.rejects(set.admit('vote9'), { code: 'CannotAdmit', message: /there is no such acceptor/ });
   vote(votes, 2).state = undefined;
   vote(votes, 1).isSilent = true;

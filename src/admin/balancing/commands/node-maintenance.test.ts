@@ -72,7 +72,7 @@ test('Start-NodeMaintenance: without the witness, below the format level, or of 
   await assert.rejects(start(cluster, { Identity: 'hub1' }), { code: 'HostIsNoNode' });
   await assert.rejects(start(cluster, { Identity: 'nobody' }), { code: 'HostNotFound' });
   cluster.acceptorFailures.set('witness', 'gone');
-  await assert.rejects(start(cluster), { code: 'MaintenanceRefused', message: /no quorum/ });
+  await assert.rejects(start(cluster), { code: 'MaintenanceRefused', message: /do not form a quorum/ });
   cluster.formatLevel = 6;
   await assert.rejects(start(cluster), { code: 'FormatLevelTooLow' });
 });
