@@ -129,14 +129,14 @@ export async function syncDescription(context: AdminContext, host: string): Prom
 export async function spreadDescription(context: AdminContext): Promise<boolean> {
   const lines: string[] = [];
   for (const report of await context.hostReports()) {
-    const said = report.reachable ? await warningsOf(context, report.host) : [silenceOf(report)];
+    const said = report.reachable ? await warningsOf(context, report.host) : [unreachableLine(report)];
     for (const line of said) context.reportProgress(line);
     lines.push(...said);
   }
   return lines.length === 0;
 }
 
-function silenceOf({ host, roles }: HostReport): string {
+function unreachableLine({ host, roles }: HostReport): string {
   const line = `${host} will read the change from the register`;
   return roles.includes('hub')
     ? `Warning: ${line}. If it is running but cut off, it accepts and rejects mail as before`

@@ -32,18 +32,18 @@ const witness = v.optional(
 
 /** A report that a status waits for. */
 const report = { callers: commandHosts, timeoutMs: 1_500 };
-export const order = { callers: commandHosts, timeoutMs: 10_000 };
+export const quickCall = { callers: commandHosts, timeoutMs: 10_000 };
 /** A move drains the log to the target, which may have to catch up. */
-export const slowOrder = { callers: commandHosts, timeoutMs: 60_000 };
+export const slowCall = { callers: commandHosts, timeoutMs: 60_000 };
 /** It goes on a connection of its own, on which the host tells how far it is. */
-export const LONG_ORDER_MS = DAY_MS;
-export const longOrder = { callers: commandHosts, timeoutMs: LONG_ORDER_MS };
+export const LONG_CALL_MS = DAY_MS;
+export const longCall = { callers: commandHosts, timeoutMs: LONG_CALL_MS };
 
 /** About the host itself. */
 export const hostMethods = {
   /** A command (registry.ts). The HTTP interface has checked its caller's token. Its time goes by the command. */
   command: defineMethod('admin', {
-    ...longOrder,
+    ...longCall,
     callers: ['administrator', 'access'],
     question: BYTES,
     answer: BYTES,
@@ -56,7 +56,7 @@ export const hostMethods = {
   }),
   /** One that an administrator has just shown to the HTTP interface. */
   keepSecurityKey: defineMethod('keep-security-key', {
-    ...order,
+    ...quickCall,
     callers: ['access'],
     level: 6,
     question: v.object({ name: text, credential: text, key: unchecked<SecurityKey>(), address: v.optional(text) }),
@@ -99,32 +99,32 @@ export const hostMethods = {
   /** Of these storage groups. Who asks adds the time that it takes. */
   probe: defineMethod('probe', { ...report, level: 7, question: texts, answer: unchecked<HostProbe>() }),
   handOff: defineMethod('hand-off', {
-    ...slowOrder,
+    ...slowCall,
     question: v.object({ clusteredMailboxServer: text, target: text, comment: text }),
   }),
   /** Of one storage group that is active on this host. `target` serves it when this answers. */
   handOffGroup: defineMethod('hand-off-group', {
-    ...slowOrder,
+    ...slowCall,
     level: 7,
     question: v.object({ storageGroup: text, target: text }),
   }),
   /** `lastsMs`: how long it goes on after both clients were served. */
   runDrill: defineMethod('run-drill', {
-    ...longOrder,
+    ...longCall,
     level: 6,
     question: v.object({ address: text, password: text, lastsMs: number }),
     answer: v.object({ sent: number, lost: number, doubled: number, longestSendMs: number, longestReadMs: number }),
   }),
   /** `present`: the cluster has them already, so somebody who answers there is no stranger. */
   checkAddresses: defineMethod('check-addresses', {
-    ...order,
+    ...quickCall,
     level: 6,
     question: v.object({ addresses: texts, command: v.nullable(text), present: texts }),
     answer: v.object({ fault: v.nullish(text) }),
   }),
   /** Those of the addresses that its hub has last heard of in that storage group; null: it has heard nothing. */
   cachedAddresses: defineMethod('cached-addresses', {
-    ...order,
+    ...quickCall,
     level: 7,
     question: v.object({ storageGroup: text, addresses: texts }),
     answer: v.nullable(texts),
@@ -139,13 +139,13 @@ export const hostMethods = {
   }),
   /** As of service/organisation/organisation-sync.ts, for all storage groups. */
   settleOrganisation: defineMethod('settle-organisation', {
-    ...slowOrder,
+    ...slowCall,
     level: 7,
     answer: v.object({ notes: texts, behind: texts }),
   }),
   /** `address` null: only whether it answers. */
   askDirectory: defineMethod('ask-directory', {
-    ...order,
+    ...quickCall,
     level: 6,
     question: v.object({ settings: peopleSettingsSchema, address: v.nullable(text) }),
     answer: v.object({
@@ -171,7 +171,7 @@ export const hostMethods = {
 /** About what a host knows of the cluster (holdfast.yaml). Given again, each changes nothing. */
 export const descriptionMethods = {
   addHost: defineMethod('add-host', {
-    ...order,
+    ...quickCall,
     question: v.object({
       entry: v.object({
         name: text,
@@ -188,26 +188,26 @@ export const descriptionMethods = {
       version: count,
     }),
   }),
-  removeHost: defineMethod('remove-host', { ...order, question: v.object({ host: text, witness }) }),
-  changeNetworks: defineMethod('change-networks', { ...order, question: unchecked<NetworkChange>() }),
+  removeHost: defineMethod('remove-host', { ...quickCall, question: v.object({ host: text, witness }) }),
+  changeNetworks: defineMethod('change-networks', { ...quickCall, question: unchecked<NetworkChange>() }),
   /** `copyPorts`: by host, all ports of its copies. */
   changeStorageGroups: defineMethod('change-storage-groups', {
-    ...order,
+    ...quickCall,
     level: 6,
     question: v.object({ storageGroups: texts, copyPorts: v.record(text, ports) }),
   }),
   changeDomains: defineMethod('change-accepted-domains', {
-    ...order,
+    ...quickCall,
     level: 6,
     question: v.object({ what: v.picklist(['add', 'remove']), domain: text }),
   }),
   /** From the register. `faults`: what it could not take over. */
   learnDescription: defineMethod('learn-description', {
-    ...order,
+    ...quickCall,
     level: 6,
     answer: v.object({ acceptedDomains: texts, listsNetworks: truth, faults: texts }),
   }),
-  learnHosts: defineMethod('learn-hosts', { ...order, level: 6 }),
+  learnHosts: defineMethod('learn-hosts', { ...quickCall, level: 6 }),
   /** From the register. Its processes go by them when it answers. */
   learnSettings: defineMethod('learn-settings', { ...report, timeoutMs: 3_000, level: 7 }),
   /** Before a front end says that there is nobody of some name, or that a domain is not ours. */

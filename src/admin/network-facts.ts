@@ -15,7 +15,7 @@ export function heartbeatReports(hosts: readonly HostReport[]): readonly Heartbe
 }
 
 /** Of hosts that answer, about each other: a host that is down is no fault of its networks. */
-export function heardByLiving(hosts: readonly HostReport[]): readonly HeartbeatReport[] {
+export function heartbeatsAmongReachable(hosts: readonly HostReport[]): readonly HeartbeatReport[] {
   const reachable = new Set(hosts.filter((report) => report.reachable).map((report) => report.host));
   return heartbeatReports(hosts)
     .filter(({ host }) => reachable.has(host))
@@ -24,7 +24,7 @@ export function heardByLiving(hosts: readonly HostReport[]): readonly HeartbeatR
 
 /** Each network that is lost between some of its hosts, in words; those of hosts that are down themselves left out. */
 export function lostNetworks(networks: ClusterNetworks, hosts: readonly HostReport[]): readonly string[] {
-  const heard = heardByLiving(hosts);
+  const heard = heartbeatsAmongReachable(hosts);
   return networks.networks.flatMap((network) => {
     const { state, faults } = networkStatus(network, heard);
     return faults.length === 0 ? [] : [`${network.name} is ${state}: ${faults.join(', ')}`];

@@ -46,7 +46,7 @@ export async function changeOrganisation<Q>(
   request: NoInfer<Q>,
 ): Promise<void> {
   const document = await context.register();
-  if (!hasHome(document)) return await tellEach(document, (name) => context.askActiveCopy(name, method, request));
+  if (!hasHome(document)) return await sendToEach(document, (name) => context.askActiveCopy(name, method, request));
   await context.askActiveCopy(await homeOutside(context), method, request);
   await spreadOrganisation(context);
 }
@@ -112,7 +112,7 @@ async function hasCurrent(
 }
 
 /** When it fails in the middle, giving the command again completes it. */
-async function tellEach(document: RegisterDocument, tell: (name: string) => Promise<void>): Promise<void> {
+async function sendToEach(document: RegisterDocument, tell: (name: string) => Promise<void>): Promise<void> {
   const served = servedFromHome(document);
   // One that is known not to serve refuses before any has changed.
   const names = Object.keys(document.storageGroups).sort(

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseArguments } from './arguments.ts';
-import { withoutBlanks } from './parameters.ts';
+import { trimValues } from './parameters.ts';
 import { setMailbox } from './recipients/commands/set-mailbox.ts';
 
 test('parameters: a list with semicolons: has its items apart, unless they are those of Exchange', () => {
   const read = (...words: string[]) =>
-    withoutBlanks(setMailbox, parseArguments(setMailbox, ['anna', '-EmailAddresses', ...words]).parameters)[
+    trimValues(setMailbox, parseArguments(setMailbox, ['anna', '-EmailAddresses', ...words]).parameters)[
       'EmailAddresses'
     ];
   for (const words of [['a; b'], ['a;b;'], ['a;', 'b']]) assert.deepEqual(read(...words), ['a', 'b']);

@@ -78,7 +78,7 @@ export function parametersOf(command: Command): readonly ParameterInfo[] {
  * nothing has. Of passwords and files they are a part. A list that is pasted from Outlook has
  * semicolons between its items.
  */
-export function withoutBlanks(
+export function trimValues(
   command: Command,
   values: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {

@@ -4,7 +4,7 @@ import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { allParametersOf, parseArguments } from './arguments.ts';
 import { helpText, overview } from './help.ts';
 import { nearestNames } from './nearest-names.ts';
-import { parametersOf, withoutBlanks } from './parameters.ts';
+import { parametersOf, trimValues } from './parameters.ts';
 import { execute, executeLocally, registry } from './registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from './testing/fake-cluster.ts';
 
@@ -153,7 +153,7 @@ test('registry: blanks around what is typed: mean nothing, in every command; a p
       const { parameters } = parseArguments(command, words.slice(1));
       const typed = Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, padded(value)]));
       const kept = Object.entries(typed).filter(([name]) => exact.has(name));
-      assert.deepEqual(withoutBlanks(command, typed), { ...parameters, ...Object.fromEntries(kept) }, line);
+      assert.deepEqual(trimValues(command, typed), { ...parameters, ...Object.fromEntries(kept) }, line);
     }
   }
 });

@@ -20,14 +20,14 @@ import * as internetCommands from './internet/commands.ts';
 import * as mailflowCommands from './mailflow/commands.ts';
 import { testReplicationHealth } from './monitoring/commands/test-replication-health.ts';
 import { nearestNames } from './nearest-names.ts';
-import { parametersOf, withoutBlanks } from './parameters.ts';
+import { parametersOf, trimValues } from './parameters.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
 import { noteNamedRecipients } from './security/audited-recipients.ts';
 import * as securityCommands from './security/commands.ts';
 import * as storageCommands from './storage/commands.ts';
 import { suggestCommands } from './suggest-commands.ts';
-import { isUnanswered, withNextStep } from './unanswered.ts';
+import { isUnanswered, withNextStep } from './unreachable-errors.ts';
 
 const MAX_NAME_CHARACTERS = 80;
 
@@ -162,7 +162,7 @@ function takeWhatIf(
 }
 
 function validate(command: Command, values: Record<string, unknown>): Record<string, unknown> {
-  const result = command.parameters.safeParse(withoutBlanks(command, values));
+  const result = command.parameters.safeParse(trimValues(command, values));
   if (result.success) return result.data;
   const issue = result.error.issues[0];
   throw new Problem(

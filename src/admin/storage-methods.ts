@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { count, unchecked } from '../base/wire/schemas.ts';
 import type { CopyComparison } from './context.ts';
-import { longOrder, order, slowOrder } from './host-methods.ts';
+import { longCall, quickCall, slowCall } from './host-methods.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
@@ -13,18 +13,21 @@ const ofCopy = v.object(copy);
 const backupType = v.picklist(['Full', 'Incremental']);
 
 export const storageMethods = {
-  release: defineMethod('release-copy', { ...order, level: 7, question: ofCopy }),
-  kill: defineMethod('kill-copy', { ...order, level: 6, question: ofCopy }),
+  release: defineMethod('release-copy', { ...quickCall, level: 7, question: ofCopy }),
+  kill: defineMethod('kill-copy', { ...quickCall, level: 6, question: ofCopy }),
   /** In the register, and at the copy's host. */
   suspend: defineMethod('suspend-copy', {
-    ...order,
+    ...quickCall,
     question: v.object({ storageGroup: text, host: text, comment: text }),
   }),
-  resume: defineMethod('resume-copy', { ...order, question: v.object({ storageGroup: text, host: text }) }),
+  resume: defineMethod('resume-copy', { ...quickCall, question: v.object({ storageGroup: text, host: text }) }),
   /** `comment` null: it was resumed. */
-  suspended: defineMethod('copy-suspended', { ...order, question: v.object({ ...copy, comment: v.nullable(text) }) }),
+  suspended: defineMethod('copy-suspended', {
+    ...quickCall,
+    question: v.object({ ...copy, comment: v.nullable(text) }),
+  }),
   activate: defineMethod('restore-copy', {
-    ...order,
+    ...quickCall,
     question: v.object({
       ...copy,
       /** The point to which it goes back before: a time, or an LSN. Absent: it leads with everything that it has. */
@@ -34,7 +37,7 @@ export const storageMethods = {
     }),
   }),
   seed: defineMethod('update-copy', {
-    ...longOrder,
+    ...longCall,
     question: v.object({
       ...copy,
       deleteExistingFiles: truth,
@@ -47,7 +50,7 @@ export const storageMethods = {
     }),
   }),
   prepare: defineMethod('prepare-copy', {
-    ...order,
+    ...quickCall,
     level: 6,
     question: v.object({
       storageGroup: text,
@@ -77,7 +80,7 @@ export const storageMethods = {
     }),
   }),
   moveFiles: defineMethod('move-copy', {
-    ...longOrder,
+    ...longCall,
     level: 6,
     question: v.object({
       storageGroup: text,
@@ -94,14 +97,14 @@ export const storageMethods = {
     answer: v.object({ wasLeft: v.optional(truth) }),
   }),
   lockStorage: defineMethod('lock-storage', {
-    ...order,
+    ...quickCall,
     level: 6,
     question: v.object({ folder: text, step: v.picklist(['hold', 'try', 'release']) }),
     answer: v.object({ isHeld: truth }),
   }),
   /** `path`: absolute, on this host; the backups lie in a folder of the storage group's name in it. */
   backUp: defineMethod('back-up-copy', {
-    ...longOrder,
+    ...longCall,
     question: v.object({ ...copy, path: text, type: backupType }),
     answer: v.object({
       id: text,
@@ -114,16 +117,16 @@ export const storageMethods = {
     }),
   }),
   backupTaken: defineMethod('backup-taken', {
-    ...order,
+    ...quickCall,
     question: v.object({ ...copy, taken: v.object({ type: backupType, takenMs: number, endLsn: count }) }),
   }),
   compare: defineMethod('compare-copy', {
-    ...slowOrder,
+    ...slowCall,
     question: ofCopy,
     answer: unchecked<readonly CopyComparison[]>(),
   }),
   optimize: defineMethod('optimize-copy', {
-    ...longOrder,
+    ...longCall,
     question: ofCopy,
     answer: v.object(
       v.entriesFromList(
@@ -132,16 +135,16 @@ export const storageMethods = {
       ),
     ),
   }),
-  rebuildIndex: defineMethod('rebuild-content-index', { ...order, question: ofCopy }),
+  rebuildIndex: defineMethod('rebuild-content-index', { ...quickCall, question: ofCopy }),
   logFiles: defineMethod('log-files', {
-    ...order,
+    ...quickCall,
     question: ofCopy,
     answer: v.array(
       v.object({ name: text, generation: count, lastLsn: count, sizeBytes: count, createdMs: number, reasons: texts }),
     ),
   }),
   quarantinedChanges: defineMethod('quarantined-changes', {
-    ...order,
+    ...quickCall,
     question: ofCopy,
     answer: v.array(
       v.object({
@@ -156,5 +159,5 @@ export const storageMethods = {
     ),
   }),
   /** How many folders of the quarantine. */
-  returnQuarantined: defineMethod('return-quarantined', { ...order, question: ofCopy, answer: count }),
+  returnQuarantined: defineMethod('return-quarantined', { ...quickCall, question: ofCopy, answer: count }),
 };

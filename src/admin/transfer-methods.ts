@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
-import { longOrder, slowOrder } from './host-methods.ts';
+import { longCall, slowCall } from './host-methods.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 /** `targetFolder` null: every message into the folder that it was in. */
@@ -24,7 +24,7 @@ export const imapAccount = v.object({
 export const transferMethods = {
   /** `source`: the mailbox as the backup calls it. `path`: as Backup-StorageGroup was given. */
   restoreMailbox: defineMethod('restore-mailbox', {
-    ...longOrder,
+    ...longCall,
     /** `path` null: the cluster's archive, and so from format level 7 on. */
     question: v.object({
       ...mergeTarget,
@@ -42,7 +42,7 @@ export const transferMethods = {
     answer: v.object({ restored: count, alreadyThere: count, inBackup: count, lsn: count }),
   }),
   importMailbox: defineMethod('import-mailbox', {
-    ...longOrder,
+    ...longCall,
     level: 6,
     question: v.object({
       storageGroup: text,
@@ -62,7 +62,7 @@ export const transferMethods = {
   }),
   /** `path`: not there, or an empty folder. `format` absent: a Maildir. */
   exportMailbox: defineMethod('export-mailbox', {
-    ...longOrder,
+    ...longCall,
     level: 6,
     question: v.object({
       storageGroup: text,
@@ -75,20 +75,20 @@ export const transferMethods = {
   }),
   /** Of a message that waits. `path`: not there yet. */
   exportMessage: defineMethod('export-message', {
-    ...slowOrder,
+    ...slowCall,
     level: 6,
     question: v.object({ storageGroup: text, messageId: text, path: text }),
     answer: v.object({ sizeBytes: count }),
   }),
   /** `from`, `to`: storage groups. `endsTies`: what only reaches within one may end. `pauseMs`: nobody served it. */
   moveMailbox: defineMethod('move-mailbox', {
-    ...longOrder,
+    ...longCall,
     level: 6,
     question: v.object({ guid: text, from: text, to: text, endsTies: truth }),
     answer: v.object({ address: text, pauseMs: number }),
   }),
   copySendingSettings: defineMethod('copy-sending-settings', {
-    ...slowOrder,
+    ...slowCall,
     level: 6,
     question: v.object({ from: text, to: text }),
   }),

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { CheckOverview, ClusterOverview, CopyOverview } from '../../src/admin/monitoring/cluster-overview.ts';
 import { headlineOf } from '../../src/admin/monitoring/headline.ts';
-import { troublesOf } from '../../src/admin/monitoring/health-issues.ts';
+import { healthIssuesOf } from '../../src/admin/monitoring/health-issues.ts';
 import { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { barriers, openBrowser, serveConsole, TOKEN } from '../support/console-page.ts';
@@ -53,7 +53,7 @@ function enlarged(small: ClusterOverview, isTroubled: boolean): ClusterOverview 
     },
   ];
   const checks = isTroubled ? failed : [];
-  const troubles = troublesOf(
+  const troubles = healthIssuesOf(
     hosts.map(({ name: host, roles, isReachable: reachable }) => ({ host, roles, reachable })),
     checks,
   );

@@ -7,7 +7,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { count } from '../../base/wire/schemas.ts';
-import { LONG_ORDER_MS } from '../host-methods.ts';
+import { LONG_CALL_MS } from '../host-methods.ts';
 
 const text = v.string();
 /** As in the register: the secrets are sealed. */
@@ -22,7 +22,7 @@ const access = {
 };
 const ofHistory = v.object({ ...access, history: text });
 /** Each request to a store has its own bound. */
-const order = { callers: commandHosts, timeoutMs: LONG_ORDER_MS, level: neededLevel.archive };
+const order = { callers: commandHosts, timeoutMs: LONG_CALL_MS, level: neededLevel.archive };
 
 export const archiveMethods = {
   /** `fileText`: of a key file. `isSame`: as the key in `sealedKey`. */

@@ -11,8 +11,8 @@ import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { parseDuration, printDuration } from '../quantities.ts';
 import { lineOfText, password, SECRET_FORMAT } from '../schemas.ts';
-import { untilSettingsHold } from '../until-obeyed.ts';
-import { mustReachHistory } from './store-trial.ts';
+import { untilSettingsApplied } from '../until-applied.ts';
+import { mustReachHistory } from './store-check.ts';
 
 const { leastMs, usualMs, mostMs } = adminLimits.archiveKeep;
 
@@ -107,7 +107,7 @@ export async function changeSettings(
   });
   if (keepMs < before.keepMs)
     context.reportProgress(`Warning: what is older than ${printDuration(keepMs)} will be removed from the archive`);
-  await untilSettingsHold(context);
+  await untilSettingsApplied(context);
 }
 
 export function changedMeanwhile(cannot: string): Problem {

@@ -29,7 +29,7 @@ export const moveColumns: readonly Column[] = [
   { name: 'To', type: 'text', description: 'The node where it is active now.' },
 ];
 
-export function standingOf(facts: ClusterFacts): CopyAvailability {
+export function availabilityOf(facts: ClusterFacts): CopyAvailability {
   return {
     document: facts.document,
     reachable: reachableHosts(facts),
@@ -40,7 +40,7 @@ export function standingOf(facts: ClusterFacts): CopyAvailability {
 /** Those that serve now: only they can hand over. */
 export function movableGroups(facts: ClusterFacts): readonly ServedGroup[] {
   const served = servedGroups(facts);
-  return servedGroupsOf(standingOf(facts)).filter(({ name }) => served.has(name));
+  return servedGroupsOf(availabilityOf(facts)).filter(({ name }) => served.has(name));
 }
 
 export interface MovesDone {

@@ -11,7 +11,7 @@ import { adminLimits } from '../limits.ts';
 import { copyHost, findStorageGroup } from '../objects.ts';
 import { printDuration } from '../quantities.ts';
 import { transferMethods } from '../transfer-methods.ts';
-import { isUnanswered } from '../unanswered.ts';
+import { isUnanswered } from '../unreachable-errors.ts';
 import { untilFailedOver } from './active-moves.ts';
 
 export interface MailboxesMoved {

@@ -7,7 +7,7 @@ import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { AdminContext } from '../context.ts';
 import { hostMethods } from '../host-methods.ts';
 
-export interface AddressOrder {
+export interface AddressPlan {
   /** Or the cluster itself. */
   readonly server: { readonly name: string; readonly record: AddressOwner };
   readonly addresses: readonly string[];
@@ -29,7 +29,7 @@ export function addressesOfHosts({ configuration, networks }: AdminContext): Rea
 }
 
 /** Problem('AddressInvalid' | 'AddressOfHost' | 'NoDoor' | 'AddressUnfit') */
-export async function checkAddresses(context: AdminContext, order: AddressOrder): Promise<void> {
+export async function checkAddresses(context: AdminContext, order: AddressPlan): Promise<void> {
   const { server, addresses, command, own } = order;
   const cannot = `Cannot give ${server.name} the address`;
   for (const written of addresses) {

@@ -4,7 +4,7 @@ import { reachableHosts } from '../cluster-facts.ts';
 import type { Column, Row } from '../command.ts';
 import { replicationNames } from '../network-facts.ts';
 import type { ClusteredMailboxServer } from '../objects.ts';
-import { shownAddresses } from './moving-addresses.ts';
+import { shownAddresses } from './floating-addresses.ts';
 import { type ServiceFacts, serverStatusOf } from './service-state.ts';
 
 export const serverColumns: readonly Column[] = [

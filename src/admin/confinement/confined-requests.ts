@@ -56,14 +56,14 @@ function mustBeOwn({ domains }: DomainView, ...addresses: readonly (string | nul
 }
 
 /** About the one mailbox or group at `address`, and nothing else. */
-function ofOwn<Q extends { readonly address: string | null }, A>(method: Method<Q, A>): Rule {
+function ownAddressOnly<Q extends { readonly address: string | null }, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask, view) => {
     mustBeOwn(view, request.address);
     return ask(method, request);
   });
 }
 
-function ofOwner<Q extends { readonly owner: string | null }, A>(method: Method<Q, A>): Rule {
+function ownScriptsOnly<Q extends { readonly owner: string | null }, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask, view) => {
     mustBeOwn(view, request.owner);
     return ask(method, request);
@@ -83,18 +83,20 @@ function unshown<Q, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask) => ask(method, request));
 }
 
-const people = recipientMethods;
+const recipients = recipientMethods;
 
 const listRules: readonly Rule[] = [
-  rule(people.mailboxPage, async (request, ask, view) => {
-    const page = await ask(people.mailboxPage, { ...request, domains: view.domains });
+  rule(recipients.mailboxPage, async (request, ask, view) => {
+    const page = await ask(recipients.mailboxPage, { ...request, domains: view.domains });
     return { ...page, mailboxes: ownAmong(view, page.mailboxes) };
   }),
-  rule(people.namedMailboxes, async (names, ask, view) => ownAmong(view, await ask(people.namedMailboxes, names))),
-  rule(people.removedMailboxes, async (_, ask, view) =>
-    ownRemoved(view, await ask(people.removedMailboxes, undefined)),
+  rule(recipients.namedMailboxes, async (names, ask, view) =>
+    ownAmong(view, await ask(recipients.namedMailboxes, names)),
   ),
-  rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
+  rule(recipients.removedMailboxes, async (_, ask, view) =>
+    ownRemoved(view, await ask(recipients.removedMailboxes, undefined)),
+  ),
+  rule(recipients.groups, async (_, ask, view) => ownAmong(view, await ask(recipients.groups, undefined))),
   // Only for his own references. He sees where that mail goes, as he does within one storage group.
   rule(referenceMethods.find, async (request, ask, { domains }) =>
     (await ask(referenceMethods.find, request)).map((each) =>
@@ -108,11 +110,11 @@ const listRules: readonly Rule[] = [
   // A loop may lead through another customer's mailbox.
   unshown(referenceMethods.targets),
   // Only GUIDs, by which his own groups are picked.
-  withDomains(people.groupsWith),
+  withDomains(recipients.groupsWith),
   // He sees where the mail of his group goes, as he does of any external member.
-  rule(people.groupMembers, async (request, ask, view) => {
+  rule(recipients.groupMembers, async (request, ask, view) => {
     mustBeOwn(view, request.address);
-    return (await ask(people.groupMembers, request)).map((member) =>
+    return (await ask(recipients.groupMembers, request)).map((member) =>
       isInDomains(view.domains, member.address) ? member : { address: member.address, isElsewhere: true as const },
     );
   }),
@@ -127,47 +129,50 @@ const listRules: readonly Rule[] = [
 
 /** What the cluster's administrator has granted to others, or given in other domains, is not shown, and stays. */
 const sharedRules: readonly Rule[] = [
-  rule(people.renameMailbox, async (request, ask, view) => {
+  rule(recipients.renameMailbox, async (request, ask, view) => {
     const { address, change } = request;
     const { address: next = address, others, added = [], removed = [] } = change;
     const unknown = removed.find((each) => !isInDomains(view.domains, each));
     if (unknown !== undefined)
       throw new Problem('AddressUnknown', `Cannot take ${unknown} away: the mailbox does not have it.`);
     mustBeOwn(view, address, next, ...added, ...(others ?? []));
-    if (others === undefined) return await ask(people.renameMailbox, request);
-    const all = [...(await ask(people.namedMailboxes, { names: [address] })), ...(await ask(people.groups, undefined))];
+    if (others === undefined) return await ask(recipients.renameMailbox, request);
+    const all = [
+      ...(await ask(recipients.namedMailboxes, { names: [address] })),
+      ...(await ask(recipients.groups, undefined)),
+    ];
     const { otherAddresses = [] } = all.find((each) => each.address === address) ?? {};
     const hidden = otherAddresses.filter((each) => !isInDomains(view.domains, each));
-    await ask(people.renameMailbox, { ...request, change: { ...change, others: [...others, ...hidden] } });
+    await ask(recipients.renameMailbox, { ...request, change: { ...change, others: [...others, ...hidden] } });
   }),
-  rule(people.connectMailbox, async (request, ask, view, storageGroup) => {
+  rule(recipients.connectMailbox, async (request, ask, view, storageGroup) => {
     const document = await view.whole.register();
-    const removed = (await ask(people.removedMailboxes, undefined)).find(
+    const removed = (await ask(recipients.removedMailboxes, undefined)).find(
       (each) => each.guid === request.guid && isOfPresentOwner(document, each),
     );
     mustBeOwn(view, removed?.address ?? null, request.address ?? removed?.address ?? null);
     const hasHidden = removed?.otherAddresses?.some((each) => !isInDomains(view.domains, each)) === true;
-    if (removed === undefined || !hasHidden) return await ask(people.connectMailbox, request);
+    if (removed === undefined || !hasHidden) return await ask(recipients.connectMailbox, request);
     // The command has not seen the aliases in other domains, so it has not claimed them.
     const group = findStorageGroup(document, storageGroup);
     await connectRemoved(view.whole, { group, mailbox: removed }, request);
     return { address: request.address ?? removed.address };
   }),
-  rule(people.removeMailbox, async (request, ask, view) => {
+  rule(recipients.removeMailbox, async (request, ask, view) => {
     mustBeOwn(view, request.address);
-    await ask(people.removeMailbox, { ...request, ...(await currentDomainIds(view.whole)) });
+    await ask(recipients.removeMailbox, { ...request, ...(await currentDomainIds(view.whole)) });
   }),
-  rule(people.senders, async (request, ask, view) => {
+  rule(recipients.senders, async (request, ask, view) => {
     mustBeOwn(view, request.address);
-    const { found } = await ask(people.senders, request);
+    const { found } = await ask(recipients.senders, request);
     return { found: found && { ...found, senders: await ownGuids(view, found.senders) } };
   }),
-  rule(people.setSenders, async ({ address, senders }, ask, view) => {
+  rule(recipients.setSenders, async ({ address, senders }, ask, view) => {
     mustBeOwn(view, address);
-    const before = (await ask(people.senders, { address })).found?.senders ?? [];
+    const before = (await ask(recipients.senders, { address })).found?.senders ?? [];
     const own = await ownGuids(view, [...new Set([...before, ...senders])]);
     const next = [...before.filter((guid) => !own.includes(guid)), ...senders.filter((guid) => own.includes(guid))];
-    await ask(people.setSenders, { address, senders: next });
+    await ask(recipients.setSenders, { address, senders: next });
   }),
   rule(reviewMethods.access, async (request, ask, view) => {
     const found = await ask(reviewMethods.access, { ...request, domains: view.domains });
@@ -191,7 +196,7 @@ const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
       parts[name] = body;
       return undefined as never;
     };
-    await follow(copyRules.get(method), question, collect, view, to);
+    await applyRule(copyRules.get(method), question, collect, view, to);
   }
   await ask(changeMailbox, { ...change, parts });
 });
@@ -207,40 +212,40 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ...listRules,
   ...sharedRules,
   changeRule,
-  ofOwn(people.createMailbox),
-  ofOwn(people.createSharedMailbox),
-  ofOwn(people.setCredential),
-  ofOwn(people.importCredential),
-  rule(people.lockAccount, async (request, ask, view) => {
+  ownAddressOnly(recipients.createMailbox),
+  ownAddressOnly(recipients.createSharedMailbox),
+  ownAddressOnly(recipients.setCredential),
+  ownAddressOnly(recipients.importCredential),
+  rule(recipients.lockAccount, async (request, ask, view) => {
     mustBeOwn(view, request.address);
     const hasOwners = formatLevelOf(await view.whole.register()) >= neededLevel.lockOwners;
-    await ask(people.lockAccount, { ...request, ...(hasOwners && { isByCustomer: true }) });
+    await ask(recipients.lockAccount, { ...request, ...(hasOwners && { isByCustomer: true }) });
   }),
-  ofOwn(people.unbindMailbox),
-  ofOwn(people.setLimits),
-  ofOwn(people.removeGroup),
-  ofOwn(mailMethods.credential),
-  ofOwn(messageMethods.deletedItems),
-  ofOwn(messageMethods.restoreItems),
-  ofOwn(accessMethods.setShared),
-  ofOwn(accessMethods.setDelegate),
-  ofOwn(accessMethods.appPasswords),
-  ofOwn(accessMethods.addAppPassword),
-  ofOwn(accessMethods.removeAppPassword),
-  ofOwn(accessMethods.passkeys),
-  ofOwn(accessMethods.removePasskey),
-  ofOwn(ruleMethods.simpleRules),
-  ofOwn(ruleMethods.setSimpleRules),
-  ofOwner(ruleMethods.scripts),
-  ofOwner(ruleMethods.setScript),
-  ofOwner(ruleMethods.removeScript),
-  withDomains(people.forwardMailbox),
+  ownAddressOnly(recipients.unbindMailbox),
+  ownAddressOnly(recipients.setLimits),
+  ownAddressOnly(recipients.removeGroup),
+  ownAddressOnly(mailMethods.credential),
+  ownAddressOnly(messageMethods.deletedItems),
+  ownAddressOnly(messageMethods.restoreItems),
+  ownAddressOnly(accessMethods.setShared),
+  ownAddressOnly(accessMethods.setDelegate),
+  ownAddressOnly(accessMethods.appPasswords),
+  ownAddressOnly(accessMethods.addAppPassword),
+  ownAddressOnly(accessMethods.removeAppPassword),
+  ownAddressOnly(accessMethods.passkeys),
+  ownAddressOnly(accessMethods.removePasskey),
+  ownAddressOnly(ruleMethods.simpleRules),
+  ownAddressOnly(ruleMethods.setSimpleRules),
+  ownScriptsOnly(ruleMethods.scripts),
+  ownScriptsOnly(ruleMethods.setScript),
+  ownScriptsOnly(ruleMethods.removeScript),
+  withDomains(recipients.forwardMailbox),
   withDomains(reviewMethods.grants),
   withDomains(reviewMethods.revoke),
   withDomains(reviewMethods.externalForwardings),
   withDomains(reviewMethods.redirectTargets),
-  withDomains(people.createGroup),
-  withDomains(people.changeMembers),
+  withDomains(recipients.createGroup),
+  withDomains(recipients.changeMembers),
   rule(queues, async (_, ask, view) => {
     const own = await ownMail(view);
     return await ask(queuesOfSenders, own.addedMs === undefined ? own.senders : own);
@@ -259,7 +264,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
       return ask(method, claim);
     }),
   ),
-  ofOwn(claimMethods.stopExpecting),
+  ownAddressOnly(claimMethods.stopExpecting),
   unshown(placementMethods.census),
   unshown(settingsMethods.version),
   unshown(settingsMethods.sendConnectors),
@@ -304,17 +309,17 @@ export function askCopyWithin<Q, A>(
     await mustRespectLock(view, asked, body, send);
     return await send(asked, body);
   };
-  return follow(copyRules.get(method), request, ask, view, storageGroup) as Promise<A>;
+  return applyRule(copyRules.get(method), request, ask, view, storageGroup) as Promise<A>;
 }
 
 /** As AdminContext.askHost. Problem('PermissionDenied') */
 export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, request: Q): Promise<A> {
   const ask: Ask = (asked, body) => view.whole.askHost(host, asked, body);
-  return follow(hostRules.get(method), request, ask, view, host) as Promise<A>;
+  return applyRule(hostRules.get(method), request, ask, view, host) as Promise<A>;
 }
 
 /** A copy that refuses an address says who has it, and that may be somebody of another domain. */
-async function follow(way: Rule[1] | undefined, request: unknown, ask: Ask, view: DomainView, to: string) {
+async function applyRule(way: Rule[1] | undefined, request: unknown, ask: Ask, view: DomainView, to: string) {
   if (way === undefined) throw notForDomains('Cannot go on with the command');
   try {
     return await way(request, ask, view, to);

@@ -14,32 +14,32 @@ import type { DomainView } from '../hosting/domain-view.ts';
 /** Sends a request to the copy or host that the command addressed, without confinement. */
 export type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
 /** Returns the address of the mailbox if the request would bypass a lock on it. */
-type Detour<Q> = (request: Q, ask: Ask) => string | null | false | Promise<string | false>;
+type Bypass<Q> = (request: Q, ask: Ask) => string | null | false | Promise<string | false>;
 
-function detour<Q, A>(method: Method<Q, A>, addressOf: Detour<Q>): readonly [Method, Detour<unknown>] {
-  return [method, addressOf as Detour<unknown>];
+function bypass<Q, A>(method: Method<Q, A>, addressOf: Bypass<Q>): readonly [Method, Bypass<unknown>] {
+  return [method, addressOf as Bypass<unknown>];
 }
 
 /** The copy itself refuses an unlock, in the same step as it reads the lock. */
-const detours = new Map([
-  detour(recipientMethods.removeMailbox, ({ address }) => address),
-  detour(
+const bypasses = new Map([
+  bypass(recipientMethods.removeMailbox, ({ address }) => address),
+  bypass(
     recipientMethods.renameMailbox,
     ({ address, change: { address: next = address, others, removed = [] } }) =>
       (next !== address || others !== undefined || removed.length > 0) && address,
   ),
-  detour(recipientMethods.forwardMailbox, ({ address, to }) => to !== null && address),
-  detour(accessMethods.setDelegate, ({ address, isGranted }) => isGranted && address),
-  detour(recipientMethods.setSenders, async ({ address, senders }, ask) => {
+  bypass(recipientMethods.forwardMailbox, ({ address, to }) => to !== null && address),
+  bypass(accessMethods.setDelegate, ({ address, isGranted }) => isGranted && address),
+  bypass(recipientMethods.setSenders, async ({ address, senders }, ask) => {
     const before = (await ask(recipientMethods.senders, { address })).found?.senders ?? [];
     return senders.some((guid) => !before.includes(guid)) && address;
   }),
-  detour(ruleMethods.setScript, ({ owner, text, isActive }) => (text !== undefined || isActive === true) && owner),
+  bypass(ruleMethods.setScript, ({ owner, text, isActive }) => (text !== undefined || isActive === true) && owner),
 ]);
 
 /** `ask`: the copy that would get the request. Problem('PermissionDenied') */
 export async function mustRespectLock(view: DomainView, method: Method, request: unknown, ask: Ask): Promise<void> {
-  const address = await detours.get(method)?.(request, ask);
+  const address = await bypasses.get(method)?.(request, ask);
   if (!address || formatLevelOf(await view.whole.register()) < neededLevel.lockOwners) return;
   const mailboxes = await ask(recipientMethods.namedMailboxes, { names: [address] });
   if (!mailboxes.some((each) => each.address === address && each.isLockedByOperator)) return;

@@ -37,7 +37,7 @@ export async function describedDomains(context: AdminContext): Promise<readonly 
 }
 
 /** After an upgrade, while every host can say which it has. Otherwise the first change of them does it. */
-export async function takeDomainsOver(context: AdminContext): Promise<void> {
+export async function moveDomainsToRegister(context: AdminContext): Promise<void> {
   try {
     if ((await context.hostReports()).some(({ reachable }) => !reachable)) return;
     const domains = await describedDomains(context);

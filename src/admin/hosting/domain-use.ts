@@ -34,12 +34,16 @@ async function askAll(context: AdminContext, groups: readonly StorageGroup[], do
 }
 
 /** To be added to a question for a storage group about a mailbox. Empty without limits. */
-export interface Within {
+export interface CapacityField {
   readonly room?: DomainCapacity;
 }
 
 /** For the mailbox that will have `address` in `group`. */
-export async function roomFor(context: AdminContext, group: StorageGroup, address: string): Promise<Within> {
+export async function domainCapacityFor(
+  context: AdminContext,
+  group: StorageGroup,
+  address: string,
+): Promise<CapacityField> {
   const [document, domain] = [await context.register(), domainOf(address)];
   const limits = limitsOfDomain(document.domainLimits, domain);
   if (limits === undefined) return {};
@@ -53,13 +57,13 @@ interface Listed {
 }
 
 /**
- * Before the first mailbox of a list is made. Resolves with what `roomFor` says now, so that no row asks all storage
- * groups again. Problem('DomainFull')
+ * Before the first mailbox of a list is made. Resolves with what `domainCapacityFor` says now, so that no row asks all
+ * storage groups again. Problem('DomainFull')
  */
 export async function mustAllFit(
   context: AdminContext,
   newcomers: readonly Listed[],
-): Promise<(group: StorageGroup, address: string) => Within> {
+): Promise<(group: StorageGroup, address: string) => CapacityField> {
   const document = await context.register();
   const groups = storageGroupsOf(document);
   const rooms = new Map<string, (group: StorageGroup) => DomainCapacity>();

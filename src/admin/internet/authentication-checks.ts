@@ -2,7 +2,7 @@
 import { keysFor } from '../../mail/transit/dkim-key.ts';
 import { dmarcFault, dmarcTag, findDmarc } from './dmarc-policy.ts';
 import { type DnsRecord, recordsOf } from './dns-records.ts';
-import { type Finding, has, ignoredOrMissing, type Look, quotedText, severalRecords } from './finding.ts';
+import { type CheckContext, type Finding, has, ignoredOrMissing, quotedText, severalRecords } from './finding.ts';
 import { extendedSpf, isSpf, namesOtherSenders } from './spf-text.ts';
 
 /**
@@ -18,7 +18,7 @@ const UNCOVERED_SMART_HOST: Finding = {
 };
 
 /** Checks the SPF record of the domain, or of a sending host's name. */
-export async function checkSpf({ purpose, name, value }: DnsRecord, look: Look): Promise<Finding | undefined> {
+export async function checkSpf({ purpose, name, value }: DnsRecord, look: CheckContext): Promise<Finding | undefined> {
   const texts = await look.ask(name, 'TXT');
   const found = texts.filter(isSpf);
   const [text, second] = found;
@@ -31,7 +31,12 @@ export async function checkSpf({ purpose, name, value }: DnsRecord, look: Look):
   return finding ?? (isRelayed && !namesOtherSenders(text, own) ? UNCOVERED_SMART_HOST : undefined);
 }
 
-async function evaluate(name: string, text: string, isRelayed: boolean, look: Look): Promise<Finding | undefined> {
+async function evaluate(
+  name: string,
+  text: string,
+  isRelayed: boolean,
+  look: CheckContext,
+): Promise<Finding | undefined> {
   const senders = look.facts.senders.filter((each) => !each.isGuessed && (name === look.domain || each.name === name));
   const addresses = [...new Set(senders.map(({ address }) => address))];
   const results = await look.spfResults([...addresses, UNLISTED_ADDRESS], name);
@@ -45,7 +50,7 @@ async function evaluate(name: string, text: string, isRelayed: boolean, look: Lo
   return { kind: isHarmful ? 'wrong' : 'harmless', state, next };
 }
 
-export async function checkDmarc({ name }: DnsRecord, look: Look): Promise<Finding | undefined> {
+export async function checkDmarc({ name }: DnsRecord, look: CheckContext): Promise<Finding | undefined> {
   const { ask, facts, domain } = look;
   const found = await findDmarc(domain, (each) => ask(each, 'TXT'));
   const [text, second] = found.texts;

@@ -19,7 +19,7 @@ export interface DnsView {
   readonly spfResults: (addresses: readonly string[], name: string) => Promise<readonly string[]>;
 }
 
-export type Look = DnsView & { readonly ask: Ask };
+export type CheckContext = DnsView & { readonly ask: Ask };
 
 export const MISSING: Finding = { kind: 'missing', state: 'the record is missing' };
 

@@ -5,7 +5,7 @@ import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { servedFromHome } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { LONG_ORDER_MS } from '../host-methods.ts';
+import { LONG_CALL_MS } from '../host-methods.ts';
 
 const text = v.string();
 const common = { callers: commandHosts, level: 7, timeoutMs: 10_000 };
@@ -30,7 +30,7 @@ export const internetMethods = {
   /** `renews`: also those that are not due. */
   enableAcme: defineMethod('enable-acme', {
     ...common,
-    timeoutMs: LONG_ORDER_MS,
+    timeoutMs: LONG_CALL_MS,
     question: v.object({ directory: text, contact: text, acceptsTerms: v.boolean(), renews: v.boolean() }),
     answer: v.array(certificateState),
   }),

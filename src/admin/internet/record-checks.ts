@@ -8,11 +8,11 @@ import { checkDmarc, checkSpf } from './authentication-checks.ts';
 import { addressesAt, askBy, hasForeignPolicy, hostOfExchanger, NoResponse } from './dns-queries.ts';
 import type { DnsRecord } from './dns-records.ts';
 import {
+  type CheckContext,
   type DnsView,
   type Finding,
   has,
   ignoredOrMissing,
-  type Look,
   MISSING,
   quotedText,
   severalRecords,
@@ -33,7 +33,7 @@ export async function checkRecord(wanted: DnsRecord, view: DnsView): Promise<Fin
   }
 }
 
-const checks: Readonly<Record<RecordType, (wanted: DnsRecord, look: Look) => Promise<Finding | undefined>>> = {
+const checks: Readonly<Record<RecordType, (wanted: DnsRecord, look: CheckContext) => Promise<Finding | undefined>>> = {
   A: checkAddress,
   AAAA: checkAddress,
   CNAME: checkAlias,
@@ -43,14 +43,17 @@ const checks: Readonly<Record<RecordType, (wanted: DnsRecord, look: Look) => Pro
   PTR: (wanted, look) => checkAmong(wanted, look, (value) => value),
 };
 
-async function checkAmong({ name, type, value }: DnsRecord, { ask }: Look, meaning: (value: string) => string) {
+async function checkAmong({ name, type, value }: DnsRecord, { ask }: CheckContext, meaning: (value: string) => string) {
   const found = await ask(name, type);
   if (found.length === 0) return MISSING;
   return found.map(meaning).includes(meaning(value)) ? undefined : ({ kind: 'wrong', state: has(found) } as const);
 }
 
 /** An address too many is as bad as one too few: clients and certificate authorities try it. */
-async function checkAddress({ purpose, name, value }: DnsRecord, { ask, facts }: Look): Promise<Finding | undefined> {
+async function checkAddress(
+  { purpose, name, value }: DnsRecord,
+  { ask, facts }: CheckContext,
+): Promise<Finding | undefined> {
   const found = await addressesAt(name, ask);
   if (found.length === 0) return MISSING;
   const strangers = (ours: readonly string[]) => found.filter((address) => !new AddressSet(ours).has(address));
@@ -68,7 +71,7 @@ async function checkAddress({ purpose, name, value }: DnsRecord, { ask, facts }:
 }
 
 /** Address records that lead to this server do as well. */
-async function checkAlias({ name, value }: DnsRecord, { ask, facts }: Look): Promise<Finding | undefined> {
+async function checkAlias({ name, value }: DnsRecord, { ask, facts }: CheckContext): Promise<Finding | undefined> {
   const aliases = await ask(name, 'CNAME');
   if (aliases.includes(value)) return undefined;
   const found = await addressesAt(name, ask);
@@ -78,7 +81,7 @@ async function checkAlias({ name, value }: DnsRecord, { ask, facts }: Look): Pro
   return { kind: 'wrong', state: has(aliases.length > 0 ? aliases : found) };
 }
 
-async function checkExchangers({ name, value }: DnsRecord, look: Look): Promise<Finding | undefined> {
+async function checkExchangers({ name, value }: DnsRecord, look: CheckContext): Promise<Finding | undefined> {
   const found = await look.ask(name, 'MX');
   if (found.length === 0) return MISSING;
   const fqdn = hostOfExchanger(value);
@@ -107,13 +110,13 @@ function isBackup(exchanger: string, own: string): boolean {
 }
 
 /** RFC 2181 10.3. A name for which DNS does not answer is not held against the domain. */
-async function aliasAmong(exchangers: readonly string[], { lookUp }: Look): Promise<string | undefined> {
+async function aliasAmong(exchangers: readonly string[], { lookUp }: CheckContext): Promise<string | undefined> {
   const hosts = exchangers.map(hostOfExchanger).filter(Boolean).slice(0, MAX_EXCHANGERS);
   const aliases = await Promise.all(hosts.map((host) => lookUp(host, 'CNAME')));
   return hosts.find((_, index) => (aliases[index]?.length ?? 0) > 0);
 }
 
-async function checkText(wanted: DnsRecord, look: Look): Promise<Finding | undefined> {
+async function checkText(wanted: DnsRecord, look: CheckContext): Promise<Finding | undefined> {
   const { purpose, name, value } = wanted;
   if (purpose === 'SPF' || purpose === 'Sending host') return await checkSpf(wanted, look);
   if (purpose === 'DMARC') return await checkDmarc(wanted, look);
@@ -135,7 +138,7 @@ function versionOf(text: string): string {
   return (text.split(';')[0] ?? '').trimEnd();
 }
 
-async function checkPolicy(text: string, { value }: DnsRecord, look: Look): Promise<Finding | undefined> {
+async function checkPolicy(text: string, { value }: DnsRecord, look: CheckContext): Promise<Finding | undefined> {
   const { ask, facts, domain } = look;
   const { fqdn, mtaStsMode } = facts.settings;
   if (await hasForeignPolicy(facts, domain, ask)) {

@@ -44,12 +44,12 @@ export const optionParameters = {
     .optional(),
 };
 
-export type OptionWords = z.infer<z.ZodObject<typeof optionParameters>>;
+export type GivenOptions = z.infer<z.ZodObject<typeof optionParameters>>;
 
 const ipVersions = { Any: undefined, IPv4: 4, IPv6: 6 } as const;
 
 /** `connector` with the given options. Defaults are left out, so that they need no format level. */
-export function withOptions(connector: GivenConnector, given: OptionWords): GivenConnector {
+export function withOptions(connector: GivenConnector, given: GivenOptions): GivenConnector {
   const { maxConnections: limitBefore, ipVersion: versionBefore, oauth: _, ...rest } = connector;
   const maxConnections = given.MaxOutboundConnections ?? limitBefore ?? DEFAULT_MAX_CONNECTIONS;
   const ipVersion = given.IPVersion === undefined ? versionBefore : ipVersions[given.IPVersion];
@@ -70,11 +70,11 @@ export function withOptions(connector: GivenConnector, given: OptionWords): Give
 }
 
 /** Whether the connector logs in by OAuth after this change. */
-export function usesOAuth({ oauth }: ShownConnector, { OAuthTokenEndpoint: endpoint }: OptionWords): boolean {
+export function usesOAuth({ oauth }: ShownConnector, { OAuthTokenEndpoint: endpoint }: GivenOptions): boolean {
   return endpoint === undefined ? oauth !== undefined : endpoint.toLowerCase() !== NONE;
 }
 
-function changedClient(connector: GivenConnector, given: OptionWords): OAuthClient | undefined {
+function changedClient(connector: GivenConnector, given: GivenOptions): OAuthClient | undefined {
   const { oauth: before, user, password: secret } = connector;
   const { OAuthTokenEndpoint: endpoint, OAuthClientId: id, OAuthClientSecret: clientSecret, OAuthScope: scope } = given;
   if (!usesOAuth(connector, given) || (user === null && before !== undefined && endpoint === undefined)) {

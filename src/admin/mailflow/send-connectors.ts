@@ -17,7 +17,7 @@ import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { lineOfText, name, password } from '../schemas.ts';
 import {
   checkOptions,
-  type OptionWords,
+  type GivenOptions,
   optionColumns,
   optionRow,
   usesOAuth,
@@ -87,7 +87,7 @@ export async function setConnector(
   await changeOrganisation(context, settingsMethods.setSendConnector, { name: connectorName, connector });
 }
 
-export interface ConnectorWords extends OptionWords {
+export interface ConnectorArguments extends GivenOptions {
   readonly AddressSpaces?: readonly string[] | undefined;
   readonly SmartHosts?: readonly string[] | undefined;
   readonly AuthenticationCredential?: string | undefined;
@@ -98,7 +98,7 @@ export interface ConnectorWords extends OptionWords {
 }
 
 /** `before` with what was given. Problem('ParameterInvalid') */
-export function changedConnector(before: ShownConnector, given: ConnectorWords): GivenConnector {
+export function changedConnector(before: ShownConnector, given: ConnectorArguments): GivenConnector {
   const { AddressSpaces: spaces, SmartHosts: hosts, AuthenticationCredential: credential } = given;
   const { Fqdn: fqdn, RequireTLS: requiresTls, Enabled: isEnabled } = given;
   const changed = {

@@ -11,7 +11,7 @@ import {
 } from '../../settings/switched-protocols.ts';
 import type { AdminContext } from '../context.ts';
 import { givenSettings, nothingGiven } from '../setting-parameters.ts';
-import { untilSettingsHold } from '../until-obeyed.ts';
+import { untilSettingsApplied } from '../until-applied.ts';
 
 const commands = {
   pop: 'Set-PopSettings',
@@ -30,7 +30,7 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   if ('confirmsPassword' in settings)
     mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);
   await context.changeRegister((document) => setSwitched(document, protocol, settings));
-  await untilSettingsHold(context);
+  await untilSettingsApplied(context);
   for (const { host, doors: frontEnds } of await context.hostConditions()) {
     const faults = frontEnds.flatMap(({ portFaults = [] }) => portFaults).filter((fault) => fault.startsWith(label));
     for (const fault of faults) context.reportProgress(`Warning: ${host} cannot open ${fault}`);

@@ -1,6 +1,6 @@
 /** What the copies of a storage group tell of its archive and its backups: the one source of checks and picture. */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import { archiveFactsOf } from '../archive/archive-standing.ts';
+import { archiveFactsOf } from '../archive/archive-facts.ts';
 import { type ClusterFacts, isServing, reportOf } from '../cluster-facts.ts';
 import type { StorageGroup } from '../objects.ts';
 

@@ -6,11 +6,11 @@ import { networkStatus } from '../../cluster/networks/network-status.ts';
 import { softwareOf } from '../../cluster/register/format-level.ts';
 import { maintenanceOf } from '../../cluster/register/node-maintenance.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
-import { failoverSummaries } from '../cluster/past-takeovers.ts';
+import { failoverSummaries } from '../cluster/failover-summaries.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '../cluster-facts.ts';
 import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
-import { heardByLiving } from '../network-facts.ts';
+import { heartbeatsAmongReachable } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { Backlog } from './backlogs.ts';
 import { backupFactsOf } from './backup-facts.ts';
@@ -23,7 +23,7 @@ import type {
   HostOverview,
 } from './cluster-overview.ts';
 import { headlineOf } from './headline.ts';
-import { troublesOf } from './health-issues.ts';
+import { healthIssuesOf } from './health-issues.ts';
 import type { CheckResult } from './replication-checks.ts';
 
 /** What is finer changes at every look, and a picture that is like the one before is not sent again. */
@@ -62,7 +62,7 @@ export function buildOverview(facts: OverviewFacts): ClusterOverview {
           outgoingMessages: facts.outgoingMessages(group.name),
         }));
   const checks = facts.checks.map(drawCheck);
-  const troubles = troublesOf(facts.hosts, checks);
+  const troubles = healthIssuesOf(facts.hosts, checks);
   return {
     atMs,
     seenBy,
@@ -75,7 +75,7 @@ export function buildOverview(facts: OverviewFacts): ClusterOverview {
     networks: facts.networks.networks.map((network) => ({
       name: network.name,
       role: network.role,
-      ...networkStatus(network, heardByLiving(facts.hosts)),
+      ...networkStatus(network, heartbeatsAmongReachable(facts.hosts)),
     })),
     checks,
     troubles,

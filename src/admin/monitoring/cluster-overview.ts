@@ -7,7 +7,7 @@ import type { TurnTimes } from '../../base/async/turns.ts';
 import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import type { FailoverSummary } from '../cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../cluster/failover-summaries.ts';
 import type { AcceptorReport, CertificateReport, FrontEndReport } from '../context.ts';
 
 export interface ClusterOverview {

@@ -14,7 +14,7 @@ import { buildOverview } from './build-overview.ts';
 import type { ClusterOverview } from './cluster-overview.ts';
 import { OutgoingCounts } from './outgoing-counts.ts';
 import type { CheckResult } from './replication-checks.ts';
-import { type Looked, lookAround, runChecks } from './run-checks.ts';
+import { type CheckReports, gatherCheckReports, runChecks } from './run-checks.ts';
 
 export const watchLimits = {
   /** A picture that is younger is given to the next one who asks. */
@@ -29,7 +29,7 @@ export const watchLimits = {
   oldestQuietChecksMs: 8_000,
 };
 
-interface Checked extends Looked {
+interface Checked extends CheckReports {
   readonly atMs: number;
   readonly checks: readonly CheckResult[];
 }
@@ -117,7 +117,7 @@ export class ClusterWatch {
   }
 
   async #check(context: AdminContext): Promise<Checked> {
-    const looked = await lookAround(context);
+    const looked = await gatherCheckReports(context);
     const checks = await runChecks(context, looked);
     this.#checked = { atMs: this.#options.clock.monotonicMs(), checks, ...looked };
     return this.#checked;

@@ -9,7 +9,7 @@ import type { HostReport } from '../context.ts';
 import { adviceFor } from './check-advice.ts';
 import type { CheckOverview, HealthIssue, Place } from './cluster-overview.ts';
 
-export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckOverview[]): readonly HealthIssue[] {
+export function healthIssuesOf(hosts: readonly HostReport[], checks: readonly CheckOverview[]): readonly HealthIssue[] {
   let open = checks.filter(({ error }) => error !== null);
   const marks = open.filter(({ check }) => check === 'NodeMaintenance');
   open = open.filter((check) => !marks.includes(check));

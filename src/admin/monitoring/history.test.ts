@@ -7,7 +7,7 @@ import type { ClusterOverview } from './cluster-overview.ts';
 import {
   historySchema,
   historyUntil,
-  joinedTakeOvers,
+  mergeFailovers,
   noHistory,
   OverviewSampler,
   periods,
@@ -106,7 +106,7 @@ test('history: takeovers: one that goes on is told again, and what the register 
   };
   const known = [2, 1].map((epoch) => ({ ...story, epoch }));
   const told = [3, 2].map((epoch) => ({ ...story, epoch, unservedMs: 2_000 }));
-  const joined = joinedTakeOvers(known, told);
+  const joined = mergeFailovers(known, told);
   assert.deepEqual(
     joined.map(({ epoch, unservedMs }) => [epoch, unservedMs]),
     [
@@ -115,6 +115,6 @@ test('history: takeovers: one that goes on is told again, and what the register 
       [1, null],
     ],
   );
-  assert.deepEqual(joinedTakeOvers(joined, []), joined, 'no register answers');
+  assert.deepEqual(mergeFailovers(joined, []), joined, 'no register answers');
   assert.deepEqual(historySchema.parse({ hour: [], day: [], month: [] }), noHistory, 'as an earlier version wrote it');
 });

@@ -8,7 +8,7 @@
 import { z } from 'zod';
 import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
-import type { FailoverSummary } from '../cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../cluster/failover-summaries.ts';
 import type { ClusterOverview } from './cluster-overview.ts';
 
 /** What is plotted, and how the readings of one point become one number. */
@@ -92,7 +92,7 @@ export type History = Readonly<Record<Period, readonly HistoryPoint[]>> & {
 export const noHistory: History = { hour: [], day: [], month: [], takeOvers: [] };
 
 /** `known`, and what a picture tells of them now. The order is the register's: clocks may disagree about it. */
-export function joinedTakeOvers(
+export function mergeFailovers(
   known: readonly FailoverSummary[],
   told: readonly FailoverSummary[],
 ): readonly FailoverSummary[] {

@@ -9,7 +9,7 @@ import { MAX_GRACE_MS } from '../../cluster/timing.ts';
 import type { CertificateReport, FrontEndReport, FrontEndTraffic, HostCondition, HostReport } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { spamChecks } from '../mailflow/spam-filter.ts';
-import { type CheckResult, joined, lowRoom } from './replication-checks.ts';
+import { type CheckResult, joined, lowDiskSpace } from './replication-checks.ts';
 
 const MOST_NAMED = 5;
 const LOG_HUNG = "this host's log disk is hung: lines are buffered, and dropped beyond 1 MiB";
@@ -99,7 +99,7 @@ function overloadChecks({ host: server, overload }: HostCondition): readonly Che
 }
 
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {
-  const space = { server, check: 'QueueDiskSpace', error: lowRoom(freeBytes) };
+  const space = { server, check: 'QueueDiskSpace', error: lowDiskSpace(freeBytes) };
   const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
   // An earlier version has no second disk, and its process may just begin.
   if (traffic?.otherHubs === undefined) return [space];

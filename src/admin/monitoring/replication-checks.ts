@@ -249,11 +249,11 @@ function roomFault(facts: ClusterFacts, group: StorageGroup, host: string): stri
   const free = freeBytes === null ? '' : `, ${Math.floor(freeBytes / MIB)} MiB free`;
   if (isLogFull) return `the disk is full: no further log file fits${free}`;
   if (isShort) return `the disk is nearly full${free}: this copy takes no more of what is new`;
-  return lowRoom(freeBytes);
+  return lowDiskSpace(freeBytes);
 }
 
 /** Null: the disk does not tell. */
-export function lowRoom(freeBytes: number | null): string | undefined {
+export function lowDiskSpace(freeBytes: number | null): string | undefined {
   if (freeBytes === null || freeBytes >= adminLimits.lowRoomBytes) return undefined;
   return `the disk is nearly full, ${Math.floor(freeBytes / MIB)} MiB free`;
 }

@@ -13,20 +13,23 @@ import { backupChecks } from './backup-checks.ts';
 import { hostChecks } from './host-checks.ts';
 import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
 
-export interface Looked {
+export interface CheckReports {
   readonly acceptors: readonly AcceptorReport[];
   readonly conditions: readonly HostCondition[];
 }
 
 /** What takes longest: every vote writes, every front end greets. */
-export async function lookAround(context: AdminContext): Promise<Looked> {
+export async function gatherCheckReports(context: AdminContext): Promise<CheckReports> {
   const [acceptors, conditions] = await Promise.all([context.acceptorReports(), context.hostConditions()]);
   return { acceptors, conditions };
 }
 
 /** Without a quorum only what can be said without the register is checked. */
-export async function runChecks(context: AdminContext, looked?: Looked): Promise<readonly CheckResult[]> {
-  const [hosts, { acceptors, conditions }] = await Promise.all([context.hostReports(), looked ?? lookAround(context)]);
+export async function runChecks(context: AdminContext, looked?: CheckReports): Promise<readonly CheckResult[]> {
+  const [hosts, { acceptors, conditions }] = await Promise.all([
+    context.hostReports(),
+    looked ?? gatherCheckReports(context),
+  ]);
   try {
     const facts = await gatherServiceFacts(context);
     const nowMs = conditions.find(({ host }) => host === context.hostName)?.wallMs ?? Date.now();

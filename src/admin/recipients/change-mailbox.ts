@@ -4,8 +4,8 @@ import { type ChangeParts, changeMailbox, requestsOf } from '../../copy-api/mail
 import type { AdminContext } from '../context.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { unbindMailbox } from './ldap-directory.ts';
+import { gainedAddresses } from './mailbox-requests.ts';
 import type { FoundMailbox } from './mailboxes.ts';
-import { gainedAddresses } from './people.ts';
 
 /** Resolves to the mailbox with the primary address that it has afterwards. */
 export async function applyChange(

@@ -8,8 +8,8 @@ import type { AddressUse, Claim } from '../../store/recipients/address-claims.ts
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { addressTaken, addressUnsure, cachedIn } from './cached-addresses.ts';
 import { mayLogIn } from './mailboxes.ts';
-import { addressTaken, addressUnsure, cachedIn } from './silent-addresses.ts';
 
 export interface WantedAddresses {
   readonly group: StorageGroup;

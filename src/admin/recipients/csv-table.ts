@@ -79,7 +79,7 @@ export function readTable<C extends string>(
 /** Does nothing when there are none. `action`: as in "Cannot …". Problem('ListInvalid') */
 export function refuseList(action: string, faults: readonly string[]): void {
   if (faults.length === 0) return;
-  const told = together(faults);
+  const told = groupByReason(faults);
   const more = told.length > MAX_FAULTS_TOLD ? `; and ${told.length - MAX_FAULTS_TOLD} more` : '';
   throw new Problem(
     'ListInvalid',
@@ -88,7 +88,7 @@ export function refuseList(action: string, faults: readonly string[]): void {
 }
 
 /** What is wrong with many lines alike is said once. */
-export function together(faults: readonly string[]): readonly string[] {
+export function groupByReason(faults: readonly string[]): readonly string[] {
   const byReason = Map.groupBy(faults, (fault) => fault.replace(/^line \d+: /, ''));
   return [...byReason].map(([reason, [first = reason, ...others]]) => {
     return others.length === 0 ? first : first.replace(/^(line \d+): /, `$1 and ${others.length} more: `);

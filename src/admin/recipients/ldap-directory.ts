@@ -48,7 +48,7 @@ export const directoryParameters = {
   ),
 };
 
-export interface DirectoryWords {
+export interface DirectoryArguments {
   readonly Servers?: readonly string[] | undefined;
   readonly BaseDN?: string | undefined;
   readonly User?: string | undefined;
@@ -85,7 +85,7 @@ export async function askDirectoryFrom(
 }
 
 /** `before` with what was given. Problem('ParameterInvalid') */
-export function changedDirectory(before: DirectorySettings | null, given: DirectoryWords): DirectorySettings {
+export function changedDirectory(before: DirectorySettings | null, given: DirectoryArguments): DirectorySettings {
   const { Servers: servers = before?.servers, BaseDN: baseDn = before?.baseDn } = given;
   if (servers === undefined || baseDn === undefined)
     throw new Problem('ParameterInvalid', 'Cannot set the directory: give -Servers and -BaseDN, there is none yet.');

@@ -46,7 +46,7 @@ export function mailSource(
   };
 }
 
-export type IdWishes = RequestOf<typeof transferMethods.importMailbox>['ids'];
+export type IdOptions = RequestOf<typeof transferMethods.importMailbox>['ids'];
 
 interface GivenIds {
   readonly Mirror: boolean;
@@ -56,7 +56,7 @@ interface GivenIds {
 }
 
 /** Undefined: the defaults. Problem('ParameterInvalid' | 'FormatLevelTooLow') */
-export async function idWishes(context: AdminContext, given: GivenIds): Promise<IdWishes> {
+export async function idOptions(context: AdminContext, given: GivenIds): Promise<IdOptions> {
   const { Mirror: mirrors, Pop3UidlFormat: format, Pop3ReuseXUidl: reusesXUidl } = given;
   if (!mirrors && !reusesXUidl && format === undefined) return undefined;
   const names = '-Mirror, -Pop3UidlFormat and -Pop3ReuseXUidl';
@@ -70,7 +70,7 @@ export async function idWishes(context: AdminContext, given: GivenIds): Promise<
 }
 
 /** For an IMAP server, which shows only numbers. Problem('ParameterInvalid') */
-export function checkDerivable(wishes: IdWishes): void {
+export function checkDerivable(wishes: IdOptions): void {
   if (wishes === undefined) return;
   if (wishes.reusesXUidl || parseUidlFormat(wishes.uidlFormat)({ uid: 1, uidvalidity: 1 }) === undefined)
     throw invalid('over IMAP, POP3 ids can be derived only from the UID and the UIDVALIDITY. Import the files instead');

@@ -14,7 +14,7 @@ import type { ChangeOf } from '../../settings/setting.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
-import { roomFor, type Within } from '../hosting/domain-use.ts';
+import { type CapacityField, domainCapacityFor } from '../hosting/domain-use.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { printSize } from '../quantities.ts';
 import { nothingGiven, settingColumns, shownSettings } from '../setting-parameters.ts';
@@ -32,9 +32,9 @@ export async function createMailbox(
   group: StorageGroup,
   mailbox: { address: string; displayName: string; credential: string | null },
   /** Of a list, whose room was measured once. The limits of the domain are held against the quota that it is to get. */
-  listed?: Within & { readonly quotaBytes: number | null | undefined },
+  listed?: CapacityField & { readonly quotaBytes: number | null | undefined },
 ): Promise<ListedMailbox> {
-  const { room } = listed ?? (await roomFor(context, group, mailbox.address));
+  const { room } = listed ?? (await domainCapacityFor(context, group, mailbox.address));
   const quotaBytes = listed?.quotaBytes;
   const within = room && { room, ...(typeof quotaBytes === 'number' && { quotaBytes }) };
   return await context.askActiveCopy(group.name, recipientMethods.createMailbox, { ...mailbox, ...within });
@@ -46,7 +46,7 @@ export async function createSharedMailbox(
   names: { address: string; displayName: string },
 ): Promise<ListedMailbox> {
   mustWriteLevel(await context.register(), neededLevel.mailboxAccess, `Cannot create ${names.address} as shared`);
-  const within = await roomFor(context, group, names.address);
+  const within = await domainCapacityFor(context, group, names.address);
   return await context.askActiveCopy(group.name, recipientMethods.createSharedMailbox, { ...names, ...within });
 }
 
@@ -70,14 +70,14 @@ export async function setLimits(
   context: AdminContext,
   group: StorageGroup,
   request: { address: string | null; limits: ChangeOf<typeof limitSettings> },
-  measured?: Within,
+  measured?: CapacityField,
 ): Promise<void> {
   if (Object.keys(request.limits).length === 0) {
     throw nothingGiven('Cannot change limits', 'Give at least one limit');
   }
   const { address, limits } = request;
   const takesRoom = address !== null && limits.storageBytes !== undefined;
-  const within = takesRoom ? (measured ?? (await roomFor(context, group, address))) : {};
+  const within = takesRoom ? (measured ?? (await domainCapacityFor(context, group, address))) : {};
   await context.askActiveCopy(group.name, recipientMethods.setLimits, { ...request, ...within });
 }
 

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { adminLimits } from '../limits.ts';
 import { lineOfText, mailAddress } from '../schemas.ts';
 import { addressList, emailAddresses, parseEmailAddresses } from './email-addresses.ts';
-import type { MailboxChange } from './people.ts';
+import type { MailboxChange } from './mailbox-requests.ts';
 
 export const nameParameters = {
   DisplayName: lineOfText(adminLimits.nameCharacters).describe('The name that users see.').optional(),

@@ -19,10 +19,10 @@ import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { isOutside } from './further-recipients.ts';
 import { groupsIn } from './groups.ts';
+import { removedMailboxesIn } from './mailbox-requests.ts';
 import { addressesOf, mailboxNamesIn } from './mailboxes.ts';
-import { removedMailboxesIn } from './people.ts';
+import { isOutside } from './members-and-forwarding.ts';
 import { inRequests, type ReferenceOwner, referenceOwners } from './references.ts';
 
 export interface MigrationReport {

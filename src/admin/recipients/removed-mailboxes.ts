@@ -11,8 +11,8 @@ import { askEach, listAll } from '../each-storage-group.ts';
 import { isOfPresentOwner, mustBeOfPresentOwner } from '../hosting/domain-owners.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { withAddresses } from './claimed-addresses.ts';
+import { type FoundRemoved, removedMailboxesIn } from './mailbox-requests.ts';
 import { type FoundMailbox, mailboxesCalled } from './mailboxes.ts';
-import { type FoundRemoved, removedMailboxesIn } from './people.ts';
 
 export async function moveSourcesIn(context: AdminContext, groups: readonly StorageGroup[]) {
   const lists = groups.map(async (group) => {

@@ -7,7 +7,7 @@ import { columnHolds, type FieldSource } from '../../mail/passwords/password-fie
 import { adminLimits } from '../limits.ts';
 import { quoted } from '../objects.ts';
 import { lineOfText, mailAddress, plainAddress } from '../schemas.ts';
-import { columnName, readTable, refuseList, type TableRow, type TitledCell, together } from './csv-table.ts';
+import { columnName, groupByReason, readTable, refuseList, type TableRow, type TitledCell } from './csv-table.ts';
 import { addressesIn } from './listed-addresses.ts';
 import { type ListedLimits, limitsIn } from './listed-quota.ts';
 import { type ListedPassword, listedPassword } from './passwords/listed-password.ts';
@@ -135,12 +135,12 @@ export function readUserList(text: string, acceptedDomains: readonly string[] = 
   });
   if (faults.length === 0) faults.push(...namedTwice(people));
   if (people.length === 0) faults.push('nobody is in it');
-  refusePeople(faults);
-  return { people, unused, notes: together(notes) };
+  refuseUserList(faults);
+  return { people, unused, notes: groupByReason(notes) };
 }
 
 /** Does nothing when there are none. Problem('ListInvalid') */
-export function refusePeople(faults: readonly string[]): void {
+export function refuseUserList(faults: readonly string[]): void {
   refuseList('create the mailboxes of the list', faults);
 }
 

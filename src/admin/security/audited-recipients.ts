@@ -8,8 +8,8 @@ import { askEach } from '../each-storage-group.ts';
 import { adminLimits } from '../limits.ts';
 import { storageGroupsOf } from '../objects.ts';
 import { groupsIn } from '../recipients/groups.ts';
+import { removedMailboxesIn } from '../recipients/mailbox-requests.ts';
 import { addressesOf, mailboxesCalled, selectNamed } from '../recipients/mailboxes.ts';
-import { removedMailboxesIn } from '../recipients/people.ts';
 import { AUDIT_GUIDS, type AuditQuery } from './audit-methods.ts';
 
 /** Parameters whose names a command may pass on to a copy unresolved. `findOne` notes all others. */

@@ -14,7 +14,7 @@ import type { AdminContext } from '../context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../objects.ts';
 import { flag, name, storageGroupIdentity } from '../schemas.ts';
 import { storageMethods } from '../storage-methods.ts';
-import { untilServed } from '../until-obeyed.ts';
+import { untilServed } from '../until-applied.ts';
 import {
   advanceMove,
   type CopyMove,

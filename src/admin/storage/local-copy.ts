@@ -15,7 +15,7 @@ import { descriptionMethods } from '../host-methods.ts';
 import type { StorageGroup } from '../objects.ts';
 import { storageMethods } from '../storage-methods.ts';
 
-export interface LocalCopyOrder {
+export interface LocalCopyRequest {
   readonly group: StorageGroup;
   readonly host: string;
   readonly folder: string;
@@ -31,7 +31,7 @@ export interface NewCopy {
  * Everything but its line in the register.
  * Problem('FormatLevelTooLow' | 'CopyRefused' | 'FolderUnfit' | 'PortInUse')
  */
-export async function prepareLocalCopy(context: AdminContext, order: LocalCopyOrder): Promise<NewCopy> {
+export async function prepareLocalCopy(context: AdminContext, order: LocalCopyRequest): Promise<NewCopy> {
   const { group, host, activatesItself } = order;
   const copy = copyName(host, LOCAL_PLACE);
   const cannot = `Cannot create a second copy of ${group.identity} on ${host}`;

@@ -13,13 +13,13 @@ import type { AdminContext } from '../context.ts';
 import { findStorageGroup, quoted, type StorageGroup, sameName } from '../objects.ts';
 import { type NewCopy, prepareLocalCopy } from './local-copy.ts';
 import type { PassiveCopy } from './passive-copy.ts';
-import { orderSeed, type SeedParameters } from './seed-order.ts';
+import { requestSeed, type SeedParameters } from './seed-request.ts';
 import { lagOf } from './standby-lag.ts';
 import { prepareHost, shareWithHost } from './storage-group-list.ts';
 
 const NOT_SEEDED = 'It is new and not seeded yet: Update-StorageGroupCopy';
 
-export async function makeCopy(context: AdminContext, order: CopyOrder): Promise<void> {
+export async function makeCopy(context: AdminContext, order: CopyRequest): Promise<void> {
   const group = findStorageGroup(await context.register(), order.Identity);
   const begun = copyBegun(group, order);
   if (begun !== undefined) return await seedNew(context, { group, host: begun }, order);
@@ -32,14 +32,14 @@ export async function makeCopy(context: AdminContext, order: CopyOrder): Promise
   await seedNew(context, { group, host: copy }, order);
 }
 
-async function seedNew(context: AdminContext, copy: PassiveCopy, order: CopyOrder): Promise<void> {
+async function seedNew(context: AdminContext, copy: PassiveCopy, order: CopyRequest): Promise<void> {
   context.reportProgress(`${copy.host} has a copy of ${copy.group.identity}`);
   if (order.SeedingPostponed) return;
-  await orderSeed(context, copy, { ...order, deleteExistingFiles: false, manualResume: false });
+  await requestSeed(context, copy, { ...order, deleteExistingFiles: false, manualResume: false });
 }
 
 /** A command made the one that is ordered, and was interrupted before the seed, or left that to a later one. */
-function copyBegun(group: StorageGroup, order: CopyOrder): string | undefined {
+function copyBegun(group: StorageGroup, order: CopyRequest): string | undefined {
   const { StandbyMachine: machine, CopyLogFolderPath: folder } = order;
   const copy = folder === undefined ? sameName(group.record.copies, machine ?? '') : copyInFolder(group, order);
   if (copy === undefined || group.record.suspended[copy] !== NOT_SEEDED) return undefined;
@@ -47,7 +47,7 @@ function copyBegun(group: StorageGroup, order: CopyOrder): string | undefined {
 }
 
 /** There is one set of files, and one more host that may open it. */
-async function shareFiles(context: AdminContext, group: StorageGroup, order: CopyOrder): Promise<void> {
+async function shareFiles(context: AdminContext, group: StorageGroup, order: CopyRequest): Promise<void> {
   const { StandbyMachine: machine = ownerOf(group) ?? '', CopyLogFolderPath: folder } = order;
   if (folder !== undefined || lagOf(order) !== undefined) {
     const next = 'Create another storage group with copies, and move the mailboxes with Move-Mailbox';
@@ -60,14 +60,14 @@ async function shareFiles(context: AdminContext, group: StorageGroup, order: Cop
 }
 
 /** Exchange has two commands for a second copy, of the database and of the log: the second one finds it made. */
-function copyInFolder(group: StorageGroup, { StandbyMachine: machine, CopyLogFolderPath: folder }: CopyOrder) {
+function copyInFolder(group: StorageGroup, { StandbyMachine: machine, CopyLogFolderPath: folder }: CopyRequest) {
   const host = machine ?? ownerOf(group);
   const copy = copyName(host ?? '', LOCAL_PLACE);
   return folder !== undefined && group.record.traits?.[copy]?.folder === folder ? copy : undefined;
 }
 
 /** What is asked for, in the words of the commands. */
-export interface CopyOrder extends Pick<SeedParameters, 'MaxBytesPerSecond' | 'DataHostNames'> {
+export interface CopyRequest extends Pick<SeedParameters, 'MaxBytesPerSecond' | 'DataHostNames'> {
   readonly Identity: string;
   readonly SeedingPostponed: boolean;
   readonly StandbyMachine?: string | undefined;
@@ -78,7 +78,7 @@ export interface CopyOrder extends Pick<SeedParameters, 'MaxBytesPerSecond' | 'D
   readonly AutomaticActivation: boolean;
 }
 
-async function newCopy(context: AdminContext, group: StorageGroup, place: CopyOrder): Promise<NewCopy> {
+async function newCopy(context: AdminContext, group: StorageGroup, place: CopyRequest): Promise<NewCopy> {
   const { StandbyMachine: machine, CopyLogFolderPath: folder, CopySystemFolderPath: system = folder } = place;
   if (system !== folder) {
     throw new Problem(

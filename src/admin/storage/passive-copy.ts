@@ -5,7 +5,7 @@ import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../objects.ts';
-import { isUnanswered } from '../unanswered.ts';
+import { isUnanswered } from '../unreachable-errors.ts';
 
 export interface PassiveCopy {
   readonly group: StorageGroup;

@@ -24,7 +24,7 @@ import { hasHome, spreadOrganisation } from '../organisation.ts';
 import { name as nameParameter } from '../schemas.ts';
 import { storageMethods } from '../storage-methods.ts';
 import { transferMethods } from '../transfer-methods.ts';
-import { untilServed } from '../until-obeyed.ts';
+import { untilServed } from '../until-applied.ts';
 import { localFolders } from './local-copy.ts';
 import { mustKeepLocks } from './storage-locks.ts';
 

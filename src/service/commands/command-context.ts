@@ -4,7 +4,7 @@
  */
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { AdminContext } from '../../admin/context.ts';
-import { LONG_ORDER_MS } from '../../admin/host-methods.ts';
+import { LONG_CALL_MS } from '../../admin/host-methods.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
@@ -183,7 +183,7 @@ export class CommandContexts {
         onProgress,
       })) as A;
     }
-    if (method.timeoutMs === LONG_ORDER_MS) return await links.askLong(host, method, request, onProgress);
+    if (method.timeoutMs === LONG_CALL_MS) return await links.askLong(host, method, request, onProgress);
     return await links.ask(host, method, request);
   }
 }

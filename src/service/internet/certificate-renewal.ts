@@ -8,7 +8,7 @@ import type { AdminContext } from '../../admin/context.ts';
 import { asciiDomain, internetOf } from '../../admin/internet/internet-facts.ts';
 import type { CertificateState, internetMethods } from '../../admin/internet/internet-methods.ts';
 import { askOrganisation, changeOrganisation } from '../../admin/organisation.ts';
-import { untilSettingsHold } from '../../admin/until-obeyed.ts';
+import { untilSettingsApplied } from '../../admin/until-applied.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -47,7 +47,7 @@ export class CertificateRenewal {
       await openAccount(client, contact, acceptsTerms);
       const acme = { directory, contact, thumbprint: client.thumbprint };
       await context.changeRegister((document) => setInternet(document, { acme }));
-      await untilSettingsHold(context);
+      await untilSettingsApplied(context);
       await this.#renewAll(context, renews ? 'renew' : 'retry');
       return await this.states(context);
     });
@@ -86,7 +86,7 @@ export class CertificateRenewal {
       addressesOf: (name) => addressesOf(context.internet.dnsAt(dnsServers[0]), name),
       store: async (id, certificate) => {
         await changeOrganisation(context, settingsMethods.setCertificate, { id, certificate });
-        await untilSettingsHold(context);
+        await untilSettingsApplied(context);
       },
       reportProgress: (line) => context.reportProgress(line),
     });
@@ -117,7 +117,7 @@ async function keepThumbprint(context: AdminContext, acme: AcmeSettings, thumbpr
   await context.changeRegister((document) =>
     document.internet?.acme ? setInternet(document, { acme: { ...document.internet.acme, thumbprint } }) : undefined,
   );
-  await untilSettingsHold(context);
+  await untilSettingsApplied(context);
 }
 
 async function accountKey(context: AdminContext): Promise<string> {

@@ -8,7 +8,7 @@ import {
   type History,
   historySchema,
   historyUntil,
-  joinedTakeOvers,
+  mergeFailovers,
   noHistory,
   OverviewSampler,
   withReading,
@@ -62,7 +62,7 @@ export class HistoryRecorder {
    */
   async picture(): Promise<ClusterOverview> {
     const picture = await this.#options.picture();
-    const takeOvers = joinedTakeOvers(this.#history.takeOvers, picture.takeOvers);
+    const takeOvers = mergeFailovers(this.#history.takeOvers, picture.takeOvers);
     if (JSON.stringify(takeOvers) !== JSON.stringify(this.#history.takeOvers)) {
       this.#history = { ...this.#history, takeOvers };
       this.#unwritten += 1;

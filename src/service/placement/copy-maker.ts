@@ -18,7 +18,7 @@ import { type StorageGroup, storageGroupsOf } from '../../admin/objects.ts';
 import { placingLimits as limits } from '../../admin/placement/limits.ts';
 import { measureCluster } from '../../admin/placement/measure.ts';
 import { describeUnfit } from '../../admin/placement/place-copies.ts';
-import { orderSeed } from '../../admin/storage/seed-order.ts';
+import { requestSeed } from '../../admin/storage/seed-request.ts';
 import { prepareHost } from '../../admin/storage/storage-group-list.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -189,7 +189,7 @@ export class CopyMaker {
     attempts.isOrdered = true;
     try {
       const order = { MaxBytesPerSecond: limits.seedBytesPerSecond, deleteExistingFiles: false, manualResume: false };
-      await orderSeed(context, copy, order);
+      await requestSeed(context, copy, order);
     } catch (error) {
       const told = { storageGroup: copy.group.name, copy: copy.host, reason: messageOf(error) };
       logger[isProblem(error) ? 'warn' : 'error'](told, 'the seed of a new copy has failed, and is tried again');

@@ -1,5 +1,5 @@
 /** What the page asks of the host that it came from, always with the token or the session that it has. */
-import type { FailoverSummary } from '../../admin/cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../../admin/cluster/failover-summaries.ts';
 import type { Permission, Row } from '../../admin/command.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';

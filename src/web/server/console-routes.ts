@@ -7,7 +7,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
-import { type History, joinedTakeOvers, type Period, periods } from '../../admin/monitoring/history.ts';
+import { type History, mergeFailovers, type Period, periods } from '../../admin/monitoring/history.ts';
 import type { LiveOverviews } from '../../admin/monitoring/live-overviews.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { addPageFiles, type Page, type PageFiles } from './pages.ts';
@@ -56,7 +56,7 @@ export function addConsoleRoutes(
       ({ takeOvers }) => takeOvers,
       () => [],
     );
-    return joinedTakeOvers(history().takeOvers, told);
+    return mergeFailovers(history().takeOvers, told);
   });
   app.get('/api/v1/events', async (request, reply) => {
     if (watchers >= adminLimits.watchers) {

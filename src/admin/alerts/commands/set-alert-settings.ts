@@ -11,7 +11,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { lineOfText, mailAddress, SECRET_FORMAT } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 import { fileSettingsOf } from '../file-settings.ts';
 
 const NONE = /^\s*none\s*$/i;
@@ -87,7 +87,7 @@ export const setAlertSettings = declareCommand({
       alerts = changed(document.alerts ?? {}, change);
       return { ...next(document), alerts };
     });
-    await untilSettingsHold(context);
+    await untilSettingsApplied(context);
     await report(context, alerts);
   },
 });

@@ -1,7 +1,7 @@
 /** Disable-Archive: nothing more is sent. The store is not asked, so this works when it is gone for good. */
 import { withArchive } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 
 export const disableArchive = declareCommand({
   name: 'Disable-Archive',
@@ -15,7 +15,7 @@ export const disableArchive = declareCommand({
     const { archive: before } = await context.register();
     if (before === undefined) return context.reportProgress('No archive is enabled');
     await context.changeRegister((document) => withArchive(document, undefined));
-    await untilSettingsHold(context);
+    await untilSettingsApplied(context);
     context.reportProgress(
       `What is in ${before.to} stays there and no longer expires. Keep the key file for as long as you keep that`,
     );

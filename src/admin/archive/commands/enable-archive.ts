@@ -14,10 +14,10 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { adminLimits } from '../../limits.ts';
 import { keyFileText, name } from '../../schemas.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 import { archiveMethods } from '../archive-methods.ts';
 import { changedMeanwhile, changeSettings, givenSettings, settingParameters } from '../archive-settings.ts';
-import { anyNode, historyOf, mustReachHistory } from '../store-trial.ts';
+import { anyNode, historyOf, mustReachHistory } from '../store-check.ts';
 
 const CANNOT = 'Cannot enable the archive';
 
@@ -85,7 +85,7 @@ async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' 
     throw changedMeanwhile(CANNOT);
   }
   for (const warning of neighbours(begun)) context.reportProgress(`Warning: ${archive.to} ${warning}`);
-  await untilSettingsHold(context);
+  await untilSettingsApplied(context);
   context.reportProgress(`The first bases are on their way to ${archive.to}. Get-Archive shows how far they are`);
 }
 

@@ -8,7 +8,7 @@ import { adminLimits } from '../../limits.ts';
 import { formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
 import { printDuration } from '../../quantities.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
-import { archiveFactsOf } from '../archive-standing.ts';
+import { archiveFactsOf } from '../archive-facts.ts';
 import { type DescriptionReport, descriptionStatus, successorWarning } from '../description-status.ts';
 
 export const getArchive = declareCommand({

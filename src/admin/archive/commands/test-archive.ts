@@ -9,8 +9,8 @@ import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext, ClusterFacts } from '../../context.ts';
 import { findStorageGroup, formatPosition, selectStorageGroups } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
+import { archiveFactsOf } from '../archive-facts.ts';
 import { archiveMethods } from '../archive-methods.ts';
-import { archiveFactsOf } from '../archive-standing.ts';
 
 export const testArchive = declareCommand({
   name: 'Test-Archive',

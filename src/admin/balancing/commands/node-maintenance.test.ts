@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { troublesOf } from '../../monitoring/health-issues.ts';
+import { healthIssuesOf } from '../../monitoring/health-issues.ts';
 import { isServingMail } from '../../monitoring/host-checks.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
@@ -116,7 +116,7 @@ test('a node in maintenance: switched off, it does not explain the fault of a no
     { server: 'node1', check: 'NodeMaintenance', error: 'in maintenance', storageGroups: [] },
     { server: 'hub1', check: 'ClockDifference', error: 'node12 is 9 s ahead', storageGroups: [] },
   ];
-  const troubles = troublesOf([{ host: 'node1', roles: ['mailbox'], reachable: false }], checks);
+  const troubles = healthIssuesOf([{ host: 'node1', roles: ['mailbox'], reachable: false }], checks);
   assert.deepEqual(
     troubles.map(({ title }) => title),
     ['node1 is in maintenance', 'A clock is wrong'],

@@ -17,7 +17,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext, QueueTraffic } from '../../context.ts';
 import { shownNameOf } from '../../objects.ts';
 import { comment, flag, name } from '../../schemas.ts';
-import { movableGroups, moveActiveCopies, moveColumns, standingOf, untilFailedOver } from '../active-moves.ts';
+import { availabilityOf, movableGroups, moveActiveCopies, moveColumns, untilFailedOver } from '../active-moves.ts';
 import { nodeCalled } from '../nodes-in-maintenance.ts';
 
 export const startNodeMaintenance = declareCommand({
@@ -78,7 +78,7 @@ async function factsAbout(context: AdminContext, host: string): Promise<Maintena
     'Until then, Move-ClusteredMailboxServer empties a node.',
   );
   return {
-    ...standingOf(facts),
+    ...availabilityOf(facts),
     host,
     hosts: facts.hosts,
     votes: votes.map((vote) => ({ host: vote.kind === 'host' ? vote.name : undefined, counts: vote.failure === null })),
@@ -121,7 +121,7 @@ function servedBy(facts: Parameters<typeof servedGroupsOf>[0], host: string): re
 
 /** Problem('NodeNotEmpty') */
 function mustBeEmpty(facts: ClusterFacts, host: string, failure: Problem | undefined): void {
-  const left = servedBy(standingOf(facts), host).map((group) => shownNameOf(facts.document, group));
+  const left = servedBy(availabilityOf(facts), host).map((group) => shownNameOf(facts.document, group));
   if (left.length === 0) return;
   const why = failure?.message ?? 'Get-StorageGroupCopyStatus says why no other copy can take over.';
   throw temporaryProblem(

@@ -17,8 +17,8 @@ import { descriptionMethods } from '../../host-methods.ts';
 import { networkCalled } from '../../network-facts.ts';
 import { sameName } from '../../objects.ts';
 import { addressOfMachine, name, nameOfHost } from '../../schemas.ts';
+import { registerHostKey } from '../host-key.ts';
 import { witnessParameters } from '../quorum.ts';
-import { learnShownKey } from '../shown-key.ts';
 
 const port = z.int().min(1).max(65_535).optional();
 const hostRoles = z
@@ -107,7 +107,7 @@ async function letServe(context: AdminContext, host: string, places: readonly Ac
 
 /** Problem('NodeDoesNotAnswer') */
 async function noteKey(context: AdminContext, host: ConfiguredHost): Promise<void> {
-  if (!(await learnShownKey(context, host.name))) throw doesNotAnswer(host);
+  if (!(await registerHostKey(context, host.name))) throw doesNotAnswer(host);
 }
 
 interface EntryParameters {

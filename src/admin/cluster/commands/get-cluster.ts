@@ -4,7 +4,7 @@ import { obeyedTimes, slowToObey } from '../../../cluster/register/takeover-time
 import { usualTimes } from '../../../cluster/timing.ts';
 import { declareCommand } from '../../command.ts';
 import { printSeconds } from '../../quantities.ts';
-import { shownAddresses } from '../moving-addresses.ts';
+import { shownAddresses } from '../floating-addresses.ts';
 
 export const getCluster = declareCommand({
   name: 'Get-Cluster',

@@ -9,7 +9,7 @@ import { declareCommand } from '../../command.ts';
 import { quoted, sameName } from '../../objects.ts';
 import { flag, force, name } from '../../schemas.ts';
 import { restoreEtcd } from '../etcd.ts';
-import { learnShownKey } from '../shown-key.ts';
+import { registerHostKey } from '../host-key.ts';
 
 export const restoreClusterVote = declareCommand({
   name: 'Restore-ClusterVote',
@@ -53,7 +53,8 @@ export const restoreClusterVote = declareCommand({
     if (acceptsLoss)
       throw new Problem('ParameterInvalid', 'Cannot use -AcceptDataLoss: it is for etcd only. Leave it out.');
     // Of a node whose folder was recreated. Who does not answer gets no vote, and is told why.
-    if (context.configuration.hosts.some(({ name: host }) => host === acceptor)) await learnShownKey(context, acceptor);
+    if (context.configuration.hosts.some(({ name: host }) => host === acceptor))
+      await registerHostKey(context, acceptor);
     await context.admitAcceptor(acceptor);
   },
 });

@@ -12,13 +12,13 @@ import {
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { takeDomainsOver } from '../../domains/accepted-domains.ts';
+import { moveDomainsToRegister } from '../../domains/accepted-domains.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { spreadOrganisation } from '../../organisation.ts';
 import { bindPostmaster } from '../../recipients/postmaster.ts';
 import { migrateReferences } from '../../recipients/reference-migration.ts';
 import { force } from '../../schemas.ts';
-import { untilServed } from '../../until-obeyed.ts';
+import { untilServed } from '../../until-applied.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
 
 export const setClusterVersion = declareCommand({
@@ -54,7 +54,7 @@ export const setClusterVersion = declareCommand({
     const isRaised = await context.changeRegister((current) => raiseFormatLevel(current, level));
     if (!isRaised) refuseUnlessRise(await context.register(), level);
     context.reportProgress(`The cluster writes at format level ${level} from now on`);
-    await takeDomainsOver(context);
+    await moveDomainsToRegister(context);
     await untilServed(context, Object.keys(document.storageGroups), document);
     if (level >= neededLevel.organisation) await spreadOrganisation(context);
     await bindPostmaster(context);

@@ -16,7 +16,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { parseDuration, printSeconds } from '../../quantities.ts';
 import { lineOfText } from '../../schemas.ts';
-import { addressParameters, changeMovingAddresses } from '../moving-addresses.ts';
+import { addressParameters, changeMovingAddresses } from '../floating-addresses.ts';
 
 const RANGE = `${printSeconds(MIN_GRACE_MS)} to ${printSeconds(MAX_GRACE_MS)}`;
 

@@ -7,7 +7,7 @@ import { declareCommand } from '../../command.ts';
 import { findServer } from '../../objects.ts';
 import { name } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
-import { addressParameters, changeMovingAddresses } from '../moving-addresses.ts';
+import { addressParameters, changeMovingAddresses } from '../floating-addresses.ts';
 
 export const setClusteredMailboxServer = declareCommand({
   name: 'Set-ClusteredMailboxServer',

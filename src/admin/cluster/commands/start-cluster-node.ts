@@ -13,7 +13,7 @@ import { descriptionMethods } from '../../host-methods.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { flag, force } from '../../schemas.ts';
 import { prepareHost } from '../../storage/storage-group-list.ts';
-import { untilServed } from '../../until-obeyed.ts';
+import { untilServed } from '../../until-applied.ts';
 import { describeLoss, type ForcePlan, planForcedQuorum } from '../forced-quorum.ts';
 import { forcedQuorumMethods } from '../forced-quorum-methods.ts';
 import { WITNESS_MISSING } from '../quorum.ts';

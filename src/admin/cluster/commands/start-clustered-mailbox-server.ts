@@ -5,7 +5,7 @@ import { startServer } from '../../../cluster/register/configuration-changes.ts'
 import { declareCommand } from '../../command.ts';
 import { findServer } from '../../objects.ts';
 import { name } from '../../schemas.ts';
-import { untilMounted } from '../../until-obeyed.ts';
+import { untilMounted } from '../../until-applied.ts';
 
 export const startClusteredMailboxServer = declareCommand({
   name: 'Start-ClusteredMailboxServer',

@@ -5,7 +5,7 @@ import { stopServer } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { findServer } from '../../objects.ts';
 import { comment, force, name } from '../../schemas.ts';
-import { untilDismounted } from '../../until-obeyed.ts';
+import { untilDismounted } from '../../until-applied.ts';
 
 export const stopClusteredMailboxServer = declareCommand({
   name: 'Stop-ClusteredMailboxServer',

@@ -1,7 +1,7 @@
 /** Disable-AcmeCertificate: certificates are the administrator's own affair again. */
 import { setInternet } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 
 export const disableAcmeCertificate = declareCommand({
   name: 'Disable-AcmeCertificate',
@@ -14,6 +14,6 @@ export const disableAcmeCertificate = declareCommand({
     await context.changeRegister((current) =>
       current.internet?.acme ? setInternet(current, { acme: null }) : undefined,
     );
-    await untilSettingsHold(context);
+    await untilSettingsApplied(context);
   },
 });

@@ -8,7 +8,7 @@ import { addressesOfHosts } from '../../cluster/address-checks.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 import { internetOf } from '../internet-facts.ts';
 import { mtaStsId } from '../public-services.ts';
 
@@ -40,7 +40,7 @@ export const setInternetConfig = declareCommand({
     if (after.fqdn === '' && after.acme)
       throw new Problem('AcmeEnabled', `${CANNOT}: ACME needs the public name. Run Disable-AcmeCertificate first.`);
     if (Object.keys(change).length > 0) await context.changeRegister((current) => setInternet(current, change));
-    await untilSettingsHold(context);
+    await untilSettingsApplied(context);
     if (before.fqdn !== '' && after.fqdn !== '' && mtaStsId(before) !== mtaStsId(after))
       context.reportProgress('Warning: the MTA-STS policy has changed. Publish the records of Get-DnsRecord again');
   },

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { askFirst } from '../../cut-list.ts';
 import { adminLimits } from '../../limits.ts';
 import { resultSize } from '../../schemas.ts';
+import { askFirst } from '../../truncated-list.ts';
 import {
   listMessages,
   messageColumns,

@@ -7,7 +7,7 @@ import { imapSettings } from '../../../settings/imap-settings.ts';
 import type { ValuesOf } from '../../../settings/setting.ts';
 import { declareCommand } from '../../command.ts';
 import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 
 export const setImapSettings = declareCommand({
   name: 'Set-ImapSettings',
@@ -33,6 +33,6 @@ export const setImapSettings = declareCommand({
     mustWriteLevel(before, neededLevel.frontEndSettings, cannot);
     const allowed = allowedSettings(before, imapSettings, settings, cannot) as Partial<ValuesOf<typeof imapSettings>>;
     await context.changeRegister((document) => setImap(document, allowed));
-    await untilSettingsHold(context);
+    await untilSettingsApplied(context);
   },
 });

@@ -14,7 +14,7 @@ import {
 import { declareCommand } from '../../command.ts';
 import { printSize } from '../../quantities.ts';
 import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
-import { untilSettingsHold } from '../../until-obeyed.ts';
+import { untilSettingsApplied } from '../../until-applied.ts';
 import { setSendingTimes, timeParameters } from '../sending-times.ts';
 import { sealedSpamPassword, spamPassword } from '../spam-filter.ts';
 
@@ -82,7 +82,7 @@ export const setTransportConfig = declareCommand({
         ...(hasAny(limits) && { sendingLimits: { ...noSendingLimits, ...transport.sendingLimits, ...limits } }),
       });
     });
-    await untilSettingsHold(context);
+    await untilSettingsApplied(context);
   },
 });
 

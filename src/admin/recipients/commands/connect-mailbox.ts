@@ -5,11 +5,11 @@ import { Problem } from '../../../base/problem.ts';
 import { isUniqueName } from '../../../copy-api/mailbox-names.ts';
 import { declareCommand } from '../../command.ts';
 import { listAll } from '../../each-storage-group.ts';
-import { roomFor } from '../../hosting/domain-use.ts';
+import { domainCapacityFor } from '../../hosting/domain-use.ts';
 import { mailAddress, name } from '../../schemas.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
+import { type FoundRemoved, removedMailboxesIn } from '../mailbox-requests.ts';
 import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
-import { type FoundRemoved, removedMailboxesIn } from '../people.ts';
 import { connectRemoved, moveSourcesIn, refuseLiveTwin, refuseUnlessLost } from '../removed-mailboxes.ts';
 
 export const connectMailbox = declareCommand({
@@ -48,7 +48,7 @@ export const connectMailbox = declareCommand({
     const { group, mailbox } = chosen;
     if (isMoveSource) await refuseUnlessLost(context, chosen);
     await refuseLiveTwin(context, chosen);
-    const within = await roomFor(context, group, address ?? mailbox.address);
+    const within = await domainCapacityFor(context, group, address ?? mailbox.address);
     for (const lost of await connectRemoved(context, chosen, { guid: mailbox.guid, address, ...within }, isMoveSource))
       context.reportProgress(`Warning: the alias ${lost} is no longer available, and was not restored.`);
     const found = await findMailbox(context, mailbox.guid);

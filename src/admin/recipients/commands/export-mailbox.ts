@@ -5,8 +5,8 @@ import { declareCommand } from '../../command.ts';
 import { hostNamed } from '../../objects.ts';
 import { lineOfText, mailboxIdentity, name } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
+import { jobTarget } from '../mailbox-requests.ts';
 import { findMailbox } from '../mailboxes.ts';
-import { jobTarget } from '../people.ts';
 
 const PATH_CHARACTERS = 1_000;
 

@@ -7,9 +7,9 @@ import { isInDomains } from '../../../mail/domains.ts';
 import { UNRESOLVED_GUID } from '../../../mail/transit/recipient-reference.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
-import { isOutside, peopleNamed } from '../further-recipients.ts';
 import { findGroup } from '../groups.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
+import { isOutside, recipientsAt } from '../members-and-forwarding.ts';
 import { unresolvedWarning } from '../reference-migration.ts';
 import { currentRecipients } from '../references.ts';
 
@@ -43,7 +43,7 @@ export const getDistributionGroupMember = declareCommand({
     const away = members.filter((member) => 'isElsewhere' in member);
     const currentOf = await currentRecipients(context, away);
     const unbound = away.flatMap(({ address, guid }) => (guid === undefined ? address : []));
-    const found = new Map((await peopleNamed(context, unbound)).map((person, index) => [unbound[index], person]));
+    const found = new Map((await recipientsAt(context, unbound)).map((person, index) => [unbound[index], person]));
     return members.flatMap<Row>((member) => {
       if (!('isElsewhere' in member)) return row(member);
       const { address, guid } = member;

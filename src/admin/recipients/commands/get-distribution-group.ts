@@ -3,14 +3,14 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { name, resultSize } from '../../schemas.ts';
-import { peopleNamed } from '../further-recipients.ts';
+import { firstOf } from '../../truncated-list.ts';
 import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, namesAsMember, noGroup } from '../groups.ts';
 import { addressesOf, selectNamed } from '../mailboxes.ts';
+import { recipientsAt } from '../members-and-forwarding.ts';
 import { withCurrentCounts } from '../references.ts';
 
 export const getDistributionGroup = declareCommand({
@@ -54,7 +54,7 @@ export const getDistributionGroup = declareCommand({
 });
 
 async function addressesOfMember(context: AdminContext, member: string): Promise<readonly string[]> {
-  const [found] = await peopleNamed(context, [member]);
+  const [found] = await recipientsAt(context, [member]);
   return found === undefined ? [member] : await namesAsMember(context, found.mailbox);
 }
 

@@ -5,12 +5,12 @@ import { directoryLimits } from '../../../copy-api/limits.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { firstOf } from '../../cut-list.ts';
 import { askEachHost, reachableWith } from '../../each-host.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { name, resultSize } from '../../schemas.ts';
+import { firstOf } from '../../truncated-list.ts';
 import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
 import {
   addressesOf,

@@ -3,12 +3,13 @@
 import { z } from 'zod';
 import { type Column, declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { flag, name, resultSize, storageGroupIdentity } from '../../schemas.ts';
+import { firstOf } from '../../truncated-list.ts';
 import { redirectTargets } from '../access/external-forwardings.ts';
 import { firstMailboxes } from '../mailbox-lists.ts';
+import { removedMailboxesIn } from '../mailbox-requests.ts';
 import {
   type FoundMailbox,
   mailboxColumns,
@@ -18,7 +19,6 @@ import {
   noMailbox,
   selectNamed,
 } from '../mailboxes.ts';
-import { removedMailboxesIn } from '../people.ts';
 import { withCurrentForwarding } from '../references.ts';
 
 const userForwarding: Column = {

@@ -1,11 +1,11 @@
 /** Get-RecoverableItems: what was deleted in a mailbox and can still be got back. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { askFirst } from '../../cut-list.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { printSize } from '../../quantities.ts';
 import { mailboxIdentity, resultSize } from '../../schemas.ts';
+import { askFirst } from '../../truncated-list.ts';
 import { findMailbox, type ListedItem, listDeletedItems } from '../mailboxes.ts';
 
 export const getRecoverableItems = declareCommand({

@@ -8,12 +8,12 @@ import { adminLimits } from '../../limits.ts';
 import { hostNamed } from '../../objects.ts';
 import { fileText, flag, lineOfText, name, password, SECRET_FORMAT } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
+import { importAll, readAccounts } from '../bulk-import.ts';
 import { readPasswdAccounts } from '../imports/passwd-accounts.ts';
 import { hasUserVariables, pathWithUser, withUser } from '../imports/user-variables.ts';
-import { checkDerivable, type GivenLogin, type IdWishes, idWishes, mailSource } from '../mail-source.ts';
+import { checkDerivable, type GivenLogin, type IdOptions, idOptions, mailSource } from '../mail-source.ts';
+import { jobTarget } from '../mailbox-requests.ts';
 import { findMailbox } from '../mailboxes.ts';
-import { importAll, readAccounts } from '../many-imports.ts';
-import { jobTarget } from '../people.ts';
 
 const PATH_CHARACTERS = 1_000;
 const FORMAT_CHARACTERS = 200;
@@ -126,7 +126,7 @@ export const importMailbox = declareCommand({
       token: given.OAuthToken,
       acceptsAnyCertificate: given.AcceptUntrustedCertificates,
     };
-    const ids = await idWishes(context, given);
+    const ids = await idOptions(context, given);
     const target = { folder: given.TargetFolder ?? null, host: await hostNamed(context, given.Server), ids };
     const text = list ?? passwd;
     if (text === undefined) {
@@ -167,7 +167,7 @@ interface OldMail extends GivenLogin {
 async function importOne(
   context: AdminContext,
   { identity, place, userPattern, home, ...login }: OldMail,
-  target: { readonly folder: string | null; readonly host: string; readonly ids: IdWishes },
+  target: { readonly folder: string | null; readonly host: string; readonly ids: IdOptions },
 ): Promise<Row> {
   const { group, mailbox } = await findMailbox(context, identity);
   const { address } = mailbox;

@@ -6,8 +6,8 @@ import { adminLimits } from '../../limits.ts';
 import { placeRecipient } from '../../placement/place-mailboxes.ts';
 import { lineOfText, mailAddress, memberList, name } from '../../schemas.ts';
 import { withAddresses } from '../claimed-addresses.ts';
-import { recipientsNamed } from '../further-recipients.ts';
 import { findGroup, groupColumns, groupRow } from '../groups.ts';
+import { recipientsNamed } from '../members-and-forwarding.ts';
 
 export const newDistributionGroup = declareCommand({
   name: 'New-DistributionGroup',

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { groupIdentity, memberList } from '../../schemas.ts';
-import { changeMembers } from '../further-recipients.ts';
 import { findGroup } from '../groups.ts';
+import { changeMembers } from '../members-and-forwarding.ts';
 
 export const removeDistributionGroupMember = declareCommand({
   name: 'Remove-DistributionGroupMember',

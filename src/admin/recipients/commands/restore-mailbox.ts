@@ -6,15 +6,15 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
-import { anyNode } from '../../archive/store-trial.ts';
+import { anyNode } from '../../archive/store-check.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEach } from '../../each-storage-group.ts';
 import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
 import { lineOfText, name } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
+import { jobTarget } from '../mailbox-requests.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
-import { jobTarget } from '../people.ts';
 import { moveSourcesIn } from '../removed-mailboxes.ts';
 
 const PATH_CHARACTERS = 1_000;

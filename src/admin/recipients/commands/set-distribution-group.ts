@@ -6,8 +6,8 @@ import { groupIdentity } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
 import { applyChange } from '../change-mailbox.ts';
 import { findGroup } from '../groups.ts';
+import { namesPart } from '../mailbox-requests.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
-import { namesPart } from '../people.ts';
 
 export const setDistributionGroup = declareCommand({
   name: 'Set-DistributionGroup',

@@ -9,16 +9,16 @@ import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settin
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { warnOfNewCustomer } from '../../hosting/domain-owners.ts';
-import { roomFor } from '../../hosting/domain-use.ts';
+import { domainCapacityFor } from '../../hosting/domain-use.ts';
 import { flag, mailboxIdentity, name, password } from '../../schemas.ts';
 import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { applyChange } from '../change-mailbox.ts';
-import { confirmForwarding, recipientsNamed } from '../further-recipients.ts';
+import { type Forwarding, type MailboxChange, namesPart } from '../mailbox-requests.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
+import { confirmForwarding, recipientsNamed } from '../members-and-forwarding.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
 import { refuseHash } from '../passwords/listed-password.ts';
-import { type Forwarding, type MailboxChange, namesPart } from '../people.ts';
 import { bindPostmaster } from '../postmaster.ts';
 import { endSendAs } from '../send-as-rights.ts';
 
@@ -168,7 +168,7 @@ async function settingParts(
   const limits = givenSettings(limitSettings, given);
   const wished = givenSettings(mailboxSettings, given);
   const settings = allowedSettings(await context.register(), mailboxSettings, wished, `Cannot change ${address}`);
-  const within = limits.storageBytes === undefined ? {} : await roomFor(context, group, address);
+  const within = limits.storageBytes === undefined ? {} : await domainCapacityFor(context, group, address);
   return {
     ...(Object.keys(limits).length > 0 && { limits: { address, limits, ...within } }),
     ...(Object.keys(settings).length > 0 && { settings: { address, settings } }),

@@ -2,9 +2,9 @@
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { AdminContext } from '../../context.ts';
 import { listAll } from '../../each-storage-group.ts';
+import type { OldAccount } from '../bulk-import.ts';
 import { refuseList } from '../csv-table.ts';
 import { mailboxNamesIn } from '../mailboxes.ts';
-import type { OldAccount } from '../many-imports.ts';
 import { passwdEntries } from '../passwords/passwd-file.ts';
 import { type ListedUser, sharedPaths } from './user-variables.ts';
 

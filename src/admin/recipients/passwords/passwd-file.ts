@@ -7,9 +7,9 @@
 import { canonicalAddress } from '../../../mail/address.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { parseSize } from '../../quantities.ts';
-import { together } from '../csv-table.ts';
+import { groupByReason } from '../csv-table.ts';
 import type { ListedLimits } from '../listed-quota.ts';
-import { addressFault, faultOf, type ListedUser, refusePeople, type UserList } from '../user-list.ts';
+import { addressFault, faultOf, type ListedUser, refuseUserList, type UserList } from '../user-list.ts';
 import { listedPassword } from './listed-password.ts';
 
 export interface PasswdFileOptions {
@@ -64,8 +64,8 @@ export function readPasswdFile(text: string, options: PasswdFileOptions): UserLi
     else note(`left out: ${person.address} is already in line ${first.line}`);
   }
   if (people.size === 0 && faults.length === 0) faults.push('nobody is in it');
-  refusePeople(faults);
-  return { people: [...people.values()], unused: [], notes: together(notes) };
+  refuseUserList(faults);
+  return { people: [...people.values()], unused: [], notes: groupByReason(notes) };
 }
 
 /** Returns a string for a fault, and undefined for a line that is left out. */

@@ -7,7 +7,7 @@ import { setMounted } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { findStorageGroup } from '../../objects.ts';
 import { force, storageGroupIdentity } from '../../schemas.ts';
-import { untilDismounted } from '../../until-obeyed.ts';
+import { untilDismounted } from '../../until-applied.ts';
 
 export const dismountDatabase = declareCommand({
   name: 'Dismount-Database',

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag, name, storageGroupIdentity } from '../../schemas.ts';
 import { makeCopy } from '../make-copy.ts';
-import { dataHostNames, maxBytesPerSecond } from '../seed-order.ts';
+import { dataHostNames, maxBytesPerSecond } from '../seed-request.ts';
 import { lagTime } from '../standby-lag.ts';
 
 export const enableStorageGroupCopy = declareCommand({

@@ -7,7 +7,7 @@ import { setMounted } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { findStorageGroup } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
-import { untilMounted } from '../../until-obeyed.ts';
+import { untilMounted } from '../../until-applied.ts';
 
 export const mountDatabase = declareCommand({
   name: 'Mount-Database',

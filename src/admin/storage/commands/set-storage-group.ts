@@ -19,7 +19,7 @@ import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '
 import { copyCount, mustAllowCopies } from '../../placement/place-copies.ts';
 import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
-import { untilServed } from '../../until-obeyed.ts';
+import { untilServed } from '../../until-applied.ts';
 import { newStorageGroupName, refused } from '../storage-group-list.ts';
 import { mustKeepLocks } from '../storage-locks.ts';
 

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag, force, name, storageGroupIdentity } from '../../schemas.ts';
 import { choosePassiveCopy } from '../passive-copy.ts';
-import { dataHostNames, fromArchive, maxBytesPerSecond, orderSeed } from '../seed-order.ts';
+import { dataHostNames, fromArchive, maxBytesPerSecond, requestSeed } from '../seed-request.ts';
 
 export const updateStorageGroupCopy = declareCommand({
   name: 'Update-StorageGroupCopy',
@@ -41,6 +41,6 @@ export const updateStorageGroupCopy = declareCommand({
     const { Identity: identity, StandbyMachine: machine } = parameters;
     const { DeleteExistingFiles: deleteExistingFiles, ManualResume: manualResume } = parameters;
     const copy = choosePassiveCopy('seed', await context.register(), identity, machine);
-    await orderSeed(context, copy, { ...parameters, deleteExistingFiles, manualResume });
+    await requestSeed(context, copy, { ...parameters, deleteExistingFiles, manualResume });
   },
 });

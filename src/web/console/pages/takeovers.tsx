@@ -1,6 +1,6 @@
 /** The last failovers: what was detected, what was decided, what was lost, and the downtime. */
 import { useEffect, useState } from 'preact/hooks';
-import type { FailoverSummary } from '../../../admin/cluster/past-takeovers.ts';
+import type { FailoverSummary } from '../../../admin/cluster/failover-summaries.ts';
 import { Facts, Fault, Panel } from '../../parts/layout.tsx';
 import { shownValue } from '../labels.ts';
 import { sentenceOf } from '../server.ts';

@@ -5,7 +5,7 @@ import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../copy-api/mailbox-change.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { AdminContext } from '../context.ts';
-import { roomFor } from '../hosting/domain-use.ts';
+import { domainCapacityFor } from '../hosting/domain-use.ts';
 import type { StorageGroup } from '../objects.ts';
 import type { WantedAddresses } from './claimed-addresses.ts';
 import type { AddressChange } from './email-addresses.ts';
@@ -31,7 +31,7 @@ export async function namesPart(
   { group, mailbox }: FoundMailbox,
   change: MailboxChange,
 ): Promise<ChangeParts['names']> {
-  const within = change.address === undefined ? {} : await roomFor(context, group, change.address);
+  const within = change.address === undefined ? {} : await domainCapacityFor(context, group, change.address);
   return { address: mailbox.address, change, ...within };
 }
 

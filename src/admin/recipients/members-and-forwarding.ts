@@ -27,8 +27,8 @@ import { listConnectors } from '../mailflow/send-connectors.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { mailAddress } from '../schemas.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
+import { type Forwarding, forwardMail } from './mailbox-requests.ts';
 import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
-import { type Forwarding, forwardMail } from './people.ts';
 import { currentRecipients, inRequests } from './references.ts';
 
 export interface NamedRecipients {
@@ -305,7 +305,7 @@ class PeopleOfAll {
 }
 
 /** As lists show them, in their order; undefined: nobody has the address any more. */
-export async function peopleNamed(
+export async function recipientsAt(
   context: AdminContext,
   addresses: readonly string[],
 ): Promise<readonly (FoundMailbox | undefined)[]> {

@@ -12,22 +12,22 @@ import { descriptionMethods } from './host-methods.ts';
 import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
 import { catchUpOrganisation } from './organisation.ts';
-import { isUnanswered } from './unanswered.ts';
+import { isUnanswered } from './unreachable-errors.ts';
 
 /** `warning`: it is not as it was wished, or nobody knows, and waiting will not change that. */
-type Standing = { readonly waitsFor: string } | { readonly warning?: string };
-type Look = (facts: ClusterFacts, group: StorageGroup) => Standing;
+type WaitState = { readonly waitsFor: string } | { readonly warning?: string };
+type StateCheck = (facts: ClusterFacts, group: StorageGroup) => WaitState;
 
 const NEXT = 'Get-ClusteredMailboxServerStatus shows the progress';
 
 /** Problem('NotObeyed' | 'NoQuorum') */
 export async function untilDismounted(context: AdminContext, names: readonly string[]): Promise<void> {
-  mustBeOver(await untilSettled(context, names, dismounting), 'dismounted');
+  failIfPending(await untilSettled(context, names, dismounting), 'dismounted');
 }
 
 /** What cannot be served without somebody's help is a warning. Problem('NotObeyed' | 'NoQuorum') */
 export async function untilMounted(context: AdminContext, names: readonly string[]): Promise<void> {
-  mustBeOver(await untilSettled(context, names, mounting), 'mounted');
+  failIfPending(await untilSettled(context, names, mounting), 'mounted');
   await catchUpOrganisation(context);
 }
 
@@ -40,8 +40,8 @@ export async function untilServed(
   names: readonly string[],
   before?: RegisterDocument,
 ): Promise<void> {
-  const look: Look = (facts, group) => {
-    if (wishAgainst(facts, group) !== undefined) return {};
+  const look: StateCheck = (facts, group) => {
+    if (offlineReason(facts, group) !== undefined) return {};
     const isOldEpoch = group.record.epoch === member(before?.storageGroups ?? {}, group.name)?.epoch;
     if (isOldEpoch && isServing(facts, group)) return { waitsFor: `${group.identity} has not begun a new epoch` };
     return mounting(facts, group);
@@ -50,7 +50,7 @@ export async function untilServed(
 }
 
 /** After a change of settings: front ends and copies go by them. A host that does not say so learns them by itself. */
-export async function untilSettingsHold(context: AdminContext): Promise<void> {
+export async function untilSettingsApplied(context: AdminContext): Promise<void> {
   const hosts = context.configuration.hosts.filter(({ roles }) => roles.some((role) => role !== 'witness'));
   const tell = async ({ name }: ConfiguredHost): Promise<void> => {
     try {
@@ -67,8 +67,12 @@ export async function untilSettingsHold(context: AdminContext): Promise<void> {
 }
 
 /** Returns what was still waited for at the bound. */
-async function untilSettled(context: AdminContext, names: readonly string[], look: Look): Promise<readonly string[]> {
-  let standings: readonly Standing[] = [];
+async function untilSettled(
+  context: AdminContext,
+  names: readonly string[],
+  look: StateCheck,
+): Promise<readonly string[]> {
+  let standings: readonly WaitState[] = [];
   await context.untilFacts((facts) => {
     const groups = storageGroupsOf(facts.document).filter(({ name }) => names.includes(name));
     standings = groups.map((group) => look(facts, group));
@@ -78,7 +82,7 @@ async function untilSettled(context: AdminContext, names: readonly string[], loo
   return standings.flatMap((standing) => ('waitsFor' in standing ? standing.waitsFor : []));
 }
 
-function mustBeOver(states: readonly string[], wish: string): void {
+function failIfPending(states: readonly string[], wish: string): void {
   if (states.length === 0) return;
   const state = `after ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
   throw temporaryProblem(
@@ -87,7 +91,7 @@ function mustBeOver(states: readonly string[], wish: string): void {
   );
 }
 
-function dismounting(facts: ClusterFacts, group: StorageGroup): Standing {
+function dismounting(facts: ClusterFacts, group: StorageGroup): WaitState {
   const { active, copies } = group.record;
   const serving = copies.find((copy) => viewOf(facts, group.name, copy)?.state === 'active');
   if (serving !== undefined) return { waitsFor: `${serving} still serves ${group.identity}` };
@@ -95,15 +99,15 @@ function dismounting(facts: ClusterFacts, group: StorageGroup): Standing {
   return { warning: `${active} does not answer. If it runs, it stops serving ${group.identity} within its lease` };
 }
 
-function mounting(facts: ClusterFacts, group: StorageGroup): Standing {
+function mounting(facts: ClusterFacts, group: StorageGroup): WaitState {
   if (isServing(facts, group)) return {};
   const blocked = blockedReason(facts, group);
-  const reason = wishAgainst(facts, group) ?? (isStarting(facts, group) ? undefined : blocked);
+  const reason = offlineReason(facts, group) ?? (isStarting(facts, group) ? undefined : blocked);
   if (reason !== undefined) return { warning: `${group.identity} is not served: ${reason}` };
   return { waitsFor: `nobody serves ${group.identity}${blocked === undefined ? '' : ` (${blocked})`}` };
 }
 
-function wishAgainst({ document }: ClusterFacts, { name, record }: StorageGroup): string | undefined {
+function offlineReason({ document }: ClusterFacts, { name, record }: StorageGroup): string | undefined {
   if (serverOf(document, name)?.record.stopped !== undefined)
     return 'its server is stopped. Start-ClusteredMailboxServer starts it';
   return record.mounted ? undefined : 'it is dismounted. Mount-Database mounts it';

@@ -6,7 +6,7 @@ import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import type { AdminContext, HostReport } from '../context.ts';
-import { isUnanswered } from '../unanswered.ts';
+import { isUnanswered } from '../unreachable-errors.ts';
 import { archiveMethods } from './archive-methods.ts';
 
 type History = RequestOf<typeof archiveMethods.reach>;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { askFirst } from './cut-list.ts';
 import { adminLimits } from './limits.ts';
 import { execute, registry } from './registry.ts';
 import { FakeCluster } from './testing/fake-cluster.ts';
+import { askFirst } from './truncated-list.ts';
 
 async function run(cluster: FakeCluster, command: string, parameters: object = {}) {
   cluster.progress.length = 0;

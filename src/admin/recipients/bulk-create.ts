@@ -13,9 +13,10 @@ import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
-import { mustAllFit, type Within } from '../hosting/domain-use.ts';
+import { type CapacityField, mustAllFit } from '../hosting/domain-use.ts';
 import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { claimIfPossible, type Place, planPlaces } from '../placement/place-mailboxes.ts';
+import { addressTaken, cachedIn } from './cached-addresses.ts';
 import { applyChange } from './change-mailbox.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { groupsIn } from './groups.ts';
@@ -30,8 +31,7 @@ import {
   setLimits,
 } from './mailboxes.ts';
 import { updatePasswords, warnOfOpenAccounts, withoutHashes } from './passwords/import-passwords.ts';
-import { addressTaken, cachedIn } from './silent-addresses.ts';
-import { type ListedUser, refusePeople, type UserList } from './user-list.ts';
+import { type ListedUser, refuseUserList, type UserList } from './user-list.ts';
 
 /** Hashes of passwords take a processor each. */
 const AT_ONCE = 4;
@@ -53,7 +53,7 @@ export async function makeMailboxes(
   const takesHashes = formatLevelOf(await context.register()) >= neededLevel.importedHashes;
   const { people, unused, notes } = takesHashes ? list : withoutHashes(list);
   if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
-    refusePeople(['your role does not choose storage groups, so remove the column StorageGroup']);
+    refuseUserList(['your role does not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
   const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
   const roomOf = await mustAllFit(
@@ -135,7 +135,7 @@ async function planOf(
       return [];
     }
   });
-  refusePeople(faults);
+  refuseUserList(faults);
   await refuseHiddenOwners(
     context,
     wanted.filter((each) => !owners.has(canonicalAddress(each))),
@@ -156,7 +156,7 @@ async function refuseHiddenOwners(context: AdminContext, addresses: readonly str
     for (const address of addresses) if ((await mayLogIn(context, group, address)) !== undefined) taken.push(address);
     return taken;
   });
-  refusePeople(answers.flat().map((address) => `${address} is in use`));
+  refuseUserList(answers.flat().map((address) => `${address} is in use`));
 }
 
 function hasOtherLimits({ person: { limits }, known }: Plan): boolean {
@@ -190,7 +190,7 @@ function takenOf(others: readonly string[], owners: Owners, self: FoundMailbox |
 async function carryOut(
   context: AdminContext,
   { person, group, known, added }: Plan,
-  within: Within,
+  within: CapacityField,
 ): Promise<FoundMailbox> {
   const mailbox = known ?? (await makeOne(context, group, person, within));
   const { address, otherAddresses = [] } = mailbox;
@@ -203,7 +203,7 @@ async function makeOne(
   context: AdminContext,
   group: StorageGroup,
   { address, displayName, password, isLocked, limits }: ListedUser,
-  within: Within,
+  within: CapacityField,
 ): Promise<ListedMailbox> {
   const credential = password === undefined ? null : await context.loginCredential(password);
   const listed = { ...within, quotaBytes: limits?.storageBytes };

@@ -13,7 +13,7 @@ import { descriptionMethods } from '../host-methods.ts';
  * From now on it is known by the key that it shows: an earlier one of this name, perhaps of a machine that was stolen,
  * opens nothing. False when the host does not answer.
  */
-export async function learnShownKey(context: AdminContext, host: string): Promise<boolean> {
+export async function registerHostKey(context: AdminContext, host: string): Promise<boolean> {
   const key = await context.keyShownBy(host);
   if (key === undefined) return false;
   const isNew = await context.changeRegister((document) =>

@@ -37,7 +37,7 @@ export interface SeedParameters {
 }
 
 /** Resolves when the copy is seeded. Problem('CannotSeed' | 'DataHostNameUnknown' | 'Unreachable' | ...) */
-export async function orderSeed(
+export async function requestSeed(
   context: AdminContext,
   { group, host }: PassiveCopy,
   parameters: SeedParameters,
