@@ -1,6 +1,6 @@
 /**
- * The command line. It chooses one part and loads only that: an administrator's question must not wait for the code of
- * a mail server. Whatever goes wrong ends as one line on stderr and an exit code that is not 0.
+ * The program's entry point. It loads only the part that the first word names, so that an administrator's command does
+ * not wait for the mail server's code. Any error ends as one line on stderr and an exit code other than 0.
  */
 import { isProblem, messageOf } from './base/problem.ts';
 import { sendExitReason, sendPulses } from './platform/process/pulse.ts';
@@ -99,7 +99,7 @@ async function runCommandInto({ out, error }: CommandOutput, words: readonly str
   });
 }
 
-// A reader that has seen enough (`| head`) closes the pipe; that is no error of ours.
+// A reader such as `head` may close the pipe early, which is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1));
 
 const words = process.argv.slice(2);
@@ -113,7 +113,7 @@ try {
   if (isService) sendExitReason(messageOf(error));
   process.stderr.write(`${errorLine(error, hint)}\n`);
   if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) await printTrace(error);
-  // What it had opened by then would keep it alive, and nobody would start another one.
+  // Open sockets and timers would keep the failed process alive, and it would never be restarted.
   if (isService) (await import('./platform/process/end-process.ts')).endProcess(1);
   process.exitCode = 1;
 }

@@ -1,7 +1,7 @@
 /**
- * A host's one service: the cluster service (register, lease, decisions), the supervision of the role
- * processes, and the front end for administrators and other hosts. No mail passes through here, so that nothing a
- * client sends can delay a renewal of the lease.
+ * Wires up a host's service: the cluster service (register, lease, failover decisions), the supervision of the role
+ * processes, and the listener for administrators and other hosts. Client traffic does not pass through this process, so
+ * it cannot delay a lease renewal. Only administrators' jobs, such as imports and mailbox moves, handle mail here.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { storageMethods } from '../admin/storage-methods.ts';
@@ -63,10 +63,10 @@ import { MailboxMoves } from '../transfer/mailbox-moves.ts';
 
 const EVICTED_STOP_DELAY_MS = 500;
 const FORGET_TIMEOUT_MS = 3_000;
-/** A machine that is switched off by its own controller may take this long. */
+/** Powering a machine off through its management controller may take this long. */
 const FENCE_LIMIT_MS = 60_000;
 
-/** Runs until SIGTERM or SIGINT; Problems at the start are the caller's to print. */
+/** Runs until SIGTERM or SIGINT. The caller prints a Problem that prevents the start. */
 export async function runHost(dataFolder: string): Promise<void> {
   const { host: name } = loadWrittenConfig(dataFolder);
   refuseEvicted(dataFolder, name);
@@ -95,7 +95,7 @@ export async function runHost(dataFolder: string): Promise<void> {
 
 interface HostParts {
   readonly config: HostConfig;
-  /** Of what somebody has edited in its file. */
+  /** The edits of holdfast.yaml that were refused, and the hosts whose address was edited. */
   readonly refused: readonly string[];
   readonly moved: readonly string[];
   readonly dataFolder: string;
@@ -107,7 +107,7 @@ interface HostParts {
 /** In memory only, so it has nothing to log. */
 const tokenAges = new AgeLedger({ clock: machineClock, logger: silentLogger });
 
-/** Old tokens go from the register. */
+/** Removes old join tokens from the register. */
 function forgetOldTokens(document: RegisterDocument, register: Register): void {
   tokenAges.observe(Object.keys(document.joining ?? {}));
   const ageMs = (id: string): number => tokenAges.ageMs(id);
@@ -124,7 +124,7 @@ function peekListener(onChange: () => void, tasks: () => BackgroundTasks) {
   };
 }
 
-/** After the answer to whoever gave the order. */
+/** The delay lets the response to the eviction request go out first. */
 function stopEvicted(): void {
   machineClock.after(EVICTED_STOP_DELAY_MS, () => process.kill(process.pid, 'SIGTERM'));
 }
@@ -186,7 +186,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     },
     stop: async () => {
       for (const watch of watches) watch.stop();
-      // Others serve before the front ends close here; they still hear this host, and it still votes.
+      // Hand off first. Until then the front ends stay open, and this host still sends heartbeats and votes.
       if (isMailboxHost) await cluster.stop(() => copies.stop());
       await addresses.stop();
       await frontEnds.stop();
@@ -243,7 +243,7 @@ function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: A
   });
 }
 
-/** Of other hosts, of administrators and of machines that join, and for the copies; returns what ends it. */
+/** Opens the cluster port, which the copies share, and the fast path. Returns the function that closes both. */
 function listenForRequests(
   parts: HostParts,
   { admin, contexts }: Administration,
@@ -264,7 +264,7 @@ function listenForRequests(
   };
 }
 
-/** Only hosts that have the HTTP interface know its token. Sources that run as they are do without a front end. */
+/** There is no fast path without the HTTP interface's token, or when the program runs from its sources. */
 function fastPathListener(
   { config, dataFolder, logger }: HostParts,
   admin: AdminService,
@@ -367,7 +367,7 @@ function openClusterService(
   });
 }
 
-/** One that the register gives to nobody has no process, and is not waited for for ever. */
+/** A copy that the register does not assign to this host never opens, so the caller must bound its wait. */
 function areOpen(copies: HostCopies): boolean {
   return copies.all.every(({ storageGroup, copy }) => {
     const { state } = copies.view(storageGroup, copy) ?? {};

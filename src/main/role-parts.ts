@@ -42,27 +42,26 @@ export interface RoleParts {
   readonly clients: ClientPorts;
   readonly logger: Logger;
   readonly network: TlsNetwork;
-  /** The same, with a shorter way to this host's own copies. */
+  /** Like `network`, but reaches this host's own copies over local sockets. */
   readonly copies: Network;
-  /** Told to reread when hosts, storage groups or domains are others: it takes them all into `config`. */
+  /** Its `reread` also loads changed hosts, storage groups and domains into `config`. */
   readonly groups: GroupFinders;
-  /** Where people are kept by somebody else, if they are. */
+  /** The external LDAP directory, if one is configured. */
   readonly people: OrganisationDirectory;
   readonly authenticator: Authenticator;
-  /** The same, counted and noted. `protocol`: as people call it. */
+  /** Wraps `authenticator` to count and record logins. `protocol` is the name that administrators see. */
   readonly loginsBy: (protocol: string) => Logins;
   readonly traffic: RoleTraffic;
-  /** What it says of itself to the service. */
+  /** The process's status report to the service. */
   readonly report: () => RoleReport;
   readonly read: RoleHandlers['read'];
-  /** What clients are shown to begin with. */
+  /** The first certificate for clients. `watchCertificate` reports each later one. */
   readonly certificate: Identity;
-  /** Tells of each later one, from now on. */
   readonly watchCertificate: (onRenewed: (identity: Identity) => void) => ReturnType<typeof watchClientCertificate>;
   readonly lastLogins: LastLogins;
   readonly sessions: OpenSessions;
   readonly internet: () => InternetSettings;
-  /** For every port that clients come to. */
+  /** Handles the PROXY protocol on all client ports. */
   readonly proxied: ProxiedConnections;
 }
 
@@ -78,7 +77,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     locate: (endpoint) => locateEndpoint(config, endpoint),
     belongs: belongsTo(config),
     logger,
-    // People come in all the same. Without its port a hub keeps no mail for others.
+    // Clients are still served. A hub without its port only keeps no shadow copies for other hubs.
     onListenError: (endpoint, problem) => logger.error({ endpoint, reason: problem.message }, 'a port cannot be used'),
   });
   const copies = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(dataFolder), logger });
@@ -173,7 +172,7 @@ function findGroups(
   return groups;
 }
 
-/** A directory that checks passwords itself has no keys for it, and clients choose the strongest that is announced. */
+/** A directory that checks passwords itself has no SCRAM keys, and clients choose the strongest mechanism offered. */
 export function wantsScram(settings: { readonly offersScram: boolean }, people: OrganisationDirectory): boolean {
   return settings.offersScram && people.isNone;
 }

@@ -1,7 +1,7 @@
 /**
- * The process that asks the votes on shares for its host's service. A share whose server is dead holds whoever asks it,
- * and the kernel may not let go of that thread even when its process is killed: until the server is back, the process
- * keeps its files, its ports and its locks. This one has none, so the service can end and begin again beside it.
+ * The process through which a host's service accesses votes on file shares. A dead file server blocks the calling
+ * thread, and the kernel may not release it even if the process is killed: the process then keeps its files, ports and
+ * locks until the server is back. This process holds none, so the service can restart beside it.
  */
 import { Rpc } from '../base/wire/rpc.ts';
 import { parseAcceptorRequest } from '../cluster/votes/acceptor-message.ts';
@@ -15,7 +15,7 @@ export function runShareProcess(): void {
   const shares = new Map<string, ShareAcceptor>();
   const shareOf = ({ name, clusterId, path }: ShareRequest): ShareAcceptor => {
     const key = JSON.stringify([name, path]);
-    // Files answer requests of every incarnation by what they hold; their own identity is not used here.
+    // The files respond to requests of any incarnation from their contents, so this identity is not used.
     const share = shares.get(key) ?? new ShareAcceptor({ name, identity: { clusterId, incarnation: 1 }, folder: path });
     shares.set(key, share);
     return share;

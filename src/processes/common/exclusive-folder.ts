@@ -1,9 +1,8 @@
 /**
- * A role process has its folder to itself. When a host's service is killed, its role processes end by themselves,
- * but a new service may be quicker: two processes on one log would destroy it. So each takes the folder's lock
- * before it opens anything, and waits for the one that is still to go. One that hangs, or was stopped, never hears
- * that its service is gone; after a while it is killed. It serves nobody: the new service holds the lock of the
- * data folder, so the old service is dead.
+ * Gives a role process exclusive use of its folder. When a service is killed its role processes exit by themselves, but
+ * a new service may be quicker, and two processes on one log would destroy it. So each process takes the folder's lock
+ * before it opens anything. A predecessor that hangs or was stopped never notices that its service has died, and is
+ * killed after a while. That is safe: the new service holds the data folder's lock, so the old service is dead.
  */
 import { readFileSync } from 'node:fs';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -13,19 +12,19 @@ import { type FolderLock, lockFolder, lockHolder } from '../../platform/disk/fol
 
 const RETRY_MS = 50;
 const KILL_AFTER_MS = 3_000;
-/** Then this process ends and says who holds the folder; it is started again. */
+/** After this time the process exits, names the lock's holder, and is restarted. */
 const LIMIT_MS = 20_000;
 
 export interface TakeFolderOptions {
   readonly folder: string;
   readonly dataFolder: string;
-  /** Other hosts lock it, too: who does is no process of this machine. */
+  /** Other hosts lock the folder too, so the holder may not be a process of this machine. */
   readonly isShared?: boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** The lock goes with the process. Problem('DataFolderInUse' | 'DiskFull' | 'DiskFailed' | ...) */
+/** The lock is released when the process exits. Problem('DataFolderInUse' | 'DiskFull' | 'DiskFailed' | ...) */
 export async function takeFolder(options: TakeFolderOptions): Promise<FolderLock> {
   const { folder, dataFolder, isShared = false, clock, logger } = options;
   const startedMs = clock.monotonicMs();
@@ -42,7 +41,7 @@ export async function takeFolder(options: TakeFolderOptions): Promise<FolderLock
   }
 }
 
-/** Only a process of the same role and data folder; an administrator's tool may have the lock, too. */
+/** Kills only a process of the same role and data folder, because an administrator's tool may hold the lock too. */
 function killLeftOver(folder: string, dataFolder: string, logger: Logger): boolean {
   const processId = lockHolder(folder);
   if (processId === undefined || processId === process.pid || !isSameRole(processId, dataFolder)) return false;
@@ -55,7 +54,7 @@ function killLeftOver(folder: string, dataFolder: string, logger: Logger): boole
   return true;
 }
 
-/** By their command lines (Linux): program, role, and what follows, which names the data folder. */
+/** Compares command lines (Linux): the program, the role, and the data folder among the other arguments. */
 function isSameRole(processId: number, dataFolder: string): boolean {
   try {
     const words = readFileSync(`/proc/${processId}/cmdline`, 'utf8').split('\0');

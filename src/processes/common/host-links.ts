@@ -1,6 +1,6 @@
 /**
- * Questions from one host's cluster service to the others'. One connection per host, made when it is first needed and
- * again after it broke; a host that cannot be reached is left alone for a moment, so that a dead one costs nothing.
+ * Requests from one host's service to another's. There is one connection per host, opened on demand and again after it
+ * breaks. After a failed attempt requests fail at once for a moment, so that a dead host delays nothing.
  */
 import { PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
@@ -14,11 +14,10 @@ import { Rpc } from '../../base/wire/rpc.ts';
 const CONNECT_TIMEOUT_MS = 1_000;
 /** The other host ends a handshake after this time. */
 const MAX_CONNECT_MS = 5_000;
-/** After a failed attempt, questions to that host fail at once for this long. */
 const RECONNECT_PAUSE_MS = 100;
 const POLL_MS = 200;
 
-/** By this notice a host tells how far it is; its body is one line of UTF-8. */
+/** The notice by which a host reports progress. Its body is one line of UTF-8. */
 export function progressNoticeOf(method: Method): string {
   return method === hostMethods.command ? PROGRESS_NOTICE : 'step-progress';
 }
@@ -46,14 +45,16 @@ export class HostLinks {
     return this.#links.get(host)?.rpc?.isClosed === false;
   }
 
-  /** Of the certificate that a host shows now, be it the one that it is known by or not. Problem('Unreachable') */
+  /**
+   * The key of the certificate that a host presents now, even if it is not the registered one. Problem('Unreachable')
+   */
   async keyShownBy(host: string): Promise<string | undefined> {
     const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS, { anyKey: true });
     channel.close('done');
     return channel.remoteKey;
   }
 
-  /** Problem('Unreachable'), and as `call`. */
+  /** Problem('Unreachable'), and those of `call`. */
   async ask<Q, A>(host: string, method: Method<Q, A>, request: NoInfer<Q>, timeoutMs?: number): Promise<A> {
     return await call(await this.#rpc(host), method, request, timeoutMs);
   }
@@ -68,12 +69,12 @@ export class HostLinks {
     }
   }
 
-  /** False when it does not within `limitMs`. */
+  /** False if the host does not respond within `limitMs`. */
   untilAnswers(host: string, limitMs: number): Promise<boolean> {
     return this.#until(limitMs, async () => (await this.answers(host, CONNECT_TIMEOUT_MS)) || undefined, false);
   }
 
-  /** As keyShownBy; undefined when it does not answer within `limitMs`. */
+  /** Retries `keyShownBy`. Undefined if the host does not respond within `limitMs`. */
   untilShowsKey(host: string, limitMs: number): Promise<string | undefined> {
     const shown = async (): Promise<string | undefined> => {
       try {
@@ -96,7 +97,7 @@ export class HostLinks {
     }
   }
 
-  /** On a connection of its own, whose progress notices go to `onProgress`. */
+  /** Uses a connection of its own, so that the progress notices on it belong to this request. */
   async askLong<Q, A>(
     host: string,
     method: Method<Q, A>,
@@ -125,7 +126,7 @@ export class HostLinks {
     }
     link.connecting ??= this.#connect(host, link);
     if (this.timeoutScale() === 1) return link.connecting;
-    // A slow handshake goes on for the next caller. This one may be a status command, which must not wait.
+    // A slow handshake continues for the next caller. This caller may be a status command, which must not wait.
     const deadlineMs = this.#clock.monotonicMs() + CONNECT_TIMEOUT_MS;
     return withDeadline(this.#clock, deadlineMs, `reach ${host}`, link.connecting).catch((error: unknown) => {
       if (!isProblem(error, 'TimedOut')) throw error;

@@ -1,6 +1,4 @@
-/**
- * What every role process shares: it ends with the service that started it, and never goes on with an error of ours.
- */
+/** A front end's side of its link to the service. The process exits with the service, and on any internal error. */
 
 import type { TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
@@ -27,36 +25,36 @@ export interface RoleReport {
   /** Storage groups whose active copy the process does not find. */
   readonly lost: readonly string[];
   readonly traffic: FrontEndTraffic;
-  /** Is added to what the role says. */
+  /** Event-loop delays. `serveRequests` adds them to the role's report. */
   readonly turns?: TurnTimes;
   readonly sendsAlerts?: boolean;
   readonly alertFile?: NonNullable<FrontEndReport['alertFile']>;
-  /** Why the directory of people cannot be asked; null: it can. Absent: there is none. */
+  /** Why the LDAP directory cannot be queried. Null if it can, absent if none is configured. */
   readonly directoryFault?: string | null;
-  /** What is wrong with single entries there. */
+  /** What is wrong with single entries of that directory. */
   readonly entryFault?: string | null;
   readonly portFaults?: readonly string[];
   readonly spamFilter?: FrontEndReport['spamFilter'];
 }
 
-/** A service that is gone may be there again: what is still open then is cut off. */
+/** After the service has died, open work is cut off this soon, because a new service may be starting. */
 const ORPHAN_LIMIT_MS = 1_000;
 
-/** What the service tells a front end. */
+/** Notices from the service to a front end. */
 export interface RoleNotices {
-  /** The hosts in holdfast.yaml are others than before. */
+  /** The list of hosts has changed. */
   readonly onHostsChanged: () => void;
-  /** All further addresses where people come in from now on. */
+  /** The complete list of additional addresses on which to listen. */
   readonly onAddresses: (addresses: readonly string[]) => void;
-  /** Something in the cluster has changed: who shows it looks at it. */
+  /** The cluster's state has changed, so the console should refresh. */
   readonly onClusterNews: () => void;
 }
 
-/** What the service asks a front end. */
+/** Requests from the service to a front end. */
 export interface RoleRequests {
   readonly isThere: () => true;
   readonly report: () => RoleReport;
-  /** Resolves with why it cannot; null: it has read. */
+  /** Resolves with the reason why the storage group cannot be read, or with null. */
   readonly read: (request: ReadRequest) => Promise<string | null>;
   /** Resolves when its disk has synced. */
   readonly probe: () => Promise<void>;
@@ -64,21 +62,21 @@ export interface RoleRequests {
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
   readonly openSessions: (guid: string) => readonly OpenSession[];
   readonly testAlert: () => Promise<TestAlertResults>;
-  /** What the service has noted (local-settings.ts) holds from the answer on. */
+  /** The settings that the service has written (local-settings.ts) are in effect when this resolves. */
   readonly rereadSettings: () => Promise<void>;
 }
 
-/** Only a hub has a disk that somebody waits for, and only access shows the cluster. */
+/** Only a hub has a disk that clients wait for, and only the access process serves the console. */
 export interface RoleHandlers
   extends Omit<RoleNotices, 'onClusterNews'>,
     Pick<RoleRequests, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
     Partial<Pick<RoleNotices & RoleRequests, 'onClusterNews' | 'probe' | 'testAlert'>> {
-  /** After the settings were read again. */
+  /** Called after the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
 }
 
-/** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */
+/** Calls `stop` once, on SIGTERM or when the service has died, and then exits. */
 export function endWithService(logger: Logger, duties: RoleHandlers): void {
   let isStopping = false;
   serveRequests(duties);
@@ -125,7 +123,7 @@ function serveRequests(duties: RoleHandlers): void {
   });
 }
 
-/** `tell` hears of it first: a service has somebody who reads its standard error. */
+/** `tell` gets the error first. The service uses it to write to stderr, which an administrator reads. */
 export function endOnInternalError(logger: Logger, tell: (error: unknown) => void = () => undefined): void {
   const end = (error: unknown): void => {
     tell(error);

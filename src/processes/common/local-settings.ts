@@ -1,7 +1,7 @@
 /**
- * Settings, administrators and postmaster stand in the register, which the processes of the roles do not read. The
- * host's service notes them in small files whenever it looks there. So they hold also while too few votes answer, and
- * after a restart. The files are ours, and whole or not there.
+ * Settings, administrators and the postmaster are stored in the register, which the role processes do not read. The
+ * service copies them into small files at each poll, so they also apply without a quorum and after a restart. Only the
+ * service writes these files, and it replaces them atomically.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -20,10 +20,10 @@ import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import type { Administrators } from '../../web/server/sessions.ts';
 
 const FRESH_MS = 1_000;
-/** A look at the register ends within this time. One that began before a change may end after it. */
+/** A poll of the register ends within this time. One that began before a change may end after it. */
 const MAX_POLL_MS = 2_500;
 
-/** The service's end. It syncs on libuv's pool: a slow disk must not cost a lease. */
+/** Runs in the service. It syncs on libuv's pool: a slow disk must not cost a lease. */
 export class LocalSettingsWriter {
   readonly #options: {
     readonly dataFolder: string;
@@ -41,7 +41,7 @@ export class LocalSettingsWriter {
     this.#options = { dataFolder, clock, logger };
   }
 
-  /** Resolves when what was seen so far is noted, or the log says why not. */
+  /** Resolves when everything seen so far is written, or the failure is logged. */
   get written(): Promise<void> {
     return this.#writer.idle;
   }
@@ -64,7 +64,8 @@ export class LocalSettingsWriter {
     const { selfService = {}, archive = {}, domainAdministrators = {}, domainLimits = {} } = document;
     const formatLevel = { level: formatLevelOf(document) };
     const settings = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, archive, domainLimits };
-    // In this order a binding holds from the first file on.
+    // Domain administrators come before administrators, so that a restriction to domains applies from the first file
+    // on.
     const notes = { ...settings, alertSettings: document.alerts ?? {}, domainAdministrators, administrators };
     for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
       const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];
@@ -77,13 +78,13 @@ function readText(path: string, absent = '{}\n'): string {
   return existsSync(path) ? readFileSync(path, 'utf8') : absent;
 }
 
-/** Undefined: nobody was named. */
+/** Undefined if no postmaster is configured. */
 export function readPostmaster(path: string): PostmasterSetting | undefined {
   const [address, guid] = readText(path, '').trim().split('\n');
   return address ? { address, ...(guid && { guid }) } : undefined;
 }
 
-/** They are small, and read with each request of somebody who came by name. */
+/** The files are small, and are read for each request of a named administrator. */
 export function cachedAdministrators(dataFolder: string): Administrators {
   const read = (path: string) => JSON.parse(readText(path)) as Administrators;
   return administratorsOf({
@@ -92,10 +93,10 @@ export function cachedAdministrators(dataFolder: string): Administrators {
   });
 }
 
-/** By reader, on the monotonic clock: until when this process goes by what it has read. */
+/** For each reader, the monotonic time until which its cached settings are used. */
 const freshUntilMs = new Map<() => unknown, number>();
 
-/** They may be asked for with every message, and are read once a second at most. */
+/** Returns a reader that may be called for every message: it reads the file at most once a second. */
 export function localSettings<T extends object>(
   path: string,
   byDefault: T,
@@ -113,7 +114,7 @@ export function localSettings<T extends object>(
   return read;
 }
 
-/** For a command that returns only when its change holds. */
+/** Drops the cache, for a command that returns only when its change is in effect. */
 export function rereadSettings(): void {
   freshUntilMs.clear();
 }

@@ -1,20 +1,20 @@
-/** What a process with a role for clients counts, for whoever watches: a few numbers, whatever comes in. */
+/** A front end's traffic counters for monitoring. Their size does not depend on the traffic. */
 import type { FrontEndTraffic } from '../../admin/context.ts';
 import type { LoginResult } from '../../directory/login/authentication.ts';
 import type { HubStatus } from '../../transport/hub-core.ts';
 import type { Verdict } from '../../transport/reception/acceptance.ts';
 
-/** Upper bounds, in seconds: from a commit on two fast disks to the wait for a takeover. */
+/** Upper bounds, in seconds: from a commit on two fast disks to the wait for a failover. */
 const REPLY_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
 export class RoleTraffic {
-  /** Of the role access. */
+  /** Set by the access process. */
   sessions: () => number = () => 0;
-  /** Of the role hub. */
+  /** Set by the hub. */
   hub: () => Pick<HubStatus, 'queues' | 'otherHubs'> = () => ({ queues: [] });
   readonly #logins = { right: 0, wrong: 0, unavailable: 0 };
   readonly #messages = { accepted: 0, deferred: 0, refused: 0, unanswered: 0 };
-  /** How many took at most as long as the bound at the same place. */
+  /** The number of replies within each bound of `REPLY_SECONDS`. */
   readonly #replies = REPLY_SECONDS.map(() => 0);
   #sumSeconds = 0;
 

@@ -1,7 +1,7 @@
 /**
- * The audit log on one host: a file of JSON lines for each day (UTC), in the order of arrival. It is a set of records,
- * so two hosts are made equal by adding to each what it lacks. Files are read as streams and written on libuv's pool:
- * this runs on the thread that renews the leases.
+ * One host's audit log: a file of JSON lines for each day (UTC), in the order of arrival. It is a set of records, so
+ * two hosts converge by adding what each lacks. Files are read as streams and written on libuv's pool, because this
+ * code runs on the thread that renews the leases.
  */
 import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -39,19 +39,18 @@ export class AuditFiles {
   readonly #folder: string;
   readonly #mutex = new BoundedMutex('the audit log', MAX_WAITING);
   readonly #digests = new Map<string, string>();
-  /** The one that was used last. */
+  /** The day that was written last. */
   #open: OpenDay | undefined;
 
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  /** Of the day that was written last. */
   get recordsOfDay(): number {
     return this.#open?.keys.size ?? 0;
   }
 
-  /** Synced when it resolves. */
+  /** The records are synced when this resolves. */
   add(records: readonly AuditRecord[]): Promise<void> {
     return this.#mutex.run(async () => {
       for (const [day, own] of Map.groupBy(records, ({ atMs }) => dayOf(atMs))) await this.#append(day, own);
@@ -93,7 +92,7 @@ export class AuditFiles {
       .reverse();
   }
 
-  /** A damaged line is passed over. The digest then differs from that of other hosts, and they send it again. */
+  /** Skips damaged lines. The digest then differs from that of other hosts, and they send the record again. */
   async *records(day: string): AsyncGenerator<AuditRecord> {
     const file = await open(this.#path(day)).catch((error) => (isMissing(error) ? undefined : Promise.reject(error)));
     try {
@@ -103,7 +102,7 @@ export class AuditFiles {
     }
   }
 
-  /** By day: the same on hosts that have the same records, in whatever order. */
+  /** A digest for each day. It is equal on hosts that have the same records, in any order. */
   async digests(): Promise<Readonly<Record<string, string>>> {
     const digestOf = async (day: string): Promise<string> => {
       const known = this.#digests.get(day);

@@ -1,9 +1,9 @@
 /**
- * Keeps the audit log on every host that runs commands. It is not in a storage group's log or in the register: the
- * commands that matter most are given while no copy is active or the quorum is lost.
+ * Keeps the audit log on every host that runs commands. It is not in a storage group's log or in the register, because
+ * the commands that matter most run while no copy is active or the quorum is lost.
  *
- * A record is sent to all hosts at once. One that has missed records gets them when two hosts compare their digests:
- * after a start, after a failed send, and every hour. A command is never refused for its record.
+ * A record is sent to all hosts at once. A host that missed records gets them when two hosts compare their digests:
+ * after a start, after a failed send, and every hour. A failure to record never makes a command fail.
  */
 
 import { AUDIT_RECORDS_AT_ONCE, type AuditRecord, auditMethods } from '../../admin/security/audit-methods.ts';
@@ -22,9 +22,9 @@ export const auditLimits = {
   /** How long a day with a wrong date is still sent to other hosts. */
   youngMs: 7 * DAY_MS,
   keptMs: 366 * DAY_MS,
-  /** Two for each command. A script that runs wild must not fill the disks. */
+  /** A command has two records. The bound keeps a runaway script from filling the disks. */
   recordsOfDay: 100_000,
-  /** A command waits so long for its record. */
+  /** The longest that a command waits for its record to be synced. */
   waitMs: 1_000,
   retryMs: 10_000,
   compareMs: HOUR_MS,
@@ -32,7 +32,7 @@ export const auditLimits = {
 
 export interface AuditLogOptions {
   readonly folder: string;
-  /** The other hosts that run commands, as they are now. */
+  /** The other hosts that currently run commands. */
   readonly others: () => readonly string[];
   readonly ask: <Q, A>(host: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
   readonly clock: Clock;
@@ -44,11 +44,11 @@ type Digests = Readonly<Record<string, string>>;
 export class AuditLog {
   readonly #options: AuditLogOptions;
   readonly #files: AuditFiles;
-  /** Of each day's file, since its last record. */
+  /** The age of each day's file, counted from its last record. */
   readonly #ages: AgeLedger;
-  /** By host, on the monotonic clock: until when it is taken to have all that is here. */
+  /** For each host, the monotonic time until which it is assumed to have all of this host's records. */
   readonly #equalUntilMs = new Map<string, number>();
-  /** They did not take the last record, so the next command does not wait for them. */
+  /** Hosts that missed the last record. The next command does not wait for them. */
   readonly #silent = new Set<string>();
 
   constructor(options: AuditLogOptions) {
@@ -74,12 +74,12 @@ export class AuditLog {
     return runPeriodically(period, () => this.catchUpOthers());
   }
 
-  /** Whether today has room for so large a share of the bound. */
+  /** Whether today's records are below `share` of the daily limit. */
   hasRoom(share: number): boolean {
     return this.#files.recordsOfDay < share * auditLimits.recordsOfDay;
   }
 
-  /** Resolves when this host and another one have synced it, or `waitMs` is over. False: no host has it yet. */
+  /** Resolves when this host and one other have synced the record, or after `waitMs`. False if no host has it yet. */
   async record(record: AuditRecord): Promise<boolean> {
     const { others, clock } = this.#options;
     let isKept = false;
@@ -110,12 +110,12 @@ export class AuditLog {
     this.#options.logger.error({ reason: messageOf(error) }, 'the audit log cannot be written on this host');
   }
 
-  /** Sends other hosts what they may lack. That one does not answer is told by the checks. */
+  /** Sends other hosts the records that they may lack. The health checks report a host that does not respond. */
   async catchUpOthers(): Promise<void> {
     const { others, clock } = this.#options;
     await this.#removeOldDays();
     for (const host of others().filter((each) => (this.#equalUntilMs.get(each) ?? -1) < clock.monotonicMs())) {
-      // Before, so that a record that it misses meanwhile takes this back.
+      // Set first, so that a record which the host misses meanwhile clears it again.
       this.#equalUntilMs.set(host, clock.monotonicMs() + auditLimits.compareMs);
       try {
         await this.#catchUp(host);

@@ -1,6 +1,6 @@
 /**
- * What the logs say of a command: who gave it and with which parameters, and never a secret. A change is recorded
- * before it runs, because it may end its own host, and again with its result.
+ * Writes a command's audit records: the caller and the parameters, but never a secret. A change is recorded before it
+ * runs, because it may stop its own host, and again with its result.
  */
 import { randomUUID } from 'node:crypto';
 import type { Command } from '../../admin/command.ts';
@@ -13,21 +13,21 @@ import type { AuditLog } from './audit-log.ts';
 
 export type CommandOrigin = Pick<AuditRecord, 'caller' | 'domains' | 'source' | 'address'>;
 
-/** Beside those that are declared so. Shell commands often have a password among their words. */
+/** These parameters are hidden too, besides the declared secrets. A shell command often contains a password. */
 const SECRET = /credential|command$/i;
 /** The secret of an S3 access key may have slashes. */
 const URL_LOGIN = /(?<=^s3:)\/\/.*@|\/\/[^/\s]*@/gi;
 const HIDDEN = '…';
 const MAX_PARAMETERS = 40;
 
-/** Undefined: it is no request, or names no command. */
+/** Undefined if the request is malformed or names no command. */
 function readRequest(request: unknown): { command: Command; given: Record<string, unknown> } | undefined {
   const { command: name, parameters: given = {} } = adminRequestSchema.safeParse(request).data ?? {};
   const command = registry.commands.find((each) => each.name.toLowerCase() === name?.toLowerCase());
   return command && { command, given };
 }
 
-/** For the log of the host. A misspelt parameter may be a password, so only known ones keep their values. */
+/** What the logs may show. A misspelt parameter may be a password, so only known ones keep their values. */
 export function loggedParts(request: unknown): { command: string; parameters: Readonly<Record<string, unknown>> } {
   const { command, given = {} } = readRequest(request) ?? {};
   if (command === undefined) return { command: '', parameters: {} };
@@ -46,7 +46,10 @@ export interface Auditing {
   readonly host: string;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly origin: CommandOrigin;
-  /** Its role does not allow it. Such attempts get half of a day's room, so that they cannot push changes out. */
+  /**
+   * Whether the caller's role forbids it. Such attempts may use only half of the daily limit, to leave space for
+   * changes.
+   */
   readonly isDenied?: (command: Command) => boolean;
   /** Adds their ids to the domains of `origin`. */
   readonly withIds?: (domains: readonly string[]) => Promise<readonly string[]>;
@@ -61,7 +64,7 @@ export function auditedCommand<T>(auditing: Auditing, request: unknown, run: Run
   const { command, given } = readRequest(request) ?? {};
   if (command?.change === undefined || given?.['WhatIf'] === true) return run(() => undefined);
   const { parameters } = loggedParts(request);
-  // Nor can a customer push the cluster's own changes out.
+  // Domain administrators also get only half, so that they cannot crowd out changes to the cluster.
   const share = auditing.isDenied?.(command) === true || auditing.origin.domains !== undefined ? 0.5 : 1;
   return audited(auditing, { command: command.name, parameters, objectName: command.positional[0], share }, run);
 }
@@ -95,7 +98,7 @@ export async function audited<T>(auditing: Auditing, change: Change, run: Run<T>
     await end({ result: 'Succeeded' });
     return response;
   } catch (error) {
-    // A message may quote what was given.
+    // An error message may quote a secret parameter.
     const hasSecret = Object.values(begun.parameters).some((value) => value.includes(HIDDEN));
     await end({ result: 'Failed', error: cut(hasSecret ? codeOf(error) : messageOf(error)) });
     throw error;

@@ -1,6 +1,6 @@
 /**
- * What hosts say of themselves and of their copies, gathered for a command. One that does not answer in time is told as
- * silent: a status must come most of all when something hangs.
+ * Gathers the hosts' reports on themselves and their copies. A host that does not respond in time is reported as
+ * unreachable, because status commands are needed most when something hangs.
  */
 import type { CopyReport, HostProbe, HostReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
@@ -18,7 +18,7 @@ import type { HostCopies } from '../supervision/host-copies.ts';
 import type { HostFrontEnds } from '../supervision/host-front-ends.ts';
 
 export const REPORT_TIMEOUT_MS = hostMethods.ping.timeoutMs;
-/** For a read through a front end, and for a sync of a disk. What takes longer is not `Online`. */
+/** The limit for a read through a front end and for a disk sync. Anything slower is not `Online`. */
 const PROBE_LIMIT_MS = 2_000;
 
 export interface ClusterReportsOptions {
@@ -34,7 +34,7 @@ export interface ClusterReportsOptions {
 
 export class ClusterReports {
   readonly #options: ClusterReportsOptions;
-  /** Hosts of which it was said: somebody who watches asks every second. */
+  /** Hosts whose silence has been logged. Monitoring polls every second, and one line is enough. */
   readonly #silent = new Set<string>();
 
   constructor(options: ClusterReportsOptions) {
@@ -109,7 +109,7 @@ export class ClusterReports {
     );
   }
 
-  /** This host tries these storage groups out. */
+  /** Probes these storage groups through this host's front ends and disks. */
   async localProbe(storageGroups: readonly string[]): Promise<HostProbe> {
     const { config, copies, frontEnds } = this.#options;
     const diskOf = async (storageGroup: string) => {
@@ -138,7 +138,7 @@ export class ClusterReports {
   }
 }
 
-/** Of a host that has fallen silent just now: nothing was shown to work there. */
+/** The result for a host that did not respond: all of its front ends count as failed. */
 function silentProbe(config: HostConfig, host: string, storageGroups: readonly string[]): HostProbe {
   const failed = (role: 'hub' | 'access') =>
     storageGroups.map((storageGroup) => ({ role, storageGroup, fault: `${host} does not answer`, unreadMs: 0 }));

@@ -1,15 +1,15 @@
-/** Who gives a command, with which role, and from where. */
+/** Determines a command's caller, role and origin, for authorisation and the audit log. */
 import { type Permission, permissions } from '../../admin/command.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
 import type { CommandOrigin } from '../audit/audited-command.ts';
 
-/** The way by which a command has reached the service. */
+/** The authenticated sender of a command, and the channel that it used. */
 export interface CommandSource {
-  /** As its certificate says: an administrator, or the host whose HTTP interface has taken it. */
+  /** The name in the certificate: the administrator, or the host whose HTTP interface received the command. */
   readonly from: string;
   readonly source: 'Shell' | 'Join';
   readonly address?: string | undefined;
-  /** The login name on the machine of a shell. Its word is taken for it: all shells share one certificate. */
+  /** The login name on the shell's machine. It cannot be verified, because all shells share one certificate. */
   readonly user?: string | undefined;
 }
 
@@ -20,8 +20,8 @@ interface IdentifiedCommand {
 }
 
 /**
- * The HTTP interface says beside the command who gives it; it has checked his token or his session. Whoever shows the
- * certificate for administrators may give every command.
+ * The HTTP interface checks the token or session, and adds the caller to the request. A request without a caller comes
+ * with the administrator's certificate, which allows every command.
  */
 export function identifyCaller(body: unknown, sender: CommandSource): IdentifiedCommand {
   if (typeof body !== 'object' || body === null || !('caller' in body)) {
@@ -32,7 +32,7 @@ export function identifyCaller(body: unknown, sender: CommandSource): Identified
   const { name, permission, domains, session, address, isBrowser } = (caller ?? {}) as Record<keyof ApiCaller, unknown>;
   const held: Permission = permissions.find((each) => each === permission) ?? 'View-Only Administrator';
   const named = typeof name === 'string' ? name : null;
-  // What cannot be read binds him to no domain at all.
+  // A malformed list restricts the caller to no domain at all.
   const bound = domains === undefined ? {} : { domains: Array.isArray(domains) ? domains.map(String) : [] };
   return {
     request,

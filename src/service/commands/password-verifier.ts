@@ -1,6 +1,6 @@
 /**
- * Whether an administrator knows the password that he has, asked before he sets another one. Whoever has only his open
- * session must not find it out by trying: one is tried at a time, and the answer to a wrong one takes longer each time.
+ * Verifies an administrator's current password before it is changed. An attacker with an open session must not be able
+ * to guess it: only one check runs at a time, and each failure delays the response further.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';

@@ -1,7 +1,7 @@
 /**
- * The descriptions of one history: `cluster/NUMBER-VERSION-TIME-ID`, each whole, the last one in force. The number
- * counts on from the last one that its writer saw, so no clock orders them. Of two nodes that write at once, the one
- * with the later version of the register wins.
+ * The descriptions in one history of the archive: `cluster/NUMBER-VERSION-TIME-ID`. Each is complete, and the last one
+ * applies. NUMBER follows the last one that the writer saw, so the order depends on no clock. If two nodes write at
+ * once, the one with the later register version wins.
  */
 import { isProblem } from '../../base/problem.ts';
 import type { Archive } from '../../replication/archive/archive.ts';

@@ -1,6 +1,6 @@
 /**
- * The cluster's description beside backups: `PATH/cluster-description/BACKUP STORAGE GROUP.json`, one for each backup,
- * so that the folders of several hosts can be copied together. Readers of backups pass over it: it has no manifest.
+ * The cluster's description beside backups: `PATH/cluster-description/BACKUP STORAGE GROUP.json`. Each backup has one,
+ * so that the folders of several hosts can be merged. Readers of backups skip this folder, since it has no manifest.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ export async function writeBesideBackups(path: string, name: string, description
 export interface BackupDescriptions {
   /** The oldest first. */
   readonly descriptions: readonly ClusterDescription[];
-  /** Of the files that are not whole. */
+  /** A message for each damaged file. */
   readonly damage: readonly string[];
 }
 

@@ -1,6 +1,7 @@
 /**
- * All that a new site needs besides the storage groups: the register, and what each host has of its own. It lies in the
- * archive and beside backups, and has secrets. docs/internals/formats.md lists what is in it, and what is not.
+ * Everything that a new site needs besides the storage groups: the register, and each host's own configuration and
+ * keys. It is stored in the archive and beside backups, and contains secrets. docs/internals/formats.md lists its
+ * contents.
  */
 
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
@@ -58,7 +59,7 @@ export function mapValues<T, U>(record: Readonly<Record<string, T>>, map: (value
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
 }
 
-/** Of a value whose checksum was right. Problem('DescriptionFormat' | 'RegisterDocumentInvalid') */
+/** The caller has verified the checksum. Problem('DescriptionFormat' | 'RegisterDocumentInvalid') */
 export function parseDescription(value: unknown, place: string): ClusterDescription {
   const description = value as ClusterDescription;
   if (description.format === 1 && formatLevelOf(parseRegisterDocument(description.register)) <= HIGHEST_LEVEL)

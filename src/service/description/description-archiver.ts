@@ -1,10 +1,10 @@
 /**
- * Keeps the cluster's description in the archive current. As with the log, the nodes do not talk about it: each sees a
- * change by itself, waits for its turn, and writes if the archive still has something else. So nothing is handed over
- * at a takeover, and it goes on while no storage group is served. Nobody waits for it; what fails is in its report.
+ * Keeps the cluster's description in the archive current. As with the log, the nodes do not coordinate: each sees a
+ * change, waits according to its rank, and writes if the archive still differs. So a failover hands nothing over, and
+ * it works while no storage group is online. No caller waits for it, and failures appear in its report.
  *
- * It also begins the history of a restored cluster, and notices a later history of its own family: then this cluster
- * was restored elsewhere, and is the old site.
+ * It also begins the history of a restored cluster, and detects a later history of its own family, which means that
+ * this cluster was restored elsewhere and is the old site.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type DescriptionReport, successorWarning } from '../../admin/archive/description-status.ts';
@@ -44,10 +44,10 @@ export interface DescriptionArchiverOptions {
   readonly logger: Logger;
 }
 
-/** Of one history. Times are of the monotonic clock, but for `describedMs`. */
+/** The status of one history. Times are monotonic, except for `describedMs`. */
 interface HistoryStatus {
   readonly history: string;
-  /** Of register and hosts, when the archive was last found to have them. */
+  /** The state of the register and the hosts when the archive was last found to match them. */
   state?: string;
   changedMs?: number | undefined;
   describedMs?: number;
@@ -77,7 +77,6 @@ export class DescriptionArchiver {
     this.#ages = new AgeLedger({ ...options, file: options.ageFile });
   }
 
-  /** For each look at the register. */
   seen(document: RegisterDocument): void {
     this.#document = document;
   }

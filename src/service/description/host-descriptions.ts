@@ -1,4 +1,4 @@
-/** What each host has of its own, for the cluster's description: read on that host, and gathered by a node. */
+/** Each host's own part of the cluster's description. The host reads it, and a node gathers all parts. */
 import { access, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
@@ -52,7 +52,7 @@ export class HostDescriptions {
     this.#host = host;
   }
 
-  /** Of the hosts that answered last time. */
+  /** The descriptions of the hosts that responded last time. */
   get answered(): Readonly<Record<string, HostDescription>> {
     return Object.fromEntries([...this.#known].map(([name, { description }]) => [name, description]));
   }

@@ -1,4 +1,4 @@
-/** The bounds of the cluster's description on its way to the archive. A change waits less than 10 seconds. */
+/** The limits for archiving the cluster's description. A change waits less than 10 seconds. */
 export const descriptionLimits = {
   /** Between two looks whether anything has changed. */
   tickMs: 500,

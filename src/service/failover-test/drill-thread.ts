@@ -1,4 +1,4 @@
-/** The thread behind Test-Failover: its clients are many small steps, and the service beside it renews leases. */
+/** The worker thread of Test-Failover. It keeps the test's clients off the thread that renews the leases. */
 import { workerData } from 'node:worker_threads';
 import { sleep } from '../../base/clock.ts';
 import { machineClock } from '../../platform/process/machine.ts';

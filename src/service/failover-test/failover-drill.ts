@@ -1,7 +1,7 @@
 /**
- * What people notice of a takeover, measured by clients of its own: one sends mail all the time, one reads all the
- * time. Each does one thing after the other, as fast as the server answers, and tries again as mail programs do. In the
- * end every message that was accepted must be there, once.
+ * Measures a failover as clients see it: one client sends mail continuously and one reads continuously. Each works
+ * sequentially, as fast as the server responds, and retries as mail programs do. In the end every accepted message must
+ * exist exactly once.
  */
 
 import { ImapFlow } from 'imapflow';
@@ -43,7 +43,7 @@ export class FailoverDrill {
   readonly #clock: Clock;
   readonly #run = crypto.randomUUID();
   readonly #accepted = new Set<string>();
-  /** Of these an answer was lost, so a second one is as it should be. */
+  /** Messages that were sent again after a lost response, so a duplicate is expected. */
   readonly #retried = new Set<string>();
   #isOver = false;
   #longestSendMs = 0;
@@ -150,7 +150,7 @@ export class FailoverDrill {
       greetingTimeout: RESPONSE_TIMEOUT_MS,
       socketTimeout: RESPONSE_TIMEOUT_MS,
     });
-    client.on('error', () => undefined); // whoever waits for an answer hears of it
+    client.on('error', () => undefined); // the pending command gets the error
     await withinLimit(client.connect());
     await withinLimit(client.mailboxOpen('INBOX'));
     return client;

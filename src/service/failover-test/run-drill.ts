@@ -1,4 +1,4 @@
-/** A drill as the service of a host with front ends carries it out: its clients come in through these front ends. */
+/** Starts the thread of Test-Failover. Its clients connect to this host's own front ends. */
 import { Problem } from '../../base/problem.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';

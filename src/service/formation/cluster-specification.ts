@@ -1,6 +1,6 @@
 /**
- * What a cluster is to be, and what follows from that for each host: its configuration, its copies and its ports.
- * Nothing here touches a disk, so a plan can be checked before anything is made (form-cluster.ts).
+ * The specification of a new cluster, and each host's configuration, copies and ports that follow from it. Nothing here
+ * touches a disk, so a plan can be checked before anything is created (form-cluster.ts).
  */
 import { assert, present } from '../../base/assert.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
@@ -144,7 +144,7 @@ export function basePortOf({ clusterPort }: HostConfig['hosts'][number]): number
   return Math.max(0, clusterPort - CLUSTER_PORT);
 }
 
-/** Of a host whose configuration is lost, as it was formed. */
+/** The ports that a host got at formation, for when its configuration is lost. */
 export function clientPortsOf({ address, clusterPort }: HostConfig['hosts'][number]): ClientPorts {
   return clientPorts(address, clusterPort - CLUSTER_PORT);
 }

@@ -1,4 +1,4 @@
-/** Where the copies of a new cluster's storage groups lie. */
+/** Places the copies of a new cluster's storage groups. */
 import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { copyName, LOCAL_PLACE } from '../../cluster/copy-name.ts';
@@ -14,7 +14,7 @@ export interface FormedCopy {
   readonly traits?: CopyTraits;
 }
 
-/** Of each storage group, the one that serves comes first. */
+/** Within each storage group, the active copy comes first. */
 export function firstCopies(specification: ClusterSpecification): readonly FormedCopy[] {
   const { hosts, storageGroups, copies } = specification;
   const nodes = hosts.filter(({ roles }) => roles.includes('mailbox'));

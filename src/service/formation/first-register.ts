@@ -1,6 +1,4 @@
-/**
- * The register of a new cluster: every vote gets its first state, and then the first document is decided as any other.
- */
+/** Creates a new cluster's register: initialises every vote, then decides the first document like any other. */
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, Problem } from '../../base/problem.ts';

@@ -1,9 +1,9 @@
 /**
- * Makes a new cluster's folders and files on this machine: the authority and its certificates, each host's
- * configuration, the empty places of its copies, the witness's share, and the register with its first decisions.
+ * Creates a new cluster's folders and files on this machine: the certificate authority and its certificates, each
+ * host's configuration and empty copy folders, the witness's share, and the register.
  *
- * The folder is marked before anything else and again when everything is done (cluster-marker.ts): an interrupted
- * forming leaves a folder that is known to hold nothing of value, and is begun again.
+ * The folder is marked first and again at the end (cluster-marker.ts), so an interrupted formation leaves a folder that
+ * is known to hold nothing of value, and can be repeated.
  */
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -138,7 +138,7 @@ function refuseUnfitNetworks(specification: ClusterSpecification): void {
   );
 }
 
-/** What the rules for networks say of a cluster that is to be formed; its warnings are for whoever forms it. */
+/** Checks the networks of a planned cluster. The warnings are for the administrator who forms it. */
 export function networkFindings({ hosts, networks }: ClusterSpecification): NetworkFindings {
   if (networks === undefined) return { refused: [], warnings: [] };
   return checkNetworks(
@@ -199,7 +199,7 @@ function withKeys(config: HostConfig, keys: ReadonlyMap<string, string>): HostCo
   return { ...config, hosts };
 }
 
-/** Its certificate and key, from whoever can sign. */
+/** Gets a certificate and its key from a certificate authority. */
 export type IssueIdentity = (request: CertificateRequest) => Promise<Identity>;
 
 export function issuedBy(authority: CertificateAuthority): IssueIdentity {
@@ -271,7 +271,7 @@ async function makeClientSide(
   writeFileSync(hostFiles.apiTokenSha256(dataFolder), `${tokenSha256}\n`, { mode: 0o600 });
 }
 
-/** Of what a front end shows to clients. `addresses`: further ones by which they find it. */
+/** The request for a front end's client-facing certificate. `addresses` are additional ones that clients use. */
 export function clientsRequest(
   { host, clusteredMailboxServer }: HostConfig,
   address: string,
@@ -293,7 +293,7 @@ function writeConfigurationIn(dataFolder: string, config: HostConfig): void {
   replaceFile(path, text);
 }
 
-/** Of the certificate that was made for the host. */
+/** The key of the certificate that was issued for the host. */
 function keyIn(dataFolder: string): string {
   const { certificate } = readIdentity(resolve(dataFolder, identityFolders.host));
   return keyOfCertificate(new X509Certificate(certificate));

@@ -1,7 +1,6 @@
 /**
- * The folder of a host that comes later: its configuration like that of a host which knows the cluster as
- * it is now, a certificate of the cluster's authority, the key of the heartbeats, and who votes. It
- * begins without a vote and without a copy.
+ * Creates the folder of a host that is added later: a configuration derived from an up-to-date host's, a certificate
+ * from the cluster's authority, the heartbeat key and the set of votes. The host starts without a vote or a copy.
  */
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
@@ -27,7 +26,7 @@ export interface NewNode {
 }
 
 export interface NodeOrigin {
-  /** Of a host that knows the cluster as it is now. */
+  /** The configuration and the folder of an up-to-date host. */
   readonly known: HostConfig;
   readonly knownFolder: string;
   readonly authority: Identity;

@@ -1,4 +1,4 @@
-/** Do the addresses of a plan go together? Every machine has its own, and what moves between them is none of these. */
+/** Checks a plan's addresses: each machine has its own, and no floating address is one of them. */
 
 import {
   bareAddress,
@@ -13,7 +13,7 @@ import { isSameSubnet, parseIpAddress } from '../../cluster/networks/ip-address.
 export interface PlannedAddresses {
   readonly hosts: readonly { readonly name: string; readonly address: string; readonly roles: readonly string[] }[];
   readonly networks: readonly Pick<ClusterNetwork, 'name' | 'prefixLength' | 'addresses'>[];
-  /** Of the server. */
+  /** The server's floating addresses. */
   readonly moving: readonly string[];
 }
 

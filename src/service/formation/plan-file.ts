@@ -1,7 +1,6 @@
 /**
- * The plan of a cluster that is to be formed, as an administrator writes it: one YAML file with what
- * nobody but its writer can know. Everything else (ports, ids, certificates) follows from it. What it says
- * of networks is what holdfast.yaml says.
+ * Reads the plan of a new cluster: one YAML file with what only the administrator can know. Ports, ids and certificates
+ * are derived from it. Its networks have the same form as in holdfast.yaml.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { z } from 'zod';
@@ -49,7 +48,7 @@ const planSchema = z.strictObject({
   copies: writtenNumber(z.int().min(1).max(MAX_COPIES)).exactOptional(),
   mode: writtenWord(z.enum(['sync', 'sync-strict', 'async'])).default('sync'),
   acceptedDomains: z.array(acceptedDomain).min(1),
-  /** Of the server: they move to the node where people reach the mail. */
+  /** The server's floating addresses. They move to the node at which clients reach their mail. */
   address: z
     .preprocess((written) => (typeof written === 'string' ? [written] : written), z.array(movingAddress).min(1).max(8))
     .exactOptional(),
@@ -57,7 +56,7 @@ const planSchema = z.strictObject({
     .string()
     .startsWith('/', 'the absolute path of a program, such as /usr/local/bin/move-address')
     .exactOptional(),
-  /** Who takes mail for postmaster; the mailbox may be made later. */
+  /** The recipient of mail for postmaster. The mailbox may be created later. */
   postmaster: mailAddress.exactOptional(),
   hosts: z
     .array(

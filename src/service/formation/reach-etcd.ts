@@ -1,4 +1,6 @@
-/** etcd as the tools see it that make hosts: whether it has the register, and whether this machine can use it. */
+/**
+ * Checks of etcd for the tools that create hosts: whether it holds the register, and whether this machine can use it.
+ */
 import { readFileSync } from 'node:fs';
 import { decodeCheckedJson } from '../../base/checked-json.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';

@@ -7,9 +7,9 @@ import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
 import type { HandlerParts } from './host-handlers.ts';
 
 /**
- * Makes a copy on this host the active one, whatever it lacks; while another one on this host leads, that gives it
- * everything before. A copy that was suspended is resumed: it leads from now on.
- * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
+ * Activates the copy even if it lacks changes, and resumes it if it was suspended. If another copy on this host is
+ * active, that one first hands over all changes. Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed'
+ * | 'ArgumentInvalid')
  */
 export async function activateCopy(parts: HandlerParts, request: RequestOf<typeof storageMethods.activate>) {
   const { config, copies, logger } = parts;
@@ -19,7 +19,7 @@ export async function activateCopy(parts: HandlerParts, request: RequestOf<typeo
   if (restorePoint === undefined) return makeActive(parts, storageGroup, copy);
   const point = parseRestorePoint(restorePoint);
   const remote = copies.remote(storageGroup, copy);
-  // It follows nobody meanwhile. Should this process die, the copy begins again and fetches what it lacks.
+  // The copy must not replicate meanwhile. If this process dies, the copy restarts and fetches what it lacks.
   await remote.setSuspended('it goes back to an earlier point');
   try {
     await remote.setBack(point);
@@ -53,6 +53,6 @@ async function makeActive(parts: HandlerParts, storageGroup: string, copy: strin
     cluster.nudge();
     await copies.whenActive(storageGroup, copy);
   }
-  // The register has resumed it with the takeover. Its process would not follow later, unless it is told.
+  // Activation has resumed the copy in the register. Its process must be notified, or it would not replicate later.
   if (wasSuspended) await copies.remote(storageGroup, copy).setSuspended(null);
 }

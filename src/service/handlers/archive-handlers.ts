@@ -1,4 +1,4 @@
-/** What a node's service does for the commands on the archive (admin/archive/archive-methods.ts). */
+/** A node's handlers for the archive commands (admin/archive/archive-methods.ts). */
 import { archiveMethods } from '../../admin/archive/archive-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
@@ -59,7 +59,7 @@ async function beginHistory(
   const [{ family }, cluster] = [place, config.cluster.name];
   const own = histories.filter((each) => each.family === family);
   const parent = own.at(-1);
-  // A restore takes the newest, whatever a clock has said before.
+  // A restore takes the newest history, so this one must sort last even if the clock was ahead before.
   const startedMs = Math.max(Math.floor(clock.wallMs()), (parent?.startedMs ?? 0) + 1);
   const id = newHistoryId(top, startedMs);
   await putHistory(top, { id, cluster, family, startedMs, ...(parent && { parent: parent.id }) });

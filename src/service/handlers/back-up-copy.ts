@@ -1,7 +1,4 @@
-/**
- * A backup as a host's service carries it out: by the process of its copy; then every copy learns of it, and the
- * cluster's description is put beside it.
- */
+/** Has a copy's process take a backup, notifies all copies, and writes the cluster's description beside the backup. */
 import { join } from 'node:path';
 import { storageMethods } from '../../admin/storage-methods.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
@@ -39,7 +36,7 @@ export async function backUpCopy(
   return summary;
 }
 
-/** `before`: the register when the backup began, which will do if it cannot be read now. */
+/** `before` is the register at the start of the backup. It is used if the register cannot be read now. */
 async function describe(parts: HandlerParts, before: RegisterDocument): Promise<ClusterDescription> {
   const { config, register, clock } = parts;
   const hosts = new HostDescriptions(parts);
@@ -49,7 +46,7 @@ async function describe(parts: HandlerParts, before: RegisterDocument): Promise<
   return { format: 1, takenMs, writtenBy: config.host, register: lastingPart(document), hosts: hosts.answered };
 }
 
-/** A copy that does not hear of it keeps its log until the next backup. */
+/** A copy that misses the notice keeps its log until the next backup. */
 async function notifyCopy(
   { config, copies, links, logger }: HandlerParts,
   notice: RequestOf<typeof storageMethods.backupTaken> & { copy: string },

@@ -1,6 +1,6 @@
 /**
- * Gives a new storage group the send connectors and DKIM keys that the others have, or its people could write to nobody
- * outside. They have secrets in them, so a node carries this out: it has them in its copies anyway.
+ * Gives a new storage group the send connectors and DKIM keys of the others, without which its users could send no
+ * outgoing mail. The settings contain secrets, so a node does this: its copies hold them anyway.
  */
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { sleep } from '../../base/clock.ts';
@@ -11,11 +11,11 @@ import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-thr
 
 export type SendingSettingsRequest = RequestOf<typeof transferMethods.copySendingSettings>;
 
-/** A storage group that was just made serves after a moment. */
+/** A new storage group needs a moment to become active. */
 const RETRY_LIMIT_MS = 30_000;
 const PAUSE_MS = 250;
 
-/** Only what it lacks, so that the order may be given again. Problem('NotActive' | …) */
+/** Copies only the missing settings, so the request can be repeated. Problem('NotActive' | …) */
 export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: SendingSettingsRequest): Promise<void> {
   const [source, target] = [new ActiveCopy(parts, from), new ActiveCopy(parts, to)];
   const deadlineMs = parts.clock.monotonicMs() + RETRY_LIMIT_MS;

@@ -1,7 +1,4 @@
-/**
- * Writes a message that waits to a file on this host. It comes in pieces, so that the service holds no large message:
- * it has a lease to renew.
- */
+/** Writes a queued message to a file on this host, in pieces: a large message must not delay a lease renewal. */
 import { open, rm } from 'node:fs/promises';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -9,7 +6,7 @@ import { call, type RequestOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-/** Problem('FileUnwritable' | 'MessageNotFound' | 'NotActive' | …); then there is no file. */
+/** Leaves no file if it fails. Problem('FileUnwritable' | 'MessageNotFound' | 'NotActive' | …) */
 export async function exportMessage(
   parts: ActiveCopyParts,
   { storageGroup, messageId, path }: RequestOf<typeof transferMethods.exportMessage>,
@@ -17,7 +14,7 @@ export async function exportMessage(
   const copy = new ActiveCopy(parts, storageGroup);
   const piece = (from: number): Promise<Buffer> => call(copy, outgoingMethods.export, { messageId, from });
   try {
-    // Before there is a file: the message may be gone.
+    // Read before the file is created, because the message may have left the queue.
     const first = await piece(0);
     return { sizeBytes: await writeNew(path, first, piece) };
   } finally {

@@ -1,6 +1,4 @@
-/**
- * Import-Mailbox and Export-Mailbox as a host's service carries them out: a thread reads the mail.
- */
+/** Runs Import-Mailbox and Export-Mailbox in a host's service. A worker thread reads the mail. */
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { sha256 } from '../../base/checksum.ts';
@@ -81,7 +79,7 @@ export class MailboxImports {
     this.#planSweep();
   }
 
-  /** It may have moved, so every storage group must deny having it. */
+  /** The mailbox may have moved, so every storage group must deny having it. */
   async #isRemoved({ storageGroup, mailbox }: DownloadsOwner): Promise<boolean> {
     const document = (await this.#parts.register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
     if (document === undefined) return false;
@@ -130,7 +128,7 @@ export class MailboxImports {
   }
 }
 
-/** For a file. */
+/** A digest that is safe as a file name. */
 function nameOf(text: string): string {
   return sha256(Buffer.from(text)).toString('hex').slice(0, 32);
 }

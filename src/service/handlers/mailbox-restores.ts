@@ -1,6 +1,6 @@
 /**
- * Restore-Mailbox as a host's service carries it out: a thread reads the backup or the archive, and what it asks of the
- * active copy goes through here. One at a time on a host: each may need room for a whole copy.
+ * Runs Restore-Mailbox in a host's service. A worker thread reads the backup or the archive, and the service relays its
+ * requests to the active copy. A host runs one restore at a time, since each may need the space of a whole copy.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -45,7 +45,7 @@ export class MailboxRestores {
     const folder = join(this.#parts.dataFolder, FOLDER);
     const copy = new ActiveCopy(this.#parts, request.storageGroup);
     try {
-      // What a restore left whose host was stopped.
+      // Remove the files of a restore that was interrupted by a stop of the host.
       rmSync(folder, { recursive: true, force: true });
       mkdirSync(folder, { mode: 0o700 });
       const workerData: RecoveryOrder = { ...request, from: await this.#sourceOf(request), to: join(folder, 'copy') };

@@ -1,6 +1,4 @@
-/**
- * A place for a new copy, as its host prepares it. Whether that needs a port follows from the cluster's format level.
- */
+/** Prepares the folder of a new copy on this host, and a port if the cluster's format level needs one. */
 import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { pollUntil } from '../../base/async/poll.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -25,7 +23,7 @@ interface Parts {
   readRegister(): Promise<RegisterDocument>;
 }
 
-/** For the copy of a storage group that was removed a moment ago. */
+/** How long to wait for the process of a storage group that has just been removed. */
 const END_OF_COPY = { limitMs: 5_000, pauseMs: 100 };
 
 export async function prepareCopy(parts: Parts, request: CopyLocationRequest): Promise<CopyLocation> {

@@ -1,7 +1,7 @@
 /**
- * `agreed.json` beside holdfast.yaml: what of that file holds. People may edit the file whenever they like; whatever
- * starts meanwhile goes by this note, and at the next start of the host the difference tells what they want. A command
- * changes both, so that a host that was away never takes its old file for a wish.
+ * `agreed.json` holds the configuration that is in effect. An administrator may edit holdfast.yaml at any time, so
+ * processes that start meanwhile use this file, and the difference at the host's next start is the requested edit. A
+ * command changes both files, so that a host that was down never mistakes its old holdfast.yaml for an edit.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';

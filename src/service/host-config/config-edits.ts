@@ -1,9 +1,9 @@
 /**
- * Somebody has edited holdfast.yaml. What the whole cluster has in common changes only as by command, with the same
- * checks. So the host starts with what was agreed on before, and the difference becomes commands.
+ * Translates edits of holdfast.yaml into commands. Cluster-wide settings change only through commands and their checks,
+ * so the host starts with the previously agreed configuration, and the difference becomes commands.
  *
- * Where hosts are is believed at once: it decides nothing, and whoever went by an old address could ask nobody. So are
- * further networks, for which there is no command.
+ * Edited host addresses apply at once: they decide nothing, and a host with old addresses could reach no other. So do
+ * additional networks, for which there is no command.
  */
 import { parametersOf } from '../../admin/cluster/etcd.ts';
 import type { AdminRequest } from '../../admin/registry.ts';
@@ -27,7 +27,7 @@ export interface ConfigEdit {
 
 export interface Start {
   readonly config: HostConfig;
-  /** Edits for which there is no command that could be given in somebody's place: what to do. */
+  /** Advice for each edit that cannot be turned into a command. */
   readonly refused: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * What a host has to make up for, where the register describes the cluster otherwise than it knows. Only the difference
- * goes into its file: an edit there that waits for the next start, or was refused, stays.
+ * The updates that a host needs where the register differs from its configuration. Only the difference is written to
+ * holdfast.yaml, so an edit there that waits for the next start, or was refused, is kept.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -18,7 +18,7 @@ import {
 
 export interface ConfigUpdate {
   readonly what: string;
-  /** Of a configuration's text. */
+  /** Applies the update to the text of a configuration. */
   readonly change: (text: string, path: string) => string;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Takes an edited holdfast.yaml over, once, at the start of its host: what config-edits.ts makes of it, each command as
- * if an administrator had given it now. One that must wait for other hosts is given again; one that is refused is not,
- * and what holds stays. The difference is shown until the file is corrected.
+ * Applies the edits of holdfast.yaml that a host finds at its start, by running the commands from config-edits.ts as an
+ * administrator would. A command that must wait for other hosts is retried. A refused one is not: the configuration in
+ * effect stays, and the difference is reported until the file is corrected.
  */
 import type { AdminRequest } from '../../admin/registry.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
@@ -25,14 +25,14 @@ export async function startConfig(
 ): Promise<Start & { readonly moved: readonly string[] }> {
   const written = loadWrittenConfig(dataFolder);
   const agreed = readAgreed(dataFolder, written);
-  // A location that was written before the first start is an edit too: the register has not heard of it.
+  // A location that was written before the first start is an edit too: the register does not have it.
   const first = (): Start => ({ config: { ...loadConfig(dataFolder), location: undefined }, refused: [] });
   const start = agreed === undefined ? first() : await started(agreed, written);
   const open = editsOf(start.config, written).map(({ line }) => line);
   try {
     await writeAgreed(dataFolder, {
       config: start.config,
-      // Who has corrected the file may ask for the same again.
+      // A refusal is forgotten once the edit is gone from the file, so that it can be tried again.
       refused: Object.fromEntries(Object.entries(agreed?.refused ?? {}).filter(([line]) => open.includes(line))),
       hasMoved: agreed !== undefined && (agreed.hasMoved || isElsewhere(agreed.config, start.config)),
     });
@@ -56,7 +56,7 @@ function isElsewhere(before: HostConfig, after: HostConfig): boolean {
   return JSON.stringify(ownPlace(before)) !== JSON.stringify(ownPlace(after));
 }
 
-/** A slip of the pen must not keep a host from its old address, while it has that. */
+/** A typing mistake must not take a host off its old address while the machine still has that address. */
 async function placeFault(config: HostConfig): Promise<string | undefined> {
   const { address } = hostEntry(config, config.host);
   try {
@@ -158,7 +158,7 @@ export class EditedConfig {
     return this.#wanted.size === 0 ? [] : this.#inFile().filter(({ line }) => this.#wanted.has(line));
   }
 
-  /** None while the file cannot be read: somebody is at it. */
+  /** Empty while the file cannot be read, as happens while it is being edited. */
   #inFile(): readonly ConfigEdit[] {
     const { config, dataFolder } = this.#options;
     try {

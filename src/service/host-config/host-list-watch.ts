@@ -1,8 +1,8 @@
 /**
- * A host that was down, or cut off, when a node came or went learns it from the register, and so needs no order:
- * Add-ClusterNode and Remove-ClusterNode go on without it. What is seen may never have been decided; then the list
- * names a host too many for a moment. Domains, storage groups and the settings of networks decide about mail: there a
- * look only tells that it is time to read what was decided.
+ * Polls the register, so that a host that was down or cut off catches up on added and removed nodes. Add-ClusterNode
+ * and Remove-ClusterNode therefore need not reach it. A peeked document may never have been decided, in which case the
+ * list briefly has one host too many. Domains, storage groups and network settings affect mail, so for them a peek only
+ * triggers a read of the decided register.
  */
 import type { DescriptionSync } from '../../admin/cluster-nodes.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
@@ -32,7 +32,7 @@ export interface HostListWatchOptions {
   readonly config: HostConfig;
   readonly register: Pick<Register, 'peek'>;
   readonly hostList: HostList;
-  /** Whoever else wants to know what the register says, every few seconds. */
+  /** Gets the document of each poll. */
   readonly onSeen?: (document: RegisterDocument) => void;
   readonly keys?: Pick<HostKeys, 'look'>;
   readonly clock: Clock;
@@ -105,7 +105,7 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
   if (peeked === undefined) return;
   onSeen?.(peeked.document);
-  // A node hears it from its cluster service, several times a second.
+  // A node also gets this from its cluster service, several times a second.
   if (isEvicted(peeked.document, config.host)) return hostList.evictedByRegister();
   const known = config.hosts.map((host) => ({ ...host, addresses: addressesOf(config, host.name) }));
   const { add, remove, keys } = hostsToLearn(peeked.document, known, config.host, hostList.addedOver);
@@ -118,7 +118,7 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
     // It says itself where it is (edited-config.ts), and the register may not know it yet.
     if ((name === config.host && hostList.hasMoved) || past.includes(name)) continue;
     const { address, clusterPort, key } = place;
-    // Since it was placed it may have got copies and addresses, of which every host has heard.
+    // The host may have got copies and addresses since it was added, and every host was notified of those.
     const before = known.find((host) => host.name === name);
     const copyPorts = { ...before?.copyPorts, ...withPorts(peeked.document, place).copyPorts };
     const addresses = { ...before?.addresses, ...place.addresses };

@@ -1,7 +1,7 @@
 /**
- * The hosts of the cluster, as this host knows them: the list in holdfast.yaml. An administrator's order changes it
- * while everything runs: the file first, whole and synced, then the note of what holds, then what this process reads,
- * then whoever else is to hear of it. A host that missed the order has an older list, and the order may be given again.
+ * This host's list of the cluster's hosts, in holdfast.yaml. Commands change it at run time, in this order: the file
+ * (replaced and synced), agreed.json, the configuration in memory, and then the listeners. A host that missed a request
+ * has an older list, and the request can be repeated.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { DomainChange } from '../../admin/domains/accepted-domains.ts';
@@ -60,7 +60,7 @@ export interface HostListOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly logger: Logger;
-  /** Hosts whose lines somebody has edited before this start. */
+  /** The hosts whose entries were edited before this start. */
   readonly moved?: readonly string[];
   readonly onChanged: () => void;
   /** This host is none of the cluster any more, and what it knows of it is worth nothing: it must not go on. */
@@ -109,9 +109,9 @@ export class HostList {
   }
 
   /**
-   * Hosts of which the register still says where they were before their lines were edited here. When a site moves, who
-   * believed that would find nobody any more to ask, and could not even tell where he is himself. To be asked at
-   * every look: what the first one shows is the past.
+   * The edited hosts for which the register still has the address from before the edit. When a site moves, a host that
+   * believed those addresses could reach no other, not even to report its own. Call this at every poll: the first one
+   * defines which addresses are old.
    */
   pastIn({ places = {} }: RegisterDocument): readonly string[] {
     return (this.#options.moved ?? []).filter((host) => {

@@ -1,6 +1,6 @@
 /**
- * Copies the certificates that ACME has brought from the organisation's settings into the files that this host's front
- * ends read. So they are shown after a restart too, and while no storage group is served.
+ * Copies ACME certificates from the organisation's settings into the files that this host's front ends read, so that
+ * they are also available after a restart and while no storage group is online.
  */
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

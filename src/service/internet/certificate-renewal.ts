@@ -1,7 +1,7 @@
 /**
- * Gets certificates from the authority and puts them among the organisation's settings, from where every front end's
- * host takes them (certificate-files.ts). One host does it at a time. Should two during a takeover, both certificates
- * are good, and the later one stays.
+ * Obtains certificates from the authority and stores them in the organisation's settings, from which each front end's
+ * host copies them (certificate-files.ts). One host does this at a time. If two do during a failover, both certificates
+ * are valid, and the later one stays.
  */
 
 import type { AdminContext } from '../../admin/context.ts';

@@ -1,7 +1,7 @@
 /**
- * What a host does by itself once the cluster has a public name. Every host with front ends keeps its certificate files
- * current. One node, that of the organisation's home, renews the certificates and tests the domains, and the checks
- * have its findings from its report. The next node begins with both after a takeover.
+ * A host's background tasks once the cluster has a public name. Every host with front ends keeps its certificate files
+ * current. The node of the organisation's home storage group also renews the certificates and tests the domains, and
+ * reports the results to the health checks. After a failover the next node restarts both.
  */
 
 import type { AdminContext, InternetReport } from '../../admin/context.ts';
@@ -87,7 +87,6 @@ export class InternetTasks {
     };
   }
 
-  /** For each look at the register. */
   seen(document: RegisterDocument): void {
     const { config } = this.#options;
     const { fqdn, acme, checksDomains } = internetOf(document);

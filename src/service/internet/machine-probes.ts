@@ -1,4 +1,4 @@
-/** The look from outside (admin/internet/internet-probes.ts), with this machine's resolver and sockets. */
+/** Implements admin/internet/internet-probes.ts with this machine's resolver and sockets. */
 import type { InternetProbes } from '../../admin/internet/internet-probes.ts';
 import type { Logger } from '../../base/logger.ts';
 import { AuthenticationWorker } from '../../integrations/mailauth/authentication-worker.ts';

@@ -1,7 +1,7 @@
 /**
- * What the renewing host remembers about each certificate: the order under way with its key, and what has failed. It is
- * kept in a file of the host, because it matters most while the cluster stores nothing. So a restart neither loses an
- * issued certificate nor ignores a rate limit. The file is an aid: without it the host only orders again.
+ * The renewing host's state for each certificate: the pending order with its key, and the failures. It is kept in a
+ * local file, because it matters most while the cluster cannot store anything. So a restart neither loses an issued
+ * certificate nor ignores a rate limit. If the file is lost, the host only orders again.
  */
 
 import { readFile, rm } from 'node:fs/promises';
@@ -19,7 +19,7 @@ const setbackSchema = z.object({
   fault: z.string(),
   /** Failures of this kind in a row. */
   count: z.number(),
-  /** Of the first and the latest failure, on the wall clock. */
+  /** The wall-clock times of the first and the latest failure. */
   sinceMs: z.number(),
   atMs: z.number(),
   delayMs: z.number(),

@@ -1,6 +1,6 @@
 /**
- * What the folder of a new host is made of, but for its keys: those never leave its machine. Its configuration is like
- * that of the host that is asked, which knows the cluster as it is now.
+ * The contents of a joining host's folder, except for its private keys, which never leave its machine. Its
+ * configuration is derived from this host's, which is up to date.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import {

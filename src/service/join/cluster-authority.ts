@@ -1,4 +1,4 @@
-/** The cluster's authority as a host has it: always its certificate, and its key where an administrator has left it. */
+/** Reads the cluster's certificate authority: its certificate, and its key if an administrator left it on this host. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { identityFolders, readIdentity } from '../../platform/certificates/identity.ts';

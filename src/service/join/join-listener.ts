@@ -1,9 +1,9 @@
 /**
- * Where a machine without a certificate is heard: with a token it gets one, and becomes a node as Add-ClusterNode makes
- * it one. What cannot work is refused before the token is claimed and anything is changed: a name or an address that
- * somebody has, one that this host does not reach, votes that would not make a majority.
+ * Serves machines that have no certificate yet. With a token a machine gets one, and becomes a node as by
+ * Add-ClusterNode. A join that cannot work is refused before the token is claimed or anything changes: a name or
+ * address that is taken, an address that this host cannot reach, or votes that would not make a majority.
  *
- * Strangers can knock here, so they are few, their time is short, and one is served after the other.
+ * Callers are unauthenticated, so their number and time are limited, and they are served one at a time.
  */
 import { nodesOf } from '../../admin/cluster/quorum.ts';
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
@@ -45,13 +45,13 @@ export interface JoinListenerOptions {
   readonly logger: Logger;
 }
 
-/** Whoever has shown a token that counts. */
+/** A machine that has presented a valid token. */
 interface Guest {
   readonly request: JoinRequest;
   readonly id: string;
   readonly secret: Buffer;
   readonly record: JoinRecord;
-  /** Of the certificate that it has or gets. */
+  /** The key of the certificate that it has or will get. */
   readonly key: string;
 }
 
@@ -65,7 +65,7 @@ const FAULTS_OF_VOTES: ReadonlySet<string> = new Set([
 
 export class JoinListener {
   readonly #options: JoinListenerOptions;
-  /** Who guesses secrets guesses slowly. */
+  /** Serving one request at a time slows down the guessing of secrets. */
   readonly #questions = new BoundedMutex('the listener for new machines', joinLimits.guests);
   readonly #changes = new BoundedMutex('the listener for new machines', joinLimits.guests);
   #guests = 0;
@@ -210,7 +210,7 @@ export class JoinListener {
     });
   }
 
-  /** Nobody else can use it from now on. Problem('TokenUsed') when somebody was faster. */
+  /** Claims the token for this machine. Problem('TokenUsed') if another machine has claimed it. */
   async #claim({ id, key }: Guest, host: string, context: AdminContext): Promise<void> {
     await context.changeRegister((document) => claimJoinRecord(document, id, { host, key }));
     usableRecord(await context.register(), id, this.#options.clock.wallMs(), key);

@@ -1,9 +1,8 @@
 /**
- * What a machine that joins asks a host of the cluster, before it has a certificate: questions and answers over a
- * guest's channel (platform/network/tls-network.ts). Every question but the first shows the token's secret. Each may be
- * asked again, of any host.
+ * The requests of a joining machine, which has no certificate yet and uses a guest channel
+ * (platform/network/tls-network.ts). All but the first carry the token's secret. Each can be repeated, on any host.
  *
- *   welcome   whose cluster this is, before anything secret is said
+ *   welcome   identifies the cluster, before any secret is sent
  *   plan      where the others will find the machine, and the ports that it needs. Changes nothing
  *   certify   it listens there: the token is claimed, and the files of its folder follow
  *   add       its service runs: it becomes a node
@@ -25,7 +24,7 @@ export const joinLimits = {
   connectMs: 5_000,
   answerMs: 20_000,
   reachMs: 3_000,
-  /** Of one step, while the votes fail, and the pause between them. */
+  /** The attempts of one step while the votes fail, and the pause between them. */
   tries: 5,
   pauseMs: 1_000,
 } as const;
@@ -78,12 +77,12 @@ export const certifiedSchema = z.object({
   /** PEM. */
   certificates: z.object({ host: z.string(), clients: z.string() }),
   authority: z.string(),
-  /** holdfast.yaml as JSON; whoever writes it checks it. */
+  /** holdfast.yaml as JSON. The joining machine validates it before writing it. */
   configuration: z.unknown(),
   heartbeatKey: z.string().length(2 * HEARTBEAT_KEY_BYTES),
   /** The file votes.json. */
   votes: z.string(),
-  /** Of the HTTP interface's token; absent: the host that was asked has none. */
+  /** The digest of the HTTP interface's token. Absent if the responding host has none. */
   tokenSha256: z.string().optional(),
   /** For a node that is to stand in for the first machine in everything. All PEM. */
   administration: z.object({ certificate: z.string(), key: z.string(), authorityKey: z.string() }).optional(),

@@ -1,6 +1,6 @@
 /**
- * Do the others reach a machine where it is to be found? It listens there for a moment and says a word that only it
- * knows. Asked before it gets anything: a node that nobody reaches would have a vote that is always missing.
+ * Checks that a joining machine is reachable at its addresses: it listens briefly and sends a greeting that only it
+ * knows. This happens before it receives anything, because an unreachable node would be a vote that is always missing.
  */
 import { connect, createServer, type Server } from 'node:net';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -57,7 +57,7 @@ function greetingFault(address: string, port: number, greeting: string): Promise
   });
 }
 
-/** Says `greeting` to everybody who connects, until the returned function is called. Problem('CannotListenHere') */
+/** Sends `greeting` on every connection, until the returned function is called. Problem('CannotListenHere') */
 export async function greetAt(addresses: readonly string[], port: number, greeting: string): Promise<() => void> {
   const servers: Server[] = [];
   const close = (): void => {

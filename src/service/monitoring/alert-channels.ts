@@ -1,6 +1,6 @@
 /**
- * How an alert reaches somebody: by mail, by a webhook, by the administrator's own command. None of them needs a copy
- * that serves: mail goes from this host to a relay, or to the servers that DNS names.
+ * The channels for alerts: mail, a webhook, or the administrator's own command. None of them needs an active copy: mail
+ * goes from this host to a relay, or to the servers that DNS names.
  */
 
 import type { AlertText } from '../../admin/monitoring/alerts.ts';
@@ -26,7 +26,7 @@ export interface AlertChannelsOptions {
   /** Decrypts a sealed setting. If it throws, only the destination that needs the setting fails. */
   readonly open: (sealed: string) => string;
   readonly hostName: string;
-  /** Of the sender's address: one of ours, so that others take the mail. */
+  /** The sender's domain. It is an accepted domain, so that other servers accept the mail. */
   readonly domain: string;
   readonly clock: Clock;
 }

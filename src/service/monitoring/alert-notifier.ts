@@ -1,7 +1,7 @@
 /**
- * Tells a person what is wrong (admin/monitoring/alerts.ts), from the process of the role access: the service that
- * holds the lease sends nothing. What was told stands in a file, so that a restart repeats nothing. When the ways in
- * holdfast.yaml are new, each gets a first message: then the administrator knows that they work, before they have to.
+ * Sends alerts (admin/monitoring/alerts.ts). It runs in the access process, to keep this work out of the service that
+ * holds the lease. Sent alerts are recorded in a file, so that a restart repeats none. When the destinations in
+ * holdfast.yaml change, each gets a first message, which shows the administrator that it works.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -102,7 +102,7 @@ export class AlertNotifier {
 
   async #check(): Promise<void> {
     const { ways, picture, clock } = this.#options;
-    // Without a destination nothing counts as told, so that a new one hears of the problems that exist already.
+    // Without a destination nothing counts as sent, so that a new one is notified of the existing problems.
     if (ways().length === 0) this.#known = [];
     else {
       const seen = await picture();
@@ -159,7 +159,7 @@ function fromFile(channels: readonly AlertChannel[]): readonly AlertChannel[] {
   return channels.filter(({ isFromFile }) => isFromFile);
 }
 
-/** Nothing that cannot be read is worth a process: then somebody is told twice. */
+/** An unreadable file must not stop the process. At worst an alert is sent twice. */
 function readState({ path, logger }: AlertNotifierOptions): SavedState {
   try {
     if (existsSync(path)) return stateSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
@@ -169,7 +169,7 @@ function readState({ path, logger }: AlertNotifierOptions): SavedState {
   return { ways: '', told: [] };
 }
 
-/** Of the last run: if it is there no more, its end is told. */
+/** A problem from the previous run. If it no longer exists, its end is reported. */
 function knownBefore({ title, sinceMs }: SavedState['told'][number], nowMs: number): KnownIssue {
   const trouble = { title, next: '', page: '', details: [], places: [] };
   return { trouble, sinceMs, firstMs: nowMs, lastMs: nowMs, isTold: true };

@@ -1,6 +1,6 @@
 /**
- * Keeps the history that the console plots, in memory and in a file of this host. One look a minute is all that it
- * costs; a file that cannot be read begins again.
+ * Records the history that the console plots, one sample a minute, in memory and in a file of this host. An unreadable
+ * file is reset.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
@@ -20,7 +20,7 @@ import { messageOf } from '../../base/problem.ts';
 import { WriteBehind } from '../../platform/disk/write-behind.ts';
 
 const SAMPLE_INTERVAL_MS = 60_000;
-/** A host that dies loses the plots of so many looks. */
+/** A host that dies loses up to this many samples. */
 const SAMPLES_PER_WRITE = 10;
 
 export interface HistoryRecorderOptions {
@@ -56,10 +56,7 @@ export class HistoryRecorder {
     return historyUntil(this.#history, this.#sampledMs);
   }
 
-  /**
-   * The present one, for everybody who watches. A takeover in it is kept at once: the next thing that happens may be
-   * that too few votes are left to read the register.
-   */
+  /** The current overview. A new failover in it is saved at once, because the quorum may be lost next. */
   async picture(): Promise<ClusterOverview> {
     const picture = await this.#options.picture();
     const takeOvers = mergeFailovers(this.#history.takeOvers, picture.takeOvers);

@@ -1,4 +1,4 @@
-/** The alerts of an access process, from what its host has on disk: holdfast.yaml, and the noted cluster settings. */
+/** Starts the alerts of an access process, configured by holdfast.yaml and the host's copy of the cluster settings. */
 import { domainToASCII } from 'node:url';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { Clock } from '../../base/clock.ts';

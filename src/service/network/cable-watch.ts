@@ -1,6 +1,6 @@
 /**
- * A host sees at once that a cable of its own is out. Heartbeats need two seconds for the same, and by then its lease
- * may have run out over a connection that went that way.
+ * Detects at once that one of this host's network links is down. Heartbeats need two seconds for that, and by then a
+ * lease may have expired on a connection over that link.
  */
 
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';

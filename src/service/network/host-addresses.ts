@@ -1,6 +1,6 @@
 /**
- * What the cluster service needs for the addresses that move (cluster/addresses/): how the front ends of this host are,
- * looked at three times a second, and a hand that gives addresses to it and takes them back.
+ * The cluster service's port for floating addresses (cluster/addresses/). It checks this host's front ends three times
+ * a second, and adds and removes the addresses.
  */
 import { hostMethods } from '../../admin/host-methods.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
@@ -74,8 +74,8 @@ export class HostAddresses implements AddressPort {
   }
 
   /**
-   * A front end that cannot have the address is as good as any other for whoever knows the host by name. One whose disk
-   * hangs still leads to the active copy.
+   * A front end that cannot hold the address still serves clients that use the host's name, and one whose disk hangs
+   * still reaches the active copy. Both are therefore only doubtful.
    */
   frontEnd(): FrontEndState | undefined {
     const { state } = this.#steady;
@@ -140,8 +140,8 @@ export class HostAddresses implements AddressPort {
   }
 
   /**
-   * Networks for clients alone have no heartbeats, so they say nothing. Half the silence that ends a network is enough
-   * here: all others must be silent at once, and the addresses go only to a host that hears somebody.
+   * Client-only networks have no heartbeats, and are ignored. Half the silence that marks a network as down suffices
+   * here: all other hosts must be silent at once, and the addresses only move to a host that receives heartbeats.
    */
   #heard(): readonly boolean[] {
     const forClients = networksOf(this.#options.config)

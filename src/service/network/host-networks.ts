@@ -1,7 +1,6 @@
 /**
- * The cluster's networks as this host's service uses them: heartbeats on each, the choice of a network
- * by what they say, the end of connections over one that is lost, so that they are formed again over
- * the next, and word of one that is back.
+ * The service's use of the cluster's networks: it sends heartbeats on each, chooses a network by them, closes the
+ * connections over a lost one so that they are reopened over the next, and reports one that is back.
  */
 import type { Cancel } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -34,7 +33,7 @@ export function openHostNetworks(options: {
   readonly onLost: (peer: string, network: string) => void;
   /** It was lost, and has worked for a while since. */
   readonly onBack: (peer: string, network: string) => void;
-  /** Some host is heard otherwise than before over some network, for better or worse. */
+  /** Called when the state of any link to another host has changed. */
   readonly onChange: () => void;
 }): HostNetworks {
   const { config, dataFolder, logger, onLost, onChange } = options;

@@ -1,6 +1,4 @@
-/**
- * Sees to it that people reach what this host serves (cluster/ownership/reachability-watch.ts): whom it asks, and what.
- */
+/** Connects cluster/ownership/reach-watch.ts, which checks that clients can reach this host's copies, to the hosts. */
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { PeriodicTask } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';

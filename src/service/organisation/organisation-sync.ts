@@ -1,11 +1,11 @@
 /**
- * Connectors, DKIM keys and the directory are changed in the log of one storage group, the home, and the register has
- * the version that counts. They are secrets, and the register lies on a witness's share. Every other storage group
- * caches them in its own log: its copy hands them to the hubs with the mail, its backups have them, and it serves while
- * all others are away.
+ * Keeps the organisation's settings (connectors, DKIM keys and the directory) equal in all storage groups. They contain
+ * secrets and the register may be on a witness's share, so they are changed in the log of one storage group, the home,
+ * and the register only names the current version. Every other storage group caches them in its own log: its copy
+ * passes them to the hubs with the mail, its backups contain them, and it works while all others are offline.
  *
- * This keeps them the same. A storage group that is behind, the home too after a loss or a restore, gets the version
- * that counts from any that has it. Each node sees to the storage groups that it serves, and a command to all.
+ * A storage group that is behind, even the home after a loss or a restore, gets the current version from any that has
+ * it. Each node does this for its active storage groups, and a command does it for all.
  */
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -32,7 +32,7 @@ const CHECK_INTERVAL_MS = 60_000;
 
 export interface OrganisationSyncOptions {
   readonly host: string;
-  /** Of the active copy. */
+  /** Sends a request to the active copy. */
   readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
   readonly changeRegister: (change: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>;
   readonly clock: Clock;
@@ -47,7 +47,7 @@ export interface Settled {
 }
 
 type Versioned = ResponseOf<typeof settingsMethods.versioned>;
-/** Of those that have answered. */
+/** The versions of the storage groups that responded. */
 type Versions = ReadonlyMap<string, SettingsVersion>;
 
 export class OrganisationSync {
@@ -178,7 +178,7 @@ export class OrganisationSync {
     return this.#each(names, (name) => this.#options.ask(name, settingsMethods.version, undefined));
   }
 
-  /** Of those that have answered, in their order. Why another one has not, status says. */
+  /** The results of the storage groups that responded, in order. The status commands explain the others. */
   async #each<T>(names: readonly string[], ask: (name: string) => Promise<T>): Promise<ReadonlyMap<string, T>> {
     const answerOf = async (name: string): Promise<[string, T][]> => {
       try {

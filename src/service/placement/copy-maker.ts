@@ -1,8 +1,9 @@
 /**
- * Makes the copies that the register says are owed (cluster/placement/wanted-copies.ts): chooses a node, adds the copy,
- * orders its seed, and lets it count when it has caught up. It runs on every node, and the first one that answers does
- * the work, so choices see each other and seeds are spread. Two at once, in a partition, waste a seed at worst: every
- * step is a conditional change of the register. Nothing is asked of anybody while nothing is owed.
+ * Creates the missing copies that the register asks for (cluster/placement/wanted-copies.ts): chooses a node, adds the
+ * copy, starts its seed, and counts it once it has caught up. It runs on every node, but only the first that responds
+ * does the work, so that choices account for each other and seeds are spread. In a partition two may work at once,
+ * which at worst wastes a seed: every step is a conditional change of the register. It is idle while no copy is
+ * missing.
  */
 
 import {
@@ -49,7 +50,7 @@ interface Filling {
   readonly host: string;
 }
 
-/** Of one copy that awaits its seed. Times are of the monotonic clock. */
+/** The attempts to seed one copy. Times are monotonic. */
 interface Attempts {
   isOrdered: boolean;
   failures: number;
@@ -68,7 +69,6 @@ export class CopyMaker {
     this.#options = options;
   }
 
-  /** For each look at the register. */
   seen(document: RegisterDocument): void {
     this.#seen = document;
   }
@@ -111,7 +111,7 @@ export class CopyMaker {
     const { measures } = await measureCluster(context);
     const sizeOf = ({ name }: StorageGroup): number => measures.groups.get(name)?.sizeBytes ?? 0;
     for (const { name } of due.sort((one, other) => sizeOf(other) - sizeOf(one))) {
-      // Somebody may have added the copy by hand, or evicted the last spare node.
+      // An administrator may have added the copy by hand, or evicted the last spare node.
       await context.changeRegister((document) => settled(document, name));
       const document = await context.register();
       const group = storageGroupsOf(document).find((each) => each.name === name);

@@ -82,9 +82,9 @@ export interface OutrankWatchOptions extends Pick<HostRegister, 'register'> {
 }
 
 /**
- * A host hears of a forced set from the survivor's vote. With etcd or a quorum disk no node votes, and nobody would ask
- * the survivor while the old register works. A survivor sends no heartbeats to the hosts that it has evicted, so it is
- * enough to ask the silent nodes. This host is among them: it may have died right after it forced the quorum.
+ * A host normally learns of a forced quorum from the survivor's vote. With etcd or a quorum disk no node votes, so no
+ * host would ask the survivor while the old register works. A survivor sends no heartbeats to evicted hosts, so it is
+ * enough to ask the silent nodes. They include this host, which may have died right after forcing the quorum.
  */
 export function watchForForcedQuorum({ config, register, networks, clock, logger }: OutrankWatchOptions): PeriodicTask {
   return runPeriodically({ clock, logger, name: 'silent nodes', intervalMs: ASK_SILENT_NODES_MS }, async () => {

@@ -1,4 +1,4 @@
-/** The register as a host's service uses it: its set of votes, with the way to each kind of them. */
+/** Opens the register for a host's service: the set of votes, and the access to each kind of vote. */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';

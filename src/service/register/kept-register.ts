@@ -1,6 +1,5 @@
 /**
- * The newest document that this host has read in etcd (cluster/etcd/register-memory.ts has the reason) or on a quorum
- * disk, in a file.
+ * Saves the newest document that this host has read from etcd or a quorum disk (see cluster/etcd/register-memory.ts).
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,4 @@
-/**
- * From the places of acceptors to votes that can be asked: this host's own file, another host's over its connection (a
- * node, or a witness process: the same question, the same answer), a directory that every host reaches.
- */
+/** Opens a vote at its location: this host's file, another host (a node or a witness alike), or a shared directory. */
 import type { Gate } from '../../base/wire/callers.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
@@ -113,7 +110,7 @@ async function noticeOf(
   if (incarnation !== asked) reply = await local.ask({ kind: 'peek', identity: { ...request.identity, incarnation } });
   if (reply.kind !== 'state' || reply.accepted === undefined) return undefined;
   const { ballot, value } = reply.accepted;
-  // The absent hosts may have added this one, and then the survivors have never heard of it.
+  // The absent hosts may have added this host, in which case the survivors do not know it.
   const document = (wasLeftBehind ? evictionNotice : evictionOf)(parseRegisterValue(value).document, host);
   return document && { ...reply, accepted: { ballot, value: encodeRegisterValue({ document, writes: {} }) } };
 }

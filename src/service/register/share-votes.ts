@@ -1,7 +1,4 @@
-/**
- * The votes on shares as a host's service asks them: through a process of their own (share-process.ts), which is
- * started with the first question.
- */
+/** Accesses the votes on file shares through a separate process (share-process.ts), started at the first request. */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';

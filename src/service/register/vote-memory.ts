@@ -1,6 +1,6 @@
 /**
- * Who votes on the register, as this host last learned it, kept through restarts. The configuration says it only once,
- * for a cluster as it was formed: afterwards the set changes by command, and an edited file must not make a second one.
+ * Saves the set of votes as this host last saw it. The configuration only gives the set at formation: afterwards
+ * commands change it, and an edited file must not create a second set.
  */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';

@@ -1,6 +1,5 @@
 /**
- * What administrators see of the votes: each is asked to write, because one that can
- * only be read looks well until it is needed.
+ * Reports the votes' health. Each is tested with a write, because a read-only vote looks healthy until it is needed.
  */
 import type { AcceptorReport } from '../../admin/context.ts';
 import { withDeadline } from '../../base/async/timeout.ts';

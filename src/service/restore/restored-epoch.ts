@@ -1,10 +1,10 @@
 /**
- * Where a restored cluster goes on, so that no UID or MODSEQ that a client has seen ever means anything else. The old
- * site had gone further than what is restored, and so may clusters that were restored before.
+ * Chooses the first epoch of a restored cluster, so that no UID or MODSEQ that a client has seen is ever reused. The
+ * old site had advanced beyond what is restored, and so may clusters that were restored earlier.
  *
  * MODSEQs are LSNs, and the first epoch leaves a gap of UIDs for each epoch that it skips (register/uid-gaps.ts). So
- * one number settles both: an epoch behind all that are known, by a margin for those that are not, and further by the
- * gaps that lossy takeovers have left since. It is the same for all storage groups, since mailboxes move between them.
+ * one number settles both: an epoch above all known ones, plus a margin for unknown ones, plus the gaps that lossy
+ * failovers have left since. It is the same for all storage groups, since mailboxes move between them.
  */
 import { epochOf } from '../../base/lsn.ts';
 import { type LogPosition, member, type RegisterDocument } from '../../cluster/register/register-document.ts';

@@ -1,7 +1,7 @@
 /**
- * Makes the folders of a restored cluster: as forming does, and then the fetched storage groups and the certificates
- * for mail programs are put in. Outside the cluster's folder nothing is written but the register's first vote. A copy
- * that lies elsewhere is left for the administrator to move: the old files may still be there.
+ * Creates a restored cluster's folders as formation does, and adds the fetched storage groups and the certificates for
+ * clients. Outside the cluster's folder it writes only the register's first vote. The administrator must move a copy
+ * that belongs elsewhere, because the old files may still be there.
  */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';

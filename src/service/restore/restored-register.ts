@@ -1,6 +1,6 @@
 /**
- * The first register of a restored cluster: the described one, under a new id, so that no old vote, heartbeat or host
- * counts. Each storage group begins as after a lossy takeover by the one copy that has the files.
+ * The first register of a restored cluster: the described one under a new id, so that no old vote, heartbeat or host is
+ * accepted. Each storage group starts as after a lossy failover to the one copy that has the files.
  */
 import { present } from '../../base/assert.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';

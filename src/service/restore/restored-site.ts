@@ -1,7 +1,4 @@
-/**
- * The hosts of a restored cluster, and where its copies and votes lie: as they were described, or as a plan says.
- * Nothing here touches a disk.
- */
+/** Computes a restored cluster's hosts and the locations of its copies and votes, from the description or a plan. */
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { present } from '../../base/assert.ts';

@@ -1,4 +1,4 @@
-/** The key that every host of the cluster has. It signs heartbeats, and others are made from it. */
+/** The secret key that all hosts of the cluster share. It signs heartbeats, and other keys are derived from it. */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Logger } from '../../base/logger.ts';

@@ -1,25 +1,25 @@
-/** Who belongs, by this host's list, and who may ask its vote (base/wire/callers.ts). */
+/** Authorises callers by this host's list of hosts and their roles (base/wire/callers.ts). */
 import { type CallerRole, commandHosts, type Gate, gateOf, memberCalled } from '../../base/wire/callers.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { hostEntry } from '../../platform/config/config-lookups.ts';
 
 const everyHost: readonly CallerRole[] = [...commandHosts, 'witness'];
 
-/** Of a vote: every host looks at the register; those that carry out commands change it. */
+/** Every host may read a vote. Only hosts that run commands may change it. */
 export const voteCallers = { look: everyHost, change: commandHosts } as const;
 
-/** By the list of hosts as it is at each call. */
+/** The gate uses the current list of hosts at each call. */
 export function gateBy(config: HostConfig): Gate {
   const administrator = { name: `administrator of ${config.cluster.name}`, roles: ['administrator'] } as const;
   return gateOf(() => [...config.hosts, administrator]);
 }
 
-/** Whether there is a host of this name, and the certificate with `key` is its present one. */
+/** The result checks that a host of that name exists, and that `key` is its current one. */
 export function belongsTo(config: HostConfig): (host: string, key?: string) => boolean {
   return (host, key) => memberCalled(config.hosts, host, key) !== undefined;
 }
 
-/** A host that runs nothing but its vote does not. */
+/** False for a host that is only a witness. */
 export function takesCommands(config: HostConfig): boolean {
   return hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role));
 }

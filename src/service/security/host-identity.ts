@@ -1,6 +1,6 @@
 /**
- * The host's own certificate, looked at before it is used. With another host's, or one that has expired, the service
- * would run, be refused by everybody and not know why: what the others see is a connection that breaks.
+ * Validates the host's own certificate before use. With an expired one, or another host's, the service would start and
+ * be refused by all hosts without any explanation: they only see a connection that breaks.
  */
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tells the register the key by which this host is to be known (cluster/register/host-keys.ts), unless one is told
- * already. A host that has nothing but its vote changes no register, so the others tell the key that it shows them.
+ * Registers this host's key (cluster/register/host-keys.ts), unless it has one registered. A witness cannot change the
+ * register, so the other hosts register the key that it presents to them.
  */
 import { X509Certificate } from 'node:crypto';
 import type { Logger } from '../../base/logger.ts';

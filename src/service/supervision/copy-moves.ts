@@ -1,10 +1,10 @@
 /**
- * The moves of this host's copies to other folders, one step at a time (move-copy-files.ts). The command that gives the
- * steps may die, and so may this host. A move of which nothing has been heard for a while is ended here: finished if
- * the register has it on the way and the files can be brought, taken back otherwise. The copy then runs again.
+ * Runs the steps of moves of this host's copies to other folders, one at a time (move-copy-files.ts). The command that
+ * sends the steps may die, and so may this host. A move without a step for a while is resolved here: it is finished if
+ * the register shows it in progress and the files can be moved, and rolled back otherwise. The copy then runs again.
  *
- * The register does not know of a move before its packs are copied, nor when only the old files are left. A note in the
- * data folder does. Without that note files stay behind, and nothing worse happens.
+ * The register does not show a move before its packs are copied, or when only the old files remain, so a state file in
+ * the data folder records it. If that file is lost, the only harm is that files stay behind.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { z } from 'zod';
@@ -73,7 +73,7 @@ export class CopyMoves {
     });
   }
 
-  /** At every look at the register. Resolves when what it has begun is over; never rejects. */
+  /** Called for each poll of the register. Resolves when the work that it began is done, and never rejects. */
   async seen(document: RegisterDocument): Promise<void> {
     const nowMs = this.#options.clock.monotonicMs();
     const unfinished = unfinishedIn(document, this.#options.host).map((own) => this.#watch(own));

@@ -1,8 +1,7 @@
 /**
- * The process of a front end, hub or access, as its service asks it: how it is doing, whether its disk answers, and
- * whether it can read in a storage group. The last is what `Online` means. It is asked all the time, so that the
- * service knows for how long people have not been served here, whatever the process remembers and however often it was
- * started.
+ * The service's handle on a hub or access process. It queries the process's status, its disk, and whether it can read
+ * in a storage group, which is what `Online` means. The service probes continuously and keeps the times itself, so it
+ * knows how long clients have not been served here, even across restarts of the process.
  */
 
 import type { FrontEndProbe, FrontEndReport } from '../../admin/context.ts';
@@ -19,7 +18,7 @@ import { roleMemory } from '../../platform/process/role-memory.ts';
 import type { ReadRequest, RoleNotices, RoleReport, RoleRequests } from '../../processes/common/lifeline.ts';
 import { RoleProcess } from './role-process.ts';
 
-/** Beyond the limit of a read: for the process to say why it has not ended. */
+/** Added to a read's limit, so that the process can report why the read did not finish. */
 const RESPONSE_MARGIN_MS = 250;
 
 type FrontEndCalls = ReturnType<typeof callsOver<RoleRequests & RoleNotices>>;
@@ -36,9 +35,9 @@ export class FrontEndProcess {
   readonly process: RoleProcess;
   readonly #options: FrontEndProcessOptions;
   #running: { readonly calls: FrontEndCalls; readonly watchdog: Watchdog } | undefined;
-  /** Why the process before ended, until this one answers. */
+  /** Why the previous process exited, until the current one responds. */
   #failure: string | undefined;
-  /** By storage group, on the monotonic clock: when it was last read here, or first wanted. */
+  /** For each storage group, the monotonic time of the last successful read, or when it was first probed. */
   readonly #readMs = new Map<string, number>();
 
   constructor(options: FrontEndProcessOptions) {
@@ -72,22 +71,22 @@ export class FrontEndProcess {
     return stall === undefined ? this.#failure : describeStall(stall, this.#options.dataFolder);
   }
 
-  /** Within `limitMs`. It is asked several times a second, so it has nothing to gather. */
+  /** This is called several times a second, so the process gathers nothing for it. */
   async isResponsive(limitMs: number): Promise<boolean> {
     return (await this.#ask((calls) => calls.question('isThere', limitMs)())) === true;
   }
 
-  /** What it says of itself; undefined when it does not within `limitMs`. */
+  /** Undefined if the process does not respond within `limitMs`. */
   report(limitMs: number): Promise<RoleReport | undefined> {
     return this.#ask((calls) => calls.question('report', limitMs)());
   }
 
-  /** One that is not running learns it when it starts. */
+  /** Dropped while the process is not running. It gets the current state when it starts. */
   notify<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleRequests & RoleNotices)[Name]>): void {
     this.#running?.calls.notice(name)(...args);
   }
 
-  /** One that does not answer reads them within a second of going on. */
+  /** A process that does not respond reads the settings within a second after it continues. */
   rereadSettings(limitMs: number): Promise<void> {
     return this.#ask((calls) => calls.question('rereadSettings', limitMs)());
   }
@@ -108,7 +107,7 @@ export class FrontEndProcess {
     return this.#ask((calls) => calls.question('testAlert', limitMs)());
   }
 
-  /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
+  /** Reads in a storage group now. With `needsDisk`, the probe also fails unless the process's own disk syncs. */
   async read(request: ReadRequest, needsDisk: boolean): Promise<FrontEndProbe> {
     const { storageGroup, limitMs } = request;
     const [response, diskFault] = await Promise.all([
@@ -126,7 +125,7 @@ export class FrontEndProcess {
     return this.fault ?? (hasEnded === true ? null : `the disk of its queue has not synced within ${limitMs} ms`);
   }
 
-  /** Without a new read. */
+  /** Reports the time since the last read, without reading. */
   lastRead(storageGroup: string): FrontEndProbe {
     const nowMs = this.#options.clock.monotonicMs();
     if (!this.#readMs.has(storageGroup)) this.#readMs.set(storageGroup, nowMs);
@@ -134,18 +133,18 @@ export class FrontEndProcess {
     return { role: this.role, storageGroup, fault: null, unreadMs };
   }
 
-  /** Nobody waits for the others: their time counts from when they are wanted again. */
+  /** Forgets all other storage groups. Their time restarts when they should be online again. */
   keepOnly(storageGroups: readonly string[]): void {
     for (const known of this.#readMs.keys()) if (!storageGroups.includes(known)) this.#readMs.delete(known);
   }
 
-  /** Undefined: no answer. */
+  /** Undefined if the process does not respond. */
   async #ask<T>(ask: (calls: FrontEndCalls) => Promise<T>): Promise<T | undefined> {
     if (this.#running === undefined) return undefined;
     const { calls, watchdog } = this.#running;
     try {
       const response = await ask(calls);
-      // Not before it is open: the time that it takes to begin is no fault of its disk.
+      // Disk probes begin only after the first response, so that a slow start is not blamed on the disk.
       watchdog.probeWith(calls.question('probe', PROBE_TIMEOUT_MS));
       this.#failure = undefined;
       return response;

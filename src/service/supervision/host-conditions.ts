@@ -1,6 +1,6 @@
 /**
- * What each host says of itself beside its copies: whether people can come in, its certificates, its disk. Looked at
- * when somebody asks, and then kept for a moment, so that a dashboard costs no more than one look a second.
+ * Each host's status apart from its copies: its front ends, certificates and disk. It is gathered on demand and cached,
+ * so that dashboards cause at most one check a second.
  */
 
 import { freemem } from 'node:os';
@@ -22,7 +22,6 @@ import type { HostLinks } from '../../processes/common/host-links.ts';
 import { hostCertificateFault } from '../security/host-identity.ts';
 import type { FrontEndProcess } from './front-end-process.ts';
 
-/** A look is good for this long. */
 const FRESH_MS = 1_000;
 const FRONT_END_TIMEOUT_MS = 1_000;
 
@@ -31,9 +30,9 @@ export interface HostConditionsOptions {
   readonly dataFolder: string;
   readonly links: Pick<HostLinks, 'ask'>;
   readonly roles: readonly FrontEndProcess[];
-  /** Why an address that moves is not here although it should be, or not here alone. */
+  /** Why a floating address that belongs here is missing, or is also held by another machine. */
   readonly addressFault: () => string | undefined;
-  /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
+  /** The edits of holdfast.yaml that the cluster has refused, or has not applied yet. */
   readonly configFaults: () => readonly string[];
   readonly etcdFault: () => Promise<string | undefined>;
   readonly etcdSpace: () => HostCondition['etcdSpace'];
@@ -60,7 +59,6 @@ export class HostConditions {
     return this.#latest.condition;
   }
 
-  /** Something has changed that the next one who asks is to see. */
   invalidate(): void {
     this.#latest = undefined;
   }
@@ -72,7 +70,7 @@ export class HostConditions {
       try {
         return [await links.ask(name, hostMethods.condition, undefined)];
       } catch (error) {
-        // One of an earlier version does not know the question.
+        // A host of an earlier version does not know the method.
         if (!isProblem(error)) throw error;
         return [];
       }
@@ -123,7 +121,7 @@ async function checkFrontEnd(process: FrontEndProcess, clients: ClientPorts | un
   return { role, faults: [own, ...faults].filter((fault) => fault !== undefined), lost, ...rest };
 }
 
-/** LMTP is for programs of the same host, and stands and falls with SMTP. */
+/** LMTP is not probed: it serves programs on the same host, and fails together with SMTP. */
 function mailPorts(role: FrontEndReport['role'], { address, ...ports }: ClientPorts): readonly MailPort[] {
   const frontEnd = (name: string, protocol: MailPort['protocol'], port: number, isTls = false): MailPort => {
     return { name: isTls ? `${name} inside TLS` : name, protocol, address, port, isTls };

@@ -1,7 +1,7 @@
 /**
- * The copies of this host: one process each ("one database, one process": a sick one takes nobody with it), attached to
- * the cluster service while it lives. What kills it twice within the period moves its storage group to another host
- * (case 18); this process is started again in any case, as a passive copy.
+ * Supervises this host's copies. Each has its own process, so that a failing one does not affect the others, and is
+ * attached to the cluster service while that process runs. If it dies twice within the restart period, the cluster
+ * service fails its storage group over to another host. The process is restarted in any case, then as a passive copy.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -41,14 +41,14 @@ import { RoleProcess } from './role-process.ts';
 import { openSharedCopy } from './shared-copy-process.ts';
 
 const REGISTER_RETRY_MS = 200;
-/** From the start of a copy's process until it has opened its files. */
+/** How long a copy's process may take to open its files. */
 const OPEN_WAIT = { limitMs: 60_000, pauseMs: 200 };
-/** From the register's word until the copy serves. */
+/** How long a copy may take to become active after the register names it. */
 const ACTIVE_LIMIT_MS = 15_000;
 const ACTIVE_POLL_MS = 25;
-/** From a change of the register until this host has looked at it. */
+/** How long this host may take to see a change of the register. */
 const SEEN_LIMIT_MS = 3_000;
-/** The copies' processes learn settings that were changed in the register this often. */
+/** How often the settings in the register are sent to the copies' processes. */
 const SETTINGS_INTERVAL_MS = 1_000;
 
 export interface HostCopiesOptions {
@@ -59,19 +59,19 @@ export interface HostCopiesOptions {
   readonly logger: Logger;
 }
 
-/** A host may have further copies of a storage group (cluster/copy-name.ts). */
+/** A host may have several copies of a storage group (cluster/copy-name.ts). */
 export interface OwnCopy {
   readonly storageGroup: string;
   readonly copy: string;
 }
 
 interface Entry extends OwnCopy {
-  /** On shared storage; its process runs only while this host owns the files. */
+  /** Set for a copy on shared storage, whose process runs only while this host owns the files. */
   readonly shared?: SharedCopy;
   readonly stop: () => Promise<void>;
-  /** By which callers ask for it at the cluster port. */
+  /** The TLS server name by which callers select this copy at the cluster port. */
   readonly serverName: string;
-  /** The one that runs now, or ran last. */
+  /** The current or most recent process. */
   process: RoleProcess | undefined;
   remote: RemoteCopy | undefined;
   isEnding: boolean;
@@ -88,7 +88,7 @@ export class HostCopies {
     this.#options = options;
   }
 
-  /** Those that its configuration lists; whether the register gives them to this host is another question. */
+  /** The copies in this host's configuration. The register may not assign all of them to this host. */
   get all(): readonly OwnCopy[] {
     const { config } = this.#options;
     const hosts = [hostEntry(config, config.host)];
@@ -97,21 +97,20 @@ export class HostCopies {
     );
   }
 
-  /** Whether a copy of it has been started here and has not ended yet. */
+  /** Whether a copy of the storage group has been started here and has not ended yet. */
   runs(storageGroup: string): boolean {
     return [...this.#entries.values()].some((entry) => entry.storageGroup === storageGroup);
   }
 
-  /** Starts every copy as soon as the register can be read: its process must know who else has one. */
+  /** Starts the copies as soon as the register can be read, because each process must know the other copies. */
   start(): void {
     this.#reconcileAll(0);
   }
 
   /**
-   * Which copies the register gives to this host, and their settings. Over and over, whether they changed or not: a
-   * process that has just started may have heard older ones. What is seen may never have been decided; a copy that is
-   * started or stopped for that is stopped or started again. Nothing is begun while the cluster writes what no copy of
-   * this version could read: then the cluster service ends this host.
+   * Starts and stops copies to match the register, and sends them their settings even if unchanged: a new process may
+   * have got older ones. A peeked document may never have been decided, but the next round corrects a wrong start or
+   * stop. Nothing is started at a format level that this version cannot read; the cluster service then stops the host.
    */
   #reconcileAll(attempt: number): void {
     if (this.#isStopping) return;
@@ -137,8 +136,8 @@ export class HostCopies {
   }
 
   /**
-   * A host that starts without a majority runs no copy, and a forced quorum must know where each log ends. Opening a
-   * copy decides nothing: it stays passive. One that does not open within the bound is left out.
+   * A host that starts without a majority runs no copy, but a forced quorum must know where each log ends. Opening a
+   * copy is safe, because it stays passive. A copy that does not open in time is left out.
    */
   async openWithoutQuorum(document: RegisterDocument): Promise<readonly SurvivingCopy[]> {
     const unopened = this.all.filter((own) => !this.#entries.has(keyOf(own)));
@@ -151,7 +150,7 @@ export class HostCopies {
     );
   }
 
-  /** The copy was removed, or is moved. Its files stay, for people to delete. */
+  /** Stops a copy that was removed or whose files are being moved. The files stay, for the administrator to delete. */
   #endCopy(entry: Entry): void {
     if (entry.isEnding) return;
     const { cluster, logger } = this.#options;
@@ -190,7 +189,9 @@ export class HostCopies {
     this.#options.logger.warn({ storageGroup, decision, copy }, 'the process of a copy ended');
   }
 
-  /** Whoever had the files open under an earlier service of this host holds the folder's lock until it has ended. */
+  /**
+   * A process of this host's previous service may still have the files open. It holds the folder's lock until it exits.
+   */
   async #attachShared(own: OwnCopy, group: StorageGroupRecord): Promise<void> {
     const { cluster, clock, logger, dataFolder } = this.#options;
     const { storageGroup, copy } = own;
@@ -207,11 +208,11 @@ export class HostCopies {
       if (!entry.isEnding && !this.#isStopping) attach();
     } catch (error) {
       logger.error({ storageGroup, reason: messageOf(error) }, 'an earlier process may have the files open');
-      this.#entries.delete(keyOf(own)); // it is tried again
+      this.#entries.delete(keyOf(own)); // the next round tries again
     }
   }
 
-  /** With the command as it is by now: a wrong one may have been mended. */
+  /** Uses the current attach or detach command, since a wrong one may have been corrected. */
   async #runStep({ storageGroup, copy }: OwnCopy, group: StorageGroupRecord, step: 'attach' | 'detach'): Promise<void> {
     const { cluster, dataFolder, config } = this.#options;
     const latest = member(cluster.status().document?.storageGroups ?? {}, storageGroup);
@@ -239,10 +240,10 @@ export class HostCopies {
         entry.remote = undefined;
       },
       onDied: async (hasHung, exitReason) => {
-        // Given up while it is mounted, it would cost this machine its power.
+        // Detach first: if the storage were given up while it is mounted, the next owner would fence this machine.
         if (group.attachment !== undefined) await entry.stop();
         await this.#died(entry, hasHung, exitReason);
-        this.#entries.delete(keyOf(entry)); // a new one begins closed
+        this.#entries.delete(keyOf(entry)); // the next round creates a new entry, with the files closed
       },
     });
   }
@@ -277,47 +278,46 @@ export class HostCopies {
     cluster.attach(storageGroup, entry.remote, copy);
   }
 
-  /** A connection to the cluster port goes to the copy that it names. Nobody waits for one that is starting. */
+  /**
+   * Passes a connection from the cluster port to the copy that it names, or closes it if that copy is not listening.
+   */
   handOver(serverName: string, arrival: Arrival): void {
     const { process, remote } = this.#entries.values().find((entry) => entry.serverName === serverName) ?? {};
     if (process === undefined || remote?.isListening !== true) arrival.socket.destroy();
     else process.handOver(arrival);
   }
 
-  /** Each process keeps connections of its own, and has no heartbeats. */
+  /** The processes have connections of their own but no heartbeats, so the service reports a lost network to them. */
   networkLost(peer: string, network: string): void {
     for (const { remote } of this.#entries.values()) remote?.networkLost(peer, network);
   }
 
-  /** One that does not answer reads them within a second of going on. */
+  /** A process that does not respond reads the settings within a second after it continues. */
   async rereadSettings(): Promise<void> {
     await Promise.allSettled([...this.#entries.values()].flatMap(({ remote }) => remote?.rereadSettings() ?? []));
   }
 
-  /** Each process locates the others by itself. */
   hostsChanged(): void {
     const { hosts, networks } = this.#options.config;
     for (const { remote } of this.#entries.values()) remote?.hostsChanged({ hosts, networks });
   }
 
-  /**
-   * The log returns to the network that it is meant for. What the service itself says is little, and stays where it is.
-   */
+  /** Replication returns to its preferred network. The service's own traffic is small, and stays where it is. */
   networkBack(peer: string, network: string): void {
     for (const { remote } of this.#entries.values()) remote?.networkBack(peer, network);
   }
 
-  /** `copy`: without it this host's first one; so in what follows. */
+  /** Here and below, `copy` defaults to this host's first copy. */
   view(storageGroup: string, copy = this.#first): CopyView | undefined {
     const entry = this.#entries.get(keyOf({ storageGroup, copy }));
     return entry?.remote?.view() ?? entry?.shared?.view();
   }
 
-  /** What the copy's process last told; undefined while there is none. */
+  /** The latest status from the copy's process. Undefined while there is no process. */
   facts(own: OwnCopy): CopyStatusUpdate | undefined {
     const { remote, shared } = this.#entries.get(keyOf(own)) ?? {};
     if (remote === undefined && shared !== undefined) return { ...NO_STATUS, view: shared.view() };
-    // One that ends at each start is failed all the time, and not starting now and then.
+    // A copy that dies at every start is shown as failed throughout, and not as starting now and then.
     const failure = this.failureOf(own);
     if (failure !== undefined) return { ...NO_STATUS, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
     return remote?.news();
@@ -328,7 +328,7 @@ export class HostCopies {
     return hasOpened(this.#entries.get(keyOf(own))?.remote) ? undefined : this.#failures.get(keyOf(own));
   }
 
-  /** Why the copy that is active here has not synced its disk within `limitMs`. Undefined: it has, or none is. */
+  /** Why the active copy here has not synced its disk within `limitMs`. Undefined if it has, or if none is active. */
   async probe(storageGroup: string, limitMs: number): Promise<string | undefined> {
     const { clock } = this.#options;
     const entries = [...this.#entries.values()].filter((entry) => entry.storageGroup === storageGroup);
@@ -353,9 +353,8 @@ export class HostCopies {
   }
 
   /**
-   * As soon as its process has opened its files: that of the copy which the register's document of
-   * `version` gives to this host. Before, it may have been removed, and a process that is still to end
-   * serves nobody. Problem('CopyNotRunning')
+   * Waits until the copy that register `version` assigns to this host has opened its files. The process of a copy that
+   * was removed earlier may still be exiting, and does not count. Problem('CopyNotRunning')
    */
   async whenOpen(storageGroup: string, version: number, copy = this.#first): Promise<RemoteCopy> {
     const { clock, cluster } = this.#options;
@@ -367,7 +366,7 @@ export class HostCopies {
     return this.remote(storageGroup, copy);
   }
 
-  /** While its files are moved, as the register's document of `version` says. Problem('CopyNotEnded') */
+  /** Waits for the process to exit after register `version` has begun a move of its files. Problem('CopyNotEnded') */
   async whenEnded(own: OwnCopy, version: number): Promise<void> {
     const { clock, cluster } = this.#options;
     const hasEnded = (): boolean =>
@@ -377,7 +376,9 @@ export class HostCopies {
     throw temporaryProblem('CopyNotEnded', message);
   }
 
-  /** Within a bound: then whoever goes on finds the register as it was before, and says so. */
+  /**
+   * Waits until this host has seen register `version`. After a timeout the caller finds the old state and reports that.
+   */
   async whenSeen(version: number): Promise<void> {
     const { clock, cluster } = this.#options;
     const isSeen = (): boolean => (cluster.status().document?.version ?? 0) >= version;
@@ -394,7 +395,7 @@ export class HostCopies {
     );
   }
 
-  /** As if it had crashed: a drill (Test-Failover). */
+  /** Simulates a crash, for Test-Failover. */
   kill(storageGroup: string): void {
     this.#options.logger.warn({ storageGroup }, 'the process of a copy is killed, for a test');
     this.#entries.get(keyOf({ storageGroup, copy: this.#first }))?.process?.kill();

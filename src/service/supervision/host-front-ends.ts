@@ -1,8 +1,8 @@
 /**
- * The front ends of a host: the processes of the roles hub and access, by which people and other mail servers come in.
- * On a node they begin after its copies: without these there is nothing behind them, and after a power cut every moment
- * of the processor counts. And after the first look at the register: a hub that was away would refuse the mail of a new
- * domain or storage group for good.
+ * Supervises a host's front ends: the hub and access processes, to which clients and other mail servers connect. On a
+ * node they start after the copies: they are useless without them, and after a power cut the copies need the CPU. They
+ * also wait for the first poll of the register, or a hub that was down would reject the mail of a new domain or storage
+ * group permanently.
  */
 
 import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
@@ -22,17 +22,16 @@ import { isWanted, type RegisterDocument } from '../../cluster/register/register
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { FrontEndProcess } from './front-end-process.ts';
 
-/** A copy that takes longer to open keeps nobody out: the other node's may serve. */
+/** The front ends start after this time even if a copy is not open, because another node's copy may be active. */
 const COPIES_LIMIT_MS = 5_000;
 const COPIES_POLL_MS = 50;
-/** Each front end reads in each storage group this often, and has as long for it. */
+/** The interval and the timeout of each front end's test read in each storage group. */
 const READ_INTERVAL_MS = 2_000;
 const REREAD_LIMIT_MS = 1_000;
 
 export interface HostFrontEndsOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
-  /** Whether the copies of this host have opened their files. */
   readonly areCopiesOpen: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -44,7 +43,7 @@ export class HostFrontEnds {
   #cancel: Cancel | undefined;
   #hasPolledRegister = false;
   #wanted: readonly string[] = [];
-  /** All their mail passes the queue of a hub. */
+  /** The storage groups in async mode. All their mail passes through a hub's queue. */
   #async: readonly string[] = [];
   #reading: PeriodicTask | undefined;
 
@@ -80,12 +79,12 @@ export class HostFrontEnds {
     for (const frontEnd of this.processes) frontEnd.notify('onHostsChanged');
   }
 
-  /** For whoever watches the cluster at a front end of this host. */
+  /** Makes the consoles that are open on this host refresh. */
   clusterChanged(): void {
     for (const frontEnd of this.processes) frontEnd.notify('onClusterNews');
   }
 
-  /** At these addresses, too, and at no further ones. To be said again and again: a process may have just begun. */
+  /** Sets the additional addresses to listen on. Call it repeatedly, because a process may have just restarted. */
   listenAt(addresses: readonly string[]): void {
     for (const frontEnd of this.processes) frontEnd.notify('onAddresses', addresses);
   }
@@ -130,18 +129,18 @@ export class HostFrontEnds {
     );
   }
 
-  /** Whether each of them runs and says something within `limitMs`. */
+  /** Whether every front end runs and responds within `limitMs`. */
   async areResponsive(limitMs: number): Promise<boolean> {
     const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.isResponsive(limitMs)));
     return !responses.includes(false);
   }
 
-  /** People are better off at another front end: a hub cannot keep mail here. */
+  /** Whether the hub's disk hangs. It then cannot queue mail, and clients are better served by another front end. */
   get hasHungDisk(): boolean {
     return this.processes.some(({ stall }) => stall?.of === 'disk' && stall.isHung);
   }
 
-  /** What the register says: nobody waits for a storage group that is not to be served. */
+  /** Takes from the register which storage groups should be online. Only those are probed. */
   seen(document: RegisterDocument): void {
     const all = Object.keys(document.storageGroups);
     this.#wanted = all.filter((storageGroup) => isWanted(document, storageGroup));
@@ -149,7 +148,7 @@ export class HostFrontEnds {
     for (const frontEnd of this.processes) frontEnd.keepOnly(this.#wanted);
   }
 
-  /** Each front end reads in these storage groups now. Of the others it is told when it last did. */
+  /** Has each front end read these storage groups now. For the others it reports the time since the last read. */
   probe(storageGroups: readonly string[], limitMs: number): Promise<readonly FrontEndProbe[]> {
     const others = this.#wanted.filter((storageGroup) => !storageGroups.includes(storageGroup));
     const probes = this.processes.flatMap((frontEnd) => [

@@ -1,7 +1,7 @@
 /**
- * The files of a copy go to another folder of this host. Until the register says that the copy lies there, the old ones
- * stay as they are: a move that fails, or is killed, has changed nothing. On the same disk files are linked, which
- * takes no time and no room; elsewhere packs, which only grow, are copied before the copy's process ends.
+ * Moves a copy's files to another folder of this host. The old files stay untouched until the register names the new
+ * folder, so a move that fails or is killed changes nothing. On the same disk the files are hard-linked, which takes no
+ * time and no space. Otherwise the packs, which only grow, are copied before the copy's process is stopped.
  */
 import { constants, existsSync, type Stats } from 'node:fs';
 import { copyFile, link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
@@ -65,7 +65,7 @@ export async function moveCopy(
     await rm(join(to, MOVED_FROM), { force: true });
     return { wasLeft: true };
   }
-  // Whoever comes late must not bring an old folder, which may be empty by now, over the one in use.
+  // A late request must not copy the old folder, which may be empty by now, over the one in use.
   const state = moveState(document, { storageGroup, copy, from: request.from ?? null, to: request.to });
   if (state === 'at-end') return {};
   if (state !== 'on-the-way') {
@@ -94,7 +94,7 @@ async function movedFrom(folder: string): Promise<string | undefined> {
   return text === '' ? undefined : text;
 }
 
-/** Of all copies of this host, as the register has them. */
+/** The folders of all copies of this host, according to the register. */
 function foldersIn({ storageGroups }: RegisterDocument, host: string, dataFolder: string): readonly string[] {
   return Object.entries(storageGroups).flatMap(([name, group]) =>
     group.copies
@@ -103,7 +103,7 @@ function foldersIn({ storageGroups }: RegisterDocument, host: string, dataFolder
   );
 }
 
-/** Nothing else is deleted, whatever the order says. */
+/** Only a folder that looks like a copy's is ever deleted, whatever the request says. */
 function isOfCopy(folder: string): boolean {
   return ['log', 'packs'].some((name) => existsSync(join(folder, name)));
 }
@@ -155,7 +155,7 @@ function isOfLock(path: string): boolean {
   return path.startsWith(FOLDER_LOCK_NAME);
 }
 
-/** Of `from`. Undefined when it is gone by now, or `to` is like it. */
+/** Returns the status of `from`. Undefined if it no longer exists, or if `to` already matches it. */
 async function statIfDifferent(from: string, to: string): Promise<Stats | undefined> {
   const source = await stat(from).catch(unlessGone);
   if (source === undefined) return undefined;

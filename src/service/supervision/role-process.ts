@@ -1,6 +1,6 @@
 /**
- * A role process of a host, as its cluster service keeps it: started, watched, ended when it hangs, started again when
- * it has ended. It ends with the service: the pipe between them is its lifeline.
+ * Supervises one role process: starts it, watches it, kills it when it hangs and restarts it when it exits. The process
+ * exits with the service, because it notices that their IPC channel has closed.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -23,26 +23,26 @@ import {
 import { effortOf } from '../../platform/process/thread-effort.ts';
 
 const STOP_LIMIT_MS = 5_000;
-/** One that was killed and is still there waits for a disk or a share, and nobody can end it. */
+/** A process that outlives SIGKILL is blocked on a disk or a share, so the service stops waiting for it. */
 const KILLED_LIMIT_MS = 1_000;
 /**
- * One that was ended while it computed may only have had long work, and may meet the same again. So the next one gets
- * twice the time, up to this factor, until one has run for `defaultTiming.restartPeriodMs`.
+ * A process that was killed while it computed may only have had a long job, and may get the same again. So its
+ * successor gets twice the time, up to this factor, until one has run for `defaultTiming.restartPeriodMs`.
  */
 const MAX_HANG_FACTOR = 64;
 
 export interface RoleProcessOptions {
   readonly name: string;
-  /** Arguments of main.ts; asked before every start. */
+  /** The arguments of main.ts, computed before every start. */
   readonly args: () => readonly string[];
-  /** Where the usual will not do. */
+  /** Defaults to `roleMemory.usual`. */
   readonly memory?: RoleMemory;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Without a sign of life for so long, it hangs. Absent: as at the usual takeover time. */
+  /** A process that is silent for this long hangs. Defaults to the limit at the default failover time. */
   readonly hangMs?: () => number;
   readonly onStarted: (child: ChildProcess, watchdog: Watchdog) => void;
-  /** Resolves when a new one may be started. */
+  /** The restart waits for this promise. */
   readonly onEnded: (hasHung: boolean) => Promise<void>;
 }
 
@@ -53,7 +53,7 @@ export class RoleProcess {
   #isStopping = false;
   readonly #pause = new RestartPause();
   #limitsToEnd = 1;
-  /** Why the newest process ends, if it has said so. */
+  /** The exit reason that the newest process has sent, if any. */
   exitReason: string | undefined;
 
   constructor(options: RoleProcessOptions) {
@@ -85,7 +85,7 @@ export class RoleProcess {
     const watchdog = this.#watch(child, () => {
       hasHung = true;
     });
-    // Not `exit`: its last words may still be in the pipe then.
+    // At `exit` the message with the exit reason may still be in the pipe.
     child.once('close', (code, signal) => {
       const ranMs = clock.monotonicMs() - startedMs;
       this.#child = undefined;
@@ -133,7 +133,7 @@ export class RoleProcess {
     });
   }
 
-  /** A connection for it, which is closed while there is no process. */
+  /** Passes a connection to the process, or closes it if there is none. */
   handOver(arrival: Arrival): void {
     if (this.#sockets === undefined) arrival.socket.destroy();
     else this.#sockets.send(arrival);
@@ -143,7 +143,7 @@ export class RoleProcess {
     this.#child?.kill('SIGKILL');
   }
 
-  /** Ends it cleanly, by force after a bound. */
+  /** Sends SIGTERM, and SIGKILL after `STOP_LIMIT_MS`. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     const child = this.#child;

@@ -1,7 +1,6 @@
 /**
- * The process of a copy on shared storage, from the moment when this host may open the files until it has surely closed
- * them (cluster/ownership/shared-copy.ts). It is not started again by itself: whoever owns the files then starts
- * another one.
+ * The process of a copy on shared storage, from when this host may open the files until it has certainly closed them
+ * (cluster/ownership/shared-copy.ts). It is not restarted: the next owner of the files starts a new one.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -23,13 +22,13 @@ export interface SharedCopyProcessOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onStarted: (remote: RemoteCopy, process: RoleProcess) => void;
-  /** Also when it was closed. */
+  /** Called at every exit, including a requested one. */
   readonly onEnded: () => void;
-  /** Nobody had asked for its end. */
+  /** Called after an exit that was not requested. */
   readonly onDied: (hasHung: boolean, exitReason: string | undefined) => Promise<unknown>;
 }
 
-/** Resolves when it has opened the files. Problem('CopyNotRunning') */
+/** Resolves when the process has opened the files. Problem('CopyNotRunning') */
 export async function openSharedCopy(options: SharedCopyProcessOptions): Promise<OpenFiles> {
   const { storageGroup, clock, logger, hangMs } = options;
   const ended = Promise.withResolvers<void>();
@@ -63,7 +62,7 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
       `Cannot open the files of ${storageGroup}: ${process.exitReason ?? 'the process of the copy ended. The log of this host says why'}.`,
     );
   }
-  // It is certain only when the process is gone: one that waits for the storage cannot even be killed.
+  // The files are closed only when the process has exited: one that is blocked on the storage survives SIGKILL.
   const close = (): Promise<void> => {
     void process.stop();
     return ended.promise;

@@ -20,7 +20,7 @@ export const trackingLimits = {
   waitingBytes: 4 * MIB,
   /** More are split over several events. */
   recipientsOfEvent: 100,
-  /** Of one host's answer to a search. */
+  /** The maximum size of one host's response to a search. */
   answerBytes: 16 * MIB,
   pruneIntervalMs: 60_000,
 };

@@ -82,7 +82,7 @@ function parsed(line: string): LoggedEvent | undefined {
   }
 }
 
-/** Or a search for somebody else's address would tell that he had the same message. */
+/** Restricts a search to its domains. Otherwise it would reveal that an outside address received the same message. */
 function conditionsWithin(query: TrackingQuery): readonly Condition[] {
   const { domains, addedMs, ids } = query;
   const conditions = conditionsOf(query);

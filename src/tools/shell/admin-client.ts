@@ -1,7 +1,6 @@
 /**
- * The administrator's connection: finds the cluster from a folder, shows the administrator's
- * certificate to the first host that answers, and asks it. Every host but a mere witness can answer
- * every command, so which one it is does not matter.
+ * The shell's connection to the cluster. It finds the hosts from a folder and sends the command, with the
+ * administrator's certificate, to the first one that responds. Every host except a witness can run every command.
  */
 
 import { existsSync } from 'node:fs';
@@ -26,12 +25,12 @@ import { loginName } from './login-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
 const RESPONSE_TIMEOUT_MS = 120_000;
-/** At most, by the monotonic clock. */
+/** A timer may fire this much early, measured by the monotonic clock. */
 const TIMERS_ARE_EARLY_MS = 100;
-/** They take as long as the database, the mail or the cluster is large. */
+/** The duration of these commands depends on the size of the database, the mail or the cluster. */
 const LONG_COMMANDS =
   /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$|\w+-nodemaintenance$)/i;
-/** As long as a list is. */
+/** With these parameters it depends on the length of a list. */
 const LISTS = ['FromCsv', 'FromPasswdFile'];
 const SEED_TIMEOUT_MS = DAY_MS;
 
@@ -47,8 +46,8 @@ export interface ClusterAccess {
 }
 
 /**
- * `folder` is the folder in which the cluster was formed, or one host's data folder.
- * Problem('ClusterNotFound' | 'NoAdministrator'), or what its files have.
+ * `folder` is the folder in which the cluster was formed, or one host's data folder. Problem('ClusterNotFound' |
+ * 'NoAdministrator'), and those of reading its files.
  */
 export function findCluster(folder: string): ClusterAccess {
   if (existsSync(join(folder, CONFIG_FILE_NAME))) {
@@ -69,10 +68,7 @@ export function findCluster(folder: string): ClusterAccess {
   return { hosts: anyConfig(folder, marker.hosts), identity: readIdentity(clusterFiles.administrator(folder)) };
 }
 
-/**
- * A host's folder may be damaged or gone: that is what the demo is for. Any other one that
- * was not evicted knows the hosts as well.
- */
+/** The demo invites damaging or deleting a host's folder. Any other host that was not evicted has the list too. */
 function anyConfig(folder: string, hosts: readonly string[]): readonly HostEntry[] {
   const faults: unknown[] = [];
   for (const host of hosts) {
@@ -111,13 +107,13 @@ export class AdminClient {
     });
   }
 
-  /** What the command answers, or its Problem. Problem('ClusterUnreachable') when no host answers. */
+  /** Throws the command's Problem, or Problem('ClusterUnreachable') if no host responds. */
   async run(request: AdminRequest): Promise<AdminResponse> {
     const connection = await this.#connect();
     try {
       return await sendCommand(connection, request);
     } catch (error) {
-      // That host alone may be cut off from the votes, or from etcd. What only reads can be asked again.
+      // Perhaps only that host is cut off from the votes or from etcd. A read-only command is safe to repeat.
       if (!isProblem(error, 'NoQuorum') || !/^get-/i.test(request.command)) throw error;
       const asked = connection.channel.remoteHost;
       const others = this.#access.hosts.filter((host) => host.name !== asked && !onlyVotes(host));
@@ -167,14 +163,14 @@ async function sendCommand(connection: Rpc, request: AdminRequest): Promise<Admi
     if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
     if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
       throw outcomeUnknown(request.command, connection.channel.remoteHost, error);
-    // This host has answered: it names another one that has not.
+    // The connected host did respond: its error names another host that did not.
     throw new Problem('OutcomeUnknown', error.message, { temporary: true, cause: error });
   } finally {
     connection.channel.close('done');
   }
 }
 
-/** One that runs nothing but its vote carries out no commands: it can only say so. */
+/** A witness comes last: it can only report that it runs no commands. */
 function commandHostsFirst(hosts: readonly HostEntry[]): readonly HostEntry[] {
   return [...hosts.filter((host) => !onlyVotes(host)), ...hosts.filter(onlyVotes)];
 }
@@ -183,7 +179,7 @@ function onlyVotes({ roles }: HostEntry): boolean {
   return roles.every((role) => role === 'witness');
 }
 
-/** Whether the cluster service of one host accepts connections; by its own folder, for others may not know it yet. */
+/** Whether a host's service accepts connections. Reads that host's own folder, since others may not know it yet. */
 export async function hostAnswers(folder: string, host: string): Promise<boolean> {
   const access = findCluster(clusterFiles.host(folder, host));
   return await new AdminClient({ ...access, hosts: access.hosts.filter((each) => each.name === host) }).answers();

@@ -1,4 +1,4 @@
-/** What `bin/holdfast` understands besides the commands of the shell. Each part is loaded only when it is asked for. */
+/** What `bin/holdfast` accepts besides the commands of the shell. */
 import manifest from '../../../package.json' with { type: 'json' };
 import { messageOf, Problem } from '../../base/problem.ts';
 
@@ -6,7 +6,7 @@ const NODE_FLOOR = '24.21.0';
 /** Older ones can corrupt a WAL database that two connections use. */
 const SQLITE_FLOOR = '3.51.3';
 
-/** What writes a log of its own. */
+/** The subcommands that write a log of their own. */
 export const serviceCommands: readonly string[] = ['demo', 'host', 'copy', 'share', 'hub', 'access'];
 export const subCommands: readonly string[] = [
   ...serviceCommands,
@@ -61,7 +61,7 @@ export function programVersion(): string {
   return manifest.version;
 }
 
-/** What a host's service hands over to the process of a copy. Problem('ArgumentInvalid') for everybody else's words. */
+/** Parses the JSON that a service passes to a copy's process. Problem('ArgumentInvalid') for anything else. */
 export function copyArguments<T>(words: readonly string[]): T {
   try {
     if (words.length === 1 && words[0]?.startsWith('{')) return JSON.parse(words[0]) as T;
@@ -78,10 +78,7 @@ export function copyArguments<T>(words: readonly string[]): T {
   );
 }
 
-/**
- * The one option of the processes of a host. Problem('ArgumentInvalid'). Every command loads this file, and Node's own
- * parser of options takes 10 ms to load.
- */
+/** Parses --data by hand: every command loads this file, and Node's parser takes 10 ms. Problem('ArgumentInvalid') */
 export function dataFolderOption(words: readonly string[]): string {
   const [, folder] = /^--data[= ](.+)$/s.exec(words.length <= 2 ? words.join(' ') : '') ?? [];
   if (folder !== undefined) return folder;

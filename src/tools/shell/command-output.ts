@@ -1,7 +1,6 @@
 /**
- * What a command prints. Hosts tell their progress in lines, whoever asks; on a terminal those that count messages
- * (transfer/import/progress-line.ts) or mailboxes become a bar that is drawn in its place. Every command loads this: it
- * imports nothing.
+ * A command's output. Hosts always report progress as lines. On a terminal, lines that count messages or mailboxes
+ * (transfer/import/progress-line.ts) are drawn as a progress bar. Every command loads this file, so it imports nothing.
  */
 
 export interface OutputStream {
@@ -15,7 +14,7 @@ const CLEAR_LINE = '\r\x1b[K';
 const USUAL_COLUMNS = 80;
 const MIN_BAR_COLUMNS = 10;
 const MAX_BAR_COLUMNS = 30;
-/** Left to the words, so that the bar keeps its width while they change. */
+/** Columns reserved for the text, so that the bar keeps its width while the text changes. */
 const WORDS_COLUMNS = 85;
 
 export class CommandOutput {
@@ -24,7 +23,7 @@ export class CommandOutput {
   readonly #drawsBars: boolean;
   #isBarOpen = false;
 
-  /** `terminal`: its kind, as TERM says it. */
+  /** `terminal` is the value of TERM. */
   constructor(out: OutputStream, error: OutputStream, terminal: string | undefined) {
     this.#out = out;
     this.#error = error;
@@ -45,20 +44,20 @@ export class CommandOutput {
     }
     const [, title = '', words = '', done, total] = counted;
     const share = Number(done) >= Number(total) ? 1 : Number(done) / Number(total);
-    // A line that touches the edge may wrap, and could not be drawn again.
+    // A line that fills the last column may wrap, and could then not be redrawn.
     this.#error.write(CLEAR_LINE + barLine(title, share, words, (this.#error.columns || USUAL_COLUMNS) - 1));
     this.#isBarOpen = true;
     if (share === 1) this.endBar();
   };
 
-  /** It stays as it is, and what follows has a line of its own. */
+  /** Leaves the bar on the screen and starts a new line. */
   endBar(): void {
     if (this.#isBarOpen) this.#error.write('\n');
     this.#isBarOpen = false;
   }
 }
 
-/** Where room is short, the title gives way before the rate and the time left. */
+/** In a narrow terminal the title is cut before the rate and the remaining time. */
 function barLine(title: string, share: number, words: string, columns: number): string {
   const width = Math.max(MIN_BAR_COLUMNS, Math.min(MAX_BAR_COLUMNS, columns - WORDS_COLUMNS));
   const bar = `[${'#'.repeat(Math.floor(share * width)).padEnd(width, '.')}] `;

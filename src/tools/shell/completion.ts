@@ -1,7 +1,6 @@
 /**
- * `holdfast completion bash|zsh|fish`: a script by which a shell completes commands, parameters and their choices. All
- * words stand in the script, made from the registry, so that a key press starts no program. Letter case does not
- * matter, as in the commands themselves.
+ * `holdfast completion bash|zsh|fish` prints a script that completes commands, parameters and their choices, in any
+ * letter case. The script contains all words from the registry, so that a key press starts no program.
  */
 import { allParametersOf } from '../../admin/arguments.ts';
 import { nearestNames } from '../../admin/nearest-names.ts';

@@ -1,6 +1,4 @@
-/**
- * What went wrong, as the one line that a person at a terminal gets, and what to do where the system's word is known.
- */
+/** Turns an error into one line for the terminal, with advice for well-known system errors. */
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { escapeControl } from './format.ts';
 
@@ -24,7 +22,7 @@ export function errorLine(error: unknown, logHint: string): string {
   return escapeControl(`Cannot go on: internal error (${messageOf(error).slice(0, 300)}). ${logHint}`);
 }
 
-/** The system's refusal while doing `action` ("form the cluster in /x") as a Problem; anything else as it is. */
+/** Wraps a system error during `action` ("form the cluster in /x") in a Problem. Returns other errors unchanged. */
 export function explainSystemError(action: string, error: unknown): unknown {
   const state = isProblem(error) ? undefined : systemState(error);
   return state === undefined ? error : new Problem('SystemRefused', `Cannot ${action}: ${state}.`, { cause: error });

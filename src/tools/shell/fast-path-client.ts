@@ -1,7 +1,4 @@
-/**
- * A command as it is typed on a machine where a host runs: its service does all but the printing. This is all that the
- * command loads then, so it imports next to nothing.
- */
+/** The shell's side of the fast path (fast-path-protocol.ts). It imports almost nothing, so that it starts quickly. */
 import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -28,13 +25,13 @@ export interface FastPathStreams {
   readonly error: (text: string) => void;
 }
 
-/** Of whoever asks, when it is not this program as it is. */
+/** Tests override these facts about the calling process. */
 interface Caller {
   readonly build: string | undefined;
   readonly isAtTerminal: boolean;
 }
 
-/** The exit code; undefined: no host here does it, and nothing was done. Problem('OutcomeUnknown') */
+/** Returns the exit code, or undefined if no local service took the command. Problem('OutcomeUnknown') */
 export async function runOnFastPath(
   words: readonly string[],
   streams: FastPathStreams,
@@ -52,7 +49,7 @@ export async function runOnFastPath(
   return undefined;
 }
 
-/** As most people write it; the service looks whether it was so. */
+/** Recognises the usual spellings of --data. The service parses the words fully, and declines if it disagrees. */
 function dataIn(words: readonly string[]): string | undefined {
   for (const [index, word] of words.entries()) {
     const named = /^--?data(?:[:=](.*))?$/is.exec(word);
@@ -61,7 +58,7 @@ function dataIn(words: readonly string[]): string | undefined {
   return undefined;
 }
 
-/** As findCluster has it: a host's own folder, or that of a cluster which was formed here. */
+/** Like `findCluster`, accepts a host's data folder or the folder in which a cluster was formed. */
 function findServices(folder: string): { readonly token: string; readonly hosts: readonly string[] } | undefined {
   try {
     const isHost = existsSync(hostFiles.config(folder));
@@ -71,11 +68,11 @@ function findServices(folder: string): { readonly token: string; readonly hosts:
     const { hosts } = JSON.parse(readFileSync(clusterFiles.marker(folder), 'utf8')) as { hosts: readonly string[] };
     return { token, hosts: hosts.map((host) => join(folder, host)) };
   } catch {
-    return undefined; // what is missing or wrong, the longer way says
+    return undefined; // the normal path reports what is missing or wrong
   }
 }
 
-/** 'nobody': no service is there, or it ended before it began with the command. */
+/** 'nobody': no service listens there, or it exited before it began the command. */
 type Ending = 0 | 1 | undefined | 'nobody';
 
 class FastPathCall {
@@ -83,7 +80,7 @@ class FastPathCall {
   readonly #build: string;
   readonly #streams: FastPathStreams;
   readonly #ended = Promise.withResolvers<Ending>();
-  /** What is under way, once the service has the words. */
+  /** The command's name, once the request has been sent. */
   #command: string | undefined;
   #hasBegun = false;
   #layout: Extract<FastPathOutput, { type: 'answer' }> | undefined;
@@ -126,7 +123,7 @@ class FastPathCall {
     this.#silenceTimer = setTimeout(() => this.#giveUp(), limitMs);
   }
 
-  /** A service that was halted may still read the words when it goes on. */
+  /** Once the request is sent the outcome is unknown: a stopped service may still read it when it continues. */
   #giveUp(): void {
     if (this.#command === undefined) this.#ended.resolve('nobody');
     else this.#ended.reject(outcomeUnknown(this.#command, 'the service of this host'));

@@ -1,9 +1,9 @@
 /**
- * Where a host's service takes commands that are typed on its own machine. It reads the words as the shell does
- * (tools/shell/shell.ts) and leaves to it what wants a person, a file or a secret.
+ * The service's side of the fast path. It parses the words as shell.ts does, and declines commands that need a prompt,
+ * a file or a secret.
  *
- * The socket is its owner's alone. Beyond that whoever calls shows the token of the HTTP interface: a role process that
- * was broken into has the same owner, and may not give commands.
+ * Only the socket's owner can connect. The caller must also present the token of the HTTP interface, because a
+ * compromised role process has the same owner and must not run commands.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
@@ -22,7 +22,7 @@ export interface FastPathListenerOptions {
   readonly build: string;
   /** SHA-256 as hex; an administrator may change it. */
   readonly tokenSha256: () => string;
-  /** Runs a command as AdminService does; the answer is an AdminResponse in JSON. */
+  /** `AdminService.command`. It returns an AdminResponse in JSON. */
   readonly command: (body: Buffer, reportProgress: (line: string) => void, user: string) => Promise<Uint8Array>;
   readonly logger: Logger;
 }
@@ -36,13 +36,13 @@ export class FastPathListener {
     this.#options = options;
     this.#server = createServer((socket) => this.#accept(socket));
     this.#server.maxConnections = fastPathLimits.connections;
-    // The file system knows no sockets: commands take the longer way.
+    // For example, the file system does not support sockets. Commands then use the cluster port.
     this.#server.on('error', (error) =>
       options.logger.info({ reason: messageOf(error) }, 'commands on this machine come over the network'),
     );
   }
 
-  /** The folder is locked by this process, so a socket that lies there is a dead one's. */
+  /** This process holds the folder's lock, so an existing socket was left by a dead process. */
   start(): void {
     removeFile(this.#options.path);
     this.#server.listen(this.#options.path);
@@ -94,7 +94,7 @@ export class FastPathListener {
     }
   }
 
-  /** As a host says it over the network. */
+  /** Has the same wording as an internal error over the network. */
   #internal(error: unknown): Problem {
     this.#options.logger.error({ reason: error instanceof Error ? error.stack : String(error) }, 'a command failed');
     return new Problem('Internal', `Cannot answer: internal error (${messageOf(error).slice(0, 200)})`);

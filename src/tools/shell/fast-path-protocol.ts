@@ -1,17 +1,17 @@
 /**
- * A command on a machine where a host runs need not load the program a second time: the service has it in memory. The
- * words go to it over a socket in its data folder, and what is to be printed comes back. That saves the schemas of all
- * commands, TLS and the search for the hosts: two thirds of the time that a command takes.
+ * The fast path. On a machine where a host runs, the shell need not load the whole program: it sends its words to the
+ * service over a socket in the data folder, and prints what comes back. That saves loading the commands' schemas, TLS
+ * and the search for the hosts, which are two thirds of a command's time.
  *
- * Each side sends lines of JSON. The service greets, the command says its words, then come answers until the last one.
- * An empty line says that the service still works on it.
+ * Both sides send lines of JSON: the service's greeting, the shell's request, then the output. An empty line is a
+ * heartbeat from the service.
  */
 import type { Column, Format } from '../../admin/command.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 
 /**
- * Made by scripts/build.mjs from all sources. A service of another build has other commands, or other words for them:
- * it is asked as another machine is. Sources that run as they are have none.
+ * A digest of all sources, set by scripts/build.mjs and undefined when they run directly. A service of another build
+ * may have other commands or parameters, so the shell reaches it over the cluster port.
  */
 export const ownBuild = process.env['HOLDFAST_BUILD'];
 
@@ -21,11 +21,11 @@ export interface Greeting {
 
 export interface FastPathRequest {
   readonly words: readonly string[];
-  /** The value of --data, as far as it could be seen; the service reads the words properly. */
+  /** The value of --data as the shell has guessed it. The service compares it with the parsed words. */
   readonly data: string | null;
-  /** Of the HTTP interface: whoever has it may give every command. */
+  /** The token of the HTTP interface, which allows every command. */
   readonly token: string;
-  /** Whether somebody could be asked. */
+  /** Whether the shell could prompt the user. */
   readonly isAtTerminal: boolean;
   /** The login name. */
   readonly user: string;
@@ -33,9 +33,9 @@ export interface FastPathRequest {
 
 export type FastPathOutput =
   | { readonly type: 'out' | 'error'; readonly text: string }
-  /** From here on it may have been done. */
+  /** From this message on, the command may have taken effect. */
   | { readonly type: 'begins'; readonly command: string; readonly withinMs: number }
-  /** The next line is an AdminResponse, to be printed so. */
+  /** The next line is an AdminResponse, to be printed in this layout. */
   | {
       readonly type: 'answer';
       readonly columns: readonly Column[];
@@ -43,28 +43,28 @@ export type FastPathOutput =
       readonly format: Format;
     }
   | { readonly type: 'ends'; readonly code: 0 | 1 }
-  /** Nothing was done: it wants a person, a file or a secret, or the token is wrong. */
+  /** Nothing was done: the command needs a prompt, a file or a secret, or the token is wrong. */
   | { readonly type: 'declines' };
 
 export const fastPathLimits = {
-  /** Of the words of a command line. */
+  /** The maximum size of a request. */
   typedBytes: 512 * 1024,
   connections: 64,
-  /** Of the socket's path: Linux cuts a longer one than 107 off without a word, macOS one than 103. */
+  /** Linux silently truncates a socket path after 107 bytes, and macOS after 103. */
   pathBytes: 103,
-  /** From the connection to the words, and from the connection to the greeting. */
+  /** How long after connecting each side waits for the other's first line. */
   greetingMs: 1_500,
   heartbeatMs: 1_000,
   silenceMs: 4_000,
 } as const;
 
-/** Where a host's service listens; undefined: its folder lies too deep. */
+/** Undefined if the path would be too long. */
 export function fastPathSocket(dataFolder: string): string | undefined {
   const path = hostFiles.commands(dataFolder);
   return Buffer.byteLength(path) > fastPathLimits.pathBytes ? undefined : path;
 }
 
-/** Calls `onLine` for each whole line, without its end. Lines may be long: nothing is looked at twice. */
+/** Calls `onLine` for each complete line, without its line feed. Lines may be long, so no byte is scanned twice. */
 export function splitLines(onLine: (line: string) => void): (chunk: Buffer) => void {
   let parts: Buffer[] = [];
   return (chunk) => {

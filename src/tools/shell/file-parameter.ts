@@ -1,13 +1,13 @@
-/** A file whose text is the value of a parameter, as an administrator has it on his own machine. */
+/** Reads a local file whose text is the value of a parameter. */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
 import { textOf } from '../../platform/config/yaml-text.ts';
 
-/** As .xlsx and .ods begin, and .xls. */
+/** The first bytes of .xlsx and .ods files, and of .xls files. */
 const WORKBOOKS = [Buffer.from('PK\x03\x04'), Buffer.from('d0cf11e0', 'hex')];
 
-/** In whatever form of Unicode it says it is, or in the code page of western Windows. Problem('FileUnreadable') */
+/** Accepts the Unicode encodings and Windows-1252. Problem('FileUnreadable') */
 export function fileParameter(name: string, path: string): string {
   try {
     const bytes = readFileSync(path);

@@ -1,17 +1,15 @@
 /**
- * How the objects that a command returns are printed: as a table, as a list of properties, as JSON or as CSV.
- * Values come from mail users and from other machines, so everything that could move a terminal's cursor or
- * turn its text around is escaped.
+ * Prints a command's results as a table, a list of properties, JSON or CSV. Values come from mail users and from other
+ * machines, so everything that could move the cursor or reorder text on a terminal is escaped.
  */
 import type { Column, Command, Format, Row, Value } from '../../admin/command.ts';
 import type { AdminResponse } from '../../admin/registry.ts';
 import { unreachable } from '../../base/assert.ts';
 import { csvOf } from '../../web/console/csv.ts';
 
-/** What is to be known of a command to print its answer. */
 type Printed = Pick<Command, 'columns' | 'table'>;
 
-/** What a command has answered: its objects, or with -WhatIf what would have been done. */
+/** Prints the rows or, with -WhatIf, what would have been done. */
 export function formatResponse(command: Printed, { rows, whatIf }: AdminResponse, format: Format): string {
   return whatIf === undefined ? formatRows(command, rows, format) : `What if: ${escapeControl(whatIf)}.\n`;
 }

@@ -1,6 +1,6 @@
 /**
- * The key of an archive is made by the shell, where the administrator is: the service may run on another machine, as
- * another user and in a sandbox. The file is on disk before the cluster hears of the key.
+ * The shell creates an archive's key, because the service may run on another machine, as another user and in a sandbox.
+ * The key file is on disk before the cluster receives the key.
  */
 import { lstatSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -30,7 +30,7 @@ export async function withKeyFile<T>(given: KeyFileUse, use: (text: string) => P
   try {
     return await use(text);
   } catch (error) {
-    // It would pass for the key of the archive that there is. After any other failure it may be in use.
+    // The file could be mistaken for the existing archive's key. After any other failure the key may be in use.
     if (!isProblem(error, 'ArchiveEnabled')) throw error;
     await rm(path);
     given.tell('The new key was not used, and its file is deleted.\n');
@@ -38,7 +38,7 @@ export async function withKeyFile<T>(given: KeyFileUse, use: (text: string) => P
   }
 }
 
-/** What cannot be looked at counts as there: reading it tells why. */
+/** A path that cannot be examined counts as existing, so that reading it reports the reason. */
 function isThere(path: string): boolean {
   try {
     return lstatSync(path, { throwIfNoEntry: false }) !== undefined;

@@ -1,4 +1,4 @@
-/** Who types a command, for the audit log. */
+/** The name of the user who runs a command, for the audit log. */
 import { userInfo } from 'node:os';
 
 export function loginName(): string {

@@ -1,20 +1,18 @@
 /**
- * A password that is typed at a terminal without being shown, or that comes from standard input. On the command line
- * other users of the machine would see it, and the shell would keep it in its history.
+ * Reads passwords from a terminal without echo, or from standard input. On the command line other users of the machine
+ * would see them, and the shell would keep them in its history.
  */
 import { StringDecoder } from 'node:string_decoder';
 import { Problem } from '../../base/problem.ts';
 
-/** More than any password has. */
 const MAX_SECRET_BYTES = 8 * 1024;
 
-/** What a terminal has of standard input, and what a pipe or a file has. */
 type Input = NodeJS.ReadStream | NodeJS.ReadableStream;
 
-/** One that is there already: a mistake in it does no harm. */
+/** These secrets exist already, so a typing mistake does no harm and they are asked for only once. */
 const KNOWN = /^(Old|OAuth|SessionToken)/;
 
-/** Piped in, each has a line. Problem('SecretMissing' | 'SecretsDiffer' | 'Cancelled') */
+/** Piped input has one secret on each line. Problem('SecretMissing' | 'SecretsDiffer' | 'Cancelled') */
 export async function readSecrets(
   names: readonly string[],
   input: Input,
@@ -58,7 +56,7 @@ const CTRL_D = '\u0004';
 const CTRL_U = '\u0015';
 const ESCAPE = '\u001b';
 const BACKSPACE = '\u007f';
-/** Arrows and the like. */
+/** Escape sequences, such as those of the arrow keys. */
 const KEY_SEQUENCE = new RegExp(`${ESCAPE}(?:\\[[0-9;]*[A-Za-z~]|O?.)`, 'g');
 
 function typed(input: NodeJS.ReadStream, request: string, say: (text: string) => void): Promise<string> {
@@ -83,7 +81,7 @@ function typed(input: NodeJS.ReadStream, request: string, say: (text: string) =>
   });
 }
 
-/** That many lines at least, when they are that short. */
+/** Reads until it has that many lines, or more bytes than they may have. */
 async function beginningOf(input: NodeJS.ReadableStream, lines: number): Promise<Buffer> {
   let read = Buffer.alloc(0);
   for await (const chunk of input) {
@@ -93,7 +91,7 @@ async function beginningOf(input: NodeJS.ReadableStream, lines: number): Promise
   return read;
 }
 
-/** As an editor or another shell has saved it: with a mark of its encoding, or with Windows' line ends. */
+/** Accepts a byte order mark and Windows line ends, as editors and other shells write them. */
 export function firstLinesOf(bytes: Buffer, count: number): readonly string[] {
   const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
   const text = bytes.toString(isWide ? 'utf16le' : 'utf8').replace(/^\ufeff/, '');

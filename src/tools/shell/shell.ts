@@ -1,7 +1,6 @@
 /**
- * `bin/holdfast <Cmdlet> …`: one command from the command line to the cluster and back. The words are
- * judged here (form, abbreviations, help), everything else by the host that runs the command.
- * Get-Command and Get-Help need no cluster.
+ * `bin/holdfast <Cmdlet> …`: parses one command, prompts if necessary, sends it to the cluster and prints the result.
+ * Syntax, abbreviations and help are handled here, and the host checks the rest. Get-Command and Get-Help run locally.
  */
 import { createInterface } from 'node:readline/promises';
 import { type ParsedArguments, parseArguments } from '../../admin/arguments.ts';
@@ -20,9 +19,9 @@ import { escapeControl, formatResponse, formatText } from './format.ts';
 export interface ShellStreams {
   readonly out: (text: string) => void;
   readonly error: (text: string) => void;
-  /** Asks a person; undefined when nobody sits there. */
+  /** Prompts for yes or no. Undefined without a terminal. */
   readonly ask: ((request: string) => Promise<boolean>) | undefined;
-  /** What nobody else should see, typed or piped in. */
+  /** Reads secrets from the terminal or from a pipe. */
   readonly secrets: (names: readonly string[]) => Promise<readonly string[]>;
 }
 
@@ -40,7 +39,7 @@ export function readWords(words: readonly string[]): { readonly command: Command
   return { command, given: parseArguments(command, words.slice(1)) };
 }
 
-/** Whether more is wanted from where the words were typed: an answer, a password, a file. */
+/** Whether the command needs more from the user's side: a confirmation, a password or a file. */
 export function wantsTerminal(command: Command, given: ParsedArguments, isAtTerminal: boolean): boolean {
   const { change } = command;
   const mayAsk = given.confirm === true || (isAtTerminal && (change?.asks || change?.consequence !== undefined));
@@ -67,7 +66,7 @@ function nothingDone(streams: ShellStreams): undefined {
   streams.error('Nothing was done.\n');
 }
 
-/** Somebody may have mistyped a word of the program itself, such as `demo`. */
+/** Also suggests subcommands, such as `demo`, for a mistyped name. */
 function findCommand(name: string): Command {
   const near = name.includes('-') ? undefined : nearestNames(name, subCommands, 1)[0];
   if (near === undefined) return registry.find(name);
@@ -77,7 +76,7 @@ function findCommand(name: string): Command {
   );
 }
 
-/** Empty without objects, in every format: cron mails whatever is printed. */
+/** Prints nothing without rows, in every format, because cron mails any output. */
 export function printQuietly(command: Command, given: ParsedArguments, response: AdminResponse): string {
   return response.rows.length === 0 ? '' : print(command, given, response);
 }
@@ -111,8 +110,7 @@ async function send(command: Command, given: ParsedArguments, streams: ShellStre
 }
 
 /**
- * The question is for people at a terminal, who may have mistyped. A script has no way to answer, and has written what
- * it wants; only an explicit -Confirm makes it fail.
+ * Asks for confirmation at a terminal. A script cannot respond and is not asked, and fails only if it gives -Confirm.
  */
 async function declined(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<boolean> {
   const { change } = command;
@@ -129,8 +127,8 @@ async function declined(command: Command, given: ParsedArguments, streams: Shell
 }
 
 /**
- * The second question of a command that may lose something: the cluster says from its facts what. Yes to it is what
- * -Force says in a script. `given` as it goes on; undefined after a no.
+ * The second prompt, for a command that may lose data. A run with -WhatIf tells what would be lost, and yes means
+ * -Force. Returns the arguments with which to continue, or undefined after a no.
  */
 async function withConsequence(
   command: Command,
@@ -149,7 +147,7 @@ function filesOf(command: Command, given: ParsedArguments): readonly ParameterIn
   return parametersOf(command).filter(({ name, isFile }) => isFile && name in given.parameters);
 }
 
-/** With the texts of the files that were named. A key is read, or made, when nothing more is asked. */
+/** Replaces file names by the files' texts. A key file is read or created later, after all prompts. */
 function withFiles(command: Command, given: ParsedArguments): ParsedArguments {
   const texts = filesOf(command, given)
     .filter(({ isKeyFile }) => !isKeyFile)
@@ -157,7 +155,7 @@ function withFiles(command: Command, given: ParsedArguments): ParsedArguments {
   return texts.length === 0 ? given : { ...given, parameters: { ...given.parameters, ...Object.fromEntries(texts) } };
 }
 
-/** With the values of parameters that were named without one. Nothing is asked for what is not done. */
+/** Reads the secret parameters that were named without a value, except under -WhatIf. */
 async function withSecrets(given: ParsedArguments, streams: ShellStreams): Promise<ParsedArguments> {
   if (given.parameters['WhatIf'] === true) return given;
   const values = given.secrets.length === 0 ? [] : await streams.secrets(given.secrets);
@@ -165,7 +163,7 @@ async function withSecrets(given: ParsedArguments, streams: ShellStreams): Promi
   return { ...given, parameters: { ...given.parameters, ...Object.fromEntries(secrets) } };
 }
 
-/** A question on the terminal; anything but y or yes is no. */
+/** Anything but y or yes means no. */
 export async function askOnTerminal(request: string): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
