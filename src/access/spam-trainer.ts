@@ -72,7 +72,7 @@ export class SpamTrainer {
     const rows = uids.slice(0, room).flatMap((uid) => store.message(id, uid) ?? []);
     this.#samples.push(...rows.map(({ bodyId }) => ({ kind, store, mailboxId, address, bodyId })));
     if (rows.length < uids.length)
-      this.#miss('dropped', uids.length - rows.length, { mailbox: address, kind, reason: 'too many wait' });
+      this.#miss('dropped', uids.length - rows.length, { mailbox: address, kind, reason: 'the queue is full' });
     if (wasIdle) void this.#work();
   }
 
@@ -111,7 +111,7 @@ export class SpamTrainer {
 
   #miss(outcome: 'failed' | 'dropped', messages: number, facts: object): void {
     this.#counts[outcome] += messages;
-    this.#options.logger.warn({ ...facts, messages }, 'spam filter: it was not taught');
+    this.#options.logger.warn({ ...facts, messages }, 'spam filter: training failed');
   }
 }
 
@@ -135,6 +135,6 @@ function sampleKindOf(from: FolderKind, to: FolderKind): TrainingSample['kind'] 
 function outcomeOf({ status, text }: PostResponse): 'taught' | 'declined' {
   if (status === 204 || status === 208 || DECLINED.test(text)) return 'declined';
   if (status === 200 && /"success":\s*true/.test(text)) return 'taught';
-  if (status === 401 || status === 403) throw new Error('its controller does not take the password');
+  if (status === 401 || status === 403) throw new Error('its controller rejects the password');
   throw new Error(`its controller answers ${status} ${text.slice(0, trainingLimits.reasonCharacters)}`);
 }

@@ -36,7 +36,7 @@ test('binary: an earlier version ends before an added field, a later one goes on
 
 test('binary: what is not of the layout is refused by its name', () => {
   const refused = {
-    '02': /a yes or no: 2 is unknown/,
+    '02': /a boolean: 2 is unknown/,
     '00 03 030303': /a list: 3 items exceed 2/,
     '00 01 02': /a shape: its kind 2 is unknown/,
     '00 00 02': /a size: 2 is unknown/,

@@ -23,7 +23,7 @@ export const string: Layout<string> = { write: (to, text) => to.string(text), re
 export const bytes: Layout<Buffer> = { write: (to, run) => to.bytes(run), read: (from) => from.bytes() };
 /** All bytes up to the end, without a length. */
 export const rest: Layout<Buffer> = { write: (to, run) => to.raw(run), read: (from) => from.raw(from.remaining) };
-export const boolean = oneOf('a yes or no', [false, true]);
+export const boolean = oneOf('a boolean', [false, true]);
 
 /** So many bytes, without a length. */
 export function raw(length: number): Layout<Buffer> {

@@ -156,7 +156,7 @@ export class ByteReader {
   /** A count of items to follow, each at least one byte long: it cannot exceed what is left. */
   count(): number {
     const count = this.varint();
-    if (count > this.remaining) throw new Problem('Malformed', `Cannot read ${count} items: the payload ends before`);
+    if (count > this.remaining) throw new Problem('Malformed', `Cannot read ${count} items: the payload is too short`);
     return count;
   }
 

@@ -179,5 +179,5 @@ function waitedForProcessorMs(before: Effort | undefined, now: Effort | undefine
 export function describeStall({ of, failure, isHung }: Stall, folder: string): string {
   if (failure !== undefined) return `the disk with ${folder} fails: ${failure.replace(/\.$/, '')}`;
   if (of === 'disk') return `the disk with ${folder} ${isHung ? 'hangs. Check that disk' : 'is slow to answer'}`;
-  return isHung ? 'its process hangs, and is started again' : 'its process is slow to answer';
+  return isHung ? 'its process hangs and is being restarted' : 'its process is slow to answer';
 }

@@ -214,7 +214,7 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
     };
     await teach('COPY 1 Junk', 'failed', 1);
     const node = await demo.waitForActive();
-    await until('the log tells', () => demo.hostLog(node).includes('does not take the password'));
+    await until('the log tells', () => demo.hostLog(node).includes('rejects the password'));
     assert.deepEqual(rspamd.learned(), { spam: 0, ham: 0 });
     await set({ SpamFilterPassword: CONTROLLER_PASSWORD });
     await teach('MOVE 1 Junk', 'taught', 1);

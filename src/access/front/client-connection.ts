@@ -60,7 +60,7 @@ export class ClientConnection {
     });
     this.#cancelLoginTimeout = clock.after(connectionLimits.loginTimeoutMs, () => {
       // Whatever half of a command has come: no answer is under way.
-      this.#socket.write(protocol.farewell('Nobody has logged in for too long'));
+      this.#socket.write(protocol.farewell('Login timed out'));
       this.close('no login in time');
     });
     socket.setNoDelay(true);
@@ -244,7 +244,7 @@ export class ClientConnection {
       this.#cancelUnreadTimeout = undefined;
       if (this.#takenBytes() > unread) return this.#watchReader();
       const { logger, protocol, socket } = this.#options;
-      logger.info({ remoteAddress: this.#remoteAddress }, `${protocol.name}: a client that reads nothing is cut off`);
+      logger.info({ remoteAddress: this.#remoteAddress }, `${protocol.name}: disconnected a client that does not read`);
       socket.destroy();
       this.close('the client reads nothing');
     });

@@ -483,7 +483,7 @@ test('imap front: half a login, and then nothing: hears why the connection ends'
   for (const half of ['a1 LOG', 'a1 LOGIN {4}\r\n', 'a1 AUTHENTICATE PLAIN\r\n', '']) {
     const client = await story.client();
     await client.send(half);
-    assert.match(await client.untilEnd(), /\* BYE Nobody has logged in for too long\r\n$/, half);
+    assert.match(await client.untilEnd(), /\* BYE Login timed out\r\n$/, half);
   }
   await story.stop();
 });

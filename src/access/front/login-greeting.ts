@@ -99,7 +99,7 @@ export abstract class LoginGreeting implements Greeting {
     assert(this.#state === 'authenticating', 'No login is under way');
     this.#state = 'command';
     this.#refuse(this.#tag, reason, reason === 'wrong' ? 'Wrong user or password' : 'Try again later');
-    if (reason === 'wrong' && ++this.#refusedLogins >= this.limits.refusedLogins) this.bye('Too many wrong logins');
+    if (reason === 'wrong' && ++this.#refusedLogins >= this.limits.refusedLogins) this.bye('Too many failed logins');
     return this.#pump();
   }
 
@@ -133,10 +133,10 @@ export abstract class LoginGreeting implements Greeting {
   }
 
   protected startTls(tag: string): void {
-    if (!this.offer.startTls) return this.bad(tag, 'STARTTLS is not possible here');
+    if (!this.offer.startTls) return this.bad(tag, 'STARTTLS is not available');
     if (this.input.pendingBytes > 0) {
       // Commands injected before the handshake would be carried out as if they had come inside it (CVE-2011-0411).
-      this.#refuse(tag, 'bad', 'Commands behind STARTTLS');
+      this.#refuse(tag, 'bad', 'Commands pipelined after STARTTLS');
       return this.bye('Nothing may follow STARTTLS');
     }
     this.send(this.#responses.ok(tag, 'Begin TLS now'));

@@ -14,7 +14,7 @@ const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$
 export function decodeSasl(base64: string): { readonly message: string } | { readonly fault: string } {
   if (!BASE64.test(base64)) return { fault: 'Not base64' };
   const bytes = Buffer.from(base64, 'base64');
-  return isUtf8(bytes) ? { message: bytes.toString() } : { fault: 'Text is not in its charset' };
+  return isUtf8(bytes) ? { message: bytes.toString() } : { fault: 'Text is not valid in its charset' };
 }
 
 /** Undefined for anything that is not exactly such a message. */

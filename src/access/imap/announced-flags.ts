@@ -47,6 +47,6 @@ export class AnnouncedFlags {
     const permanent = this.#selected.readOnly
       ? []
       : [...flagNames(flags), ...(keywords ? [...this.#keywords, '\\*'] : [])];
-    this.#session.out.text(untagged('OK', 'Flags that last', `PERMANENTFLAGS ${list(permanent)}`));
+    this.#session.out.text(untagged('OK', 'Permanent flags', `PERMANENTFLAGS ${list(permanent)}`));
   }
 }

@@ -24,7 +24,7 @@ test('continuity: a command was done and is forgotten, and the next copy dies to
   second.session.disconnected();
   const third = new Client(world, options);
   await third.session.resume(told.at(-1) as ReportedResumeState, said);
-  assert.match(await third.say(line), /^\* BYE Nobody knows /);
+  assert.match(await third.say(line), /^\* BYE The outcome /);
 });
 
 test('continuity: the next copy takes no change when it hears an APPEND again: the client hears BYE, and not NO', async () => {
@@ -36,6 +36,6 @@ test('continuity: the next copy takes no change when it hears an APPEND again: t
   const line = `b APPEND INBOX ${literal('x')}`;
   const next = new Client(world, options);
   await next.session.resume(told.at(-1) as ReportedResumeState, { repeatedBytes: line.length + 2, invited: 0 });
-  assert.match(await next.say(line), /^\* BYE Nobody knows /);
+  assert.match(await next.say(line), /^\* BYE The outcome /);
   assert.match(await new Client(world, options).say(line), /^b NO \[UNAVAILABLE\]/, 'said for the first time');
 });

@@ -60,7 +60,7 @@ export class ImapGreeting extends LoginGreeting {
         return false;
       case 'refused':
         this.send(tagged(event.tag ?? '*', event.status, event.text, event.code));
-        if (event.fatal) this.bye('Out of step');
+        if (event.fatal) this.bye('Protocol synchronisation lost');
         else this.countBad();
         return true;
       case 'command':
@@ -103,7 +103,7 @@ export class ImapGreeting extends LoginGreeting {
       case 'AUTHENTICATE':
         return this.#onAuthenticate(tag, args);
       default:
-        return this.bad(tag, 'Unknown command, or not before a login');
+        return this.bad(tag, 'Unknown command, or not allowed before login');
     }
   }
 

@@ -84,7 +84,10 @@ export class ImapSessions implements SessionProtocol {
     };
     store?.recentMarks.begin().catch((error: unknown) => {
       // The copy that leads next begins with it; what comes until then counts as told.
-      this.#options.logger.warn({ reason: messageOf(error) }, 'imap: it was not noted from when on messages are new');
+      this.#options.logger.warn(
+        { reason: messageOf(error) },
+        'imap: the starting point for recent messages was not saved',
+      );
     });
   }
 

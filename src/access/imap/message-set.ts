@@ -16,7 +16,7 @@ export interface MessageSet {
 export function readMessageSet(args: ArgumentReader, numbering: Numbering): MessageSet {
   if (args.accepts('$')) return { numbering, ranges: [], isSaved: true };
   const ranges = parseSequenceSet(args.word());
-  if (ranges === undefined) throw new ImapSyntaxError('Not a set of messages');
+  if (ranges === undefined) throw new ImapSyntaxError('Invalid message set');
   return { numbering, ranges };
 }
 

@@ -118,7 +118,7 @@ export class Output {
     try {
       await this.#options.account.settled();
     } catch (error) {
-      throw new SessionEnded('What was to be said is not settled', { cause: error });
+      throw new SessionEnded('The response depends on changes that are not committed', { cause: error });
     }
   }
 

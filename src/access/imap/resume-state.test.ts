@@ -219,7 +219,7 @@ test('session at rest: many commands at once: the next copy goes on behind each 
 
 test('session at rest: a command was done, and others have changed since what it needs: BYE, for NO would be wrong', async () => {
   const { answers } = await sayAgain('c MOVE 1 Junk', { meanwhile: ['a DELETE Junk'] });
-  assert.match(answers[0], /^\* BYE Nobody knows whether this MOVE /m);
+  assert.match(answers[0], /^\* BYE The outcome of this MOVE /m);
   const deleted = await sayAgain('c DELETE Junk', { meanwhile: ['a CREATE Junk', `b APPEND Junk ${literal('x')}`] });
   assert.match(deleted.answers[0], /^c OK /m);
   assert.equal(await countOf(deleted.world, 'Junk'), '1', 'another Junk stays');
@@ -233,7 +233,7 @@ test('session at rest: a removal, and the command behind it was done too: what t
   for (const [lines, folder, count] of stories) {
     const { answers, world } = await sayAgain(lines);
     assert.equal(await countOf(world, folder), count, lines);
-    assert.match(answers[0], /^\* BYE Nobody knows /m, lines);
+    assert.match(answers[0], /^\* BYE The outcome /m, lines);
   }
   for (const lines of ['c STORE 2 +FLAGS (\\Deleted)\r\nd EXPUNGE\r\ne NOOP', 'c DELETE Junk\r\ne NOOP'])
     assert.match((await sayAgain(lines)).answers[0], /^e OK /m, lines);
@@ -247,7 +247,7 @@ test('session at rest: a test and set, and somebody else was faster: the next co
 test('session at rest: before commands are noted: what may have been done is not done again', async () => {
   for (const line of [`c APPEND INBOX ${literal('x')}`, 'c COPY 1 INBOX', 'c UID MOVE 1 INBOX', 'c CREATE New']) {
     const { answers, world } = await sayAgain(line, { formatLevel: 4 });
-    assert.match(answers[0], /^\* BYE Nobody knows whether this /m);
+    assert.match(answers[0], /^\* BYE The outcome of this /m);
     assert.equal((await countOf(world)) === '3', !/MOVE|CREATE/.test(line));
   }
 });

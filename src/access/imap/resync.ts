@@ -49,13 +49,13 @@ function readKnownState(args: ArgumentReader): KnownState {
   const uids = args.peekKind() === 'atom' ? readUids(args) : undefined;
   // Pairs of numbers and UIDs help servers that forget soon what was removed.
   if (args.peekKind() === 'open') args.list(() => args.word());
-  if (!args.closes()) throw new ImapSyntaxError('Wrong arguments of QRESYNC');
+  if (!args.closes()) throw new ImapSyntaxError('Invalid QRESYNC arguments');
   return { uidValidity, modseq, uids };
 }
 
 function readUids(args: ArgumentReader): UidSet {
   const uids = UidSet.parse(args.word());
-  if (uids === undefined) throw new ImapSyntaxError('Not a set of UIDs');
+  if (uids === undefined) throw new ImapSyntaxError('Invalid UID set');
   return uids;
 }
 

@@ -23,7 +23,7 @@ export async function selectFolder(
   if (known !== undefined && !enabled.qresync) throw new ImapSyntaxError('QRESYNC was not enabled');
   // What follows is about the other folder (RFC 7162 3.2.11).
   if (session.selected !== undefined && (enabled.qresync || enabled.rev2))
-    session.out.text(untagged('OK', 'Left the folder', 'CLOSED'));
+    session.out.text(untagged('OK', 'Previous folder closed', 'CLOSED'));
   session.select(undefined);
   const folder = existingFolder(session, name, { needs: 'r' });
   const rights = session.account.rightsIn(folder);
@@ -40,9 +40,9 @@ export async function selectFolder(
   selected.announcedFlags.sendPermanentFlags();
   out.text(untagged('OK', 'UIDs are valid', `UIDVALIDITY ${folder.uidValidity}`));
   out.text(untagged('OK', 'Predicted next UID', `UIDNEXT ${folder.uidNext}`));
-  out.text(untagged('OK', 'Highest', `HIGHESTMODSEQ ${folder.highestModseq}`));
+  out.text(untagged('OK', 'Highest mod-sequence', `HIGHESTMODSEQ ${folder.highestModseq}`));
   const mailboxId = mailboxIdCode(session.store, folder);
-  if (mailboxId !== undefined) out.text(untagged('OK', 'Its id', mailboxId));
+  if (mailboxId !== undefined) out.text(untagged('OK', 'Mailbox ID', mailboxId));
   if (isNearlyFull(session, folder)) out.text(untagged('NO', 'The mailbox is nearly full', 'OVERQUOTA'));
   const unseen = enabled.rev2 ? undefined : await firstUnseen(session, folder, selected);
   if (unseen !== undefined) out.text(untagged('OK', 'First unseen', `UNSEEN ${unseen}`));

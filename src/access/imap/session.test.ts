@@ -103,10 +103,10 @@ test('session: another session adds, flags and removes: told when the command al
     '* 2 FETCH (UID 2)\n* 4 EXISTS\n* 0 RECENT\n' +
       '* 3 FETCH (UID 3 FLAGS (\\Deleted))\n' +
       '* FLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $x)\n' +
-      '* OK [PERMANENTFLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $x \\*)] Flags that last\n' +
+      '* OK [PERMANENTFLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $x \\*)] Permanent flags\n' +
       '* 2 FETCH (UID 2 FLAGS ($x))\nb OK FETCH completed\n',
   );
-  assert.equal(await one.say('c FETCH 1 UID'), 'c OK [EXPUNGEISSUED] Some messages are gone\n');
+  assert.equal(await one.say('c FETCH 1 UID'), 'c OK [EXPUNGEISSUED] Some messages no longer exist\n');
   assert.equal(await one.say('d SEARCH ALL'), '* SEARCH 2 3 4\nd OK SEARCH completed\n');
   assert.equal(await one.say('e NOOP'), '* 1 EXPUNGE\ne OK NOOP completed\n');
   assert.equal(await one.say('f FETCH 1 UID'), '* 1 FETCH (UID 2)\nf OK FETCH completed\n');
@@ -210,7 +210,7 @@ test('session: silence for too long: BYE; a word in between: none', async () => 
   world.clock.advance(sessionLimits.inactivityMs - 1);
   assert.equal(await client.settle(), '');
   world.clock.advance(1);
-  assert.equal(await client.settle(), '* BYE Nothing was heard for too long\n');
+  assert.equal(await client.settle(), '* BYE Disconnected for inactivity\n');
   assert.equal(client.isClosed, true);
 });
 
@@ -477,7 +477,7 @@ test('session: sets of all sizes: cost what they hold, not what they name', asyn
   assert.equal(await client.say('a UID SEARCH UID 1:4294967295'), all);
   assert.equal(await client.say('a UID SEARCH UID 3:*,1:2'), all);
   assert.equal(await client.say('a FETCH 4 UID'), 'a BAD No such message\n');
-  assert.equal(await client.say('a FETCH 0 UID'), 'a BAD Not a set of messages\n');
+  assert.equal(await client.say('a FETCH 0 UID'), 'a BAD Invalid message set\n');
   assert.equal(await client.say('a UID FETCH 9:* UID'), '* 3 FETCH (UID 3)\na OK UID FETCH completed\n');
   const ranges = Array.from({ length: 8_000 }, (_, index) => 2 * index + 5).join(',');
   assert.equal(await client.say(`a UID FETCH ${ranges} UID`), 'a OK UID FETCH completed\n');

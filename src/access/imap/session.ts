@@ -64,7 +64,7 @@ export class ImapSession {
     this.#link = options;
     this.#reader = new CommandReader(limits.command);
     this.#continuity = new Continuity(account.store, options.connectionId, this.#reader);
-    const evict = (): void => void this.bye('Nothing more came of the message');
+    const evict = (): void => void this.bye('The message upload timed out');
     this.#upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
     this.#out = new Output({
       account,
@@ -102,7 +102,7 @@ export class ImapSession {
   resume(state: ImapResumeState, replayed?: ReplayedInput): Promise<void> {
     this.#continuity.resume(state, replayed);
     return this.#turn(async () => {
-      if (!this.#context.restore(state)) return this.#bye('The folder is another one now');
+      if (!this.#context.restore(state)) return this.#bye('The selected folder has changed, log in again');
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
       // The front end waits for a word: half a command that it has said again gets no answer.
       this.#idleTag = state.idleTag ?? undefined;
@@ -262,7 +262,7 @@ export class ImapSession {
     const action = replayActionFor(context, definition, this.#continuity.isReplayed);
     if (action === 'unknown') {
       await this.#endWithUnknownOutcome(definition.name);
-      throw new SessionEnded('The client has to look');
+      throw new SessionEnded('The outcome of the command is unknown');
     }
     const run = definition.prepare(args, context.limits);
     if (definition.needsSelected && context.selected === undefined) throw new ImapSyntaxError('Select a folder first');
@@ -272,7 +272,7 @@ export class ImapSession {
   }
 
   #endWithUnknownOutcome(name: string): Promise<void> {
-    return this.#bye(`Nobody knows whether this ${name} was done. Look, and do it again if not`);
+    return this.#bye(`The outcome of this ${name} is unknown. Check, and repeat it if necessary`);
   }
 
   async #complete(command: Command, completion: Completion): Promise<void> {
@@ -307,7 +307,7 @@ export class ImapSession {
   /** RFC 4978 3: what the client said behind COMPRESS has passed the front end as it was. */
   async #beginCompression(tag: string): Promise<void> {
     if (!this.#reader.isEmpty || this.#resumeState() === undefined)
-      return this.#refuse(tag, { status: 'BAD', code: undefined, text: 'Wait for the answer to COMPRESS' });
+      return this.#refuse(tag, { status: 'BAD', code: undefined, text: 'Wait for the response to COMPRESS' });
     this.#context.enabled.compressed = true;
     this.#out.text(tagged(tag, 'OK', 'DEFLATE active'));
     await this.#endResponse();
@@ -355,7 +355,7 @@ export class ImapSession {
     if (line === 'tooLong') {
       await this.#bye('Line is too long');
     } else if (line.toString('latin1').toUpperCase() !== 'DONE') {
-      await this.#refuse(tag, { status: 'BAD', code: undefined, text: 'DONE ends IDLE' });
+      await this.#refuse(tag, { status: 'BAD', code: undefined, text: 'Expected DONE to end IDLE' });
     } else {
       await sendUpdates(this.#context, true);
       this.#out.text(tagged(tag, 'OK', 'IDLE completed'));
@@ -366,7 +366,7 @@ export class ImapSession {
 
   #onInactivity(): void {
     // A command that takes so long because the client reads so slowly is no inactivity.
-    if (this.#openTurns === 0) void this.bye('Nothing was heard for too long');
+    if (this.#openTurns === 0) void this.bye('Disconnected for inactivity');
   }
 
   /** An untagged OK may come at any time (RFC 3501 7.1), but between answers and never inside of one. */

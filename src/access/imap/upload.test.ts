@@ -103,7 +103,7 @@ test('upload: the disk is full for a command that the copy before has heard: BYE
   const append = `b APPEND INBOX ${literal(mailOf(LONG))}`;
   const next = new Client(world, { ...connection, uploads: diskOf(world, 0).uploads });
   await next.session.resume(told.at(-1) as ReportedResumeState, { repeatedBytes: append.length + 2, invited: 0 });
-  assert.match(await next.say(append), /^\* BYE Nobody knows/);
+  assert.match(await next.say(append), /^\* BYE The outcome/);
 });
 
 test('upload: a client that does not read its answer: holds no room', async () => {

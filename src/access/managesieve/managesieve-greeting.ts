@@ -59,7 +59,7 @@ export class ManageSieveGreeting extends LoginGreeting {
         this.send(response('OK', 'Goodbye'));
         return this.close();
       default:
-        return this.bad(TAG, 'Unknown command, wrong arguments, or not before a login');
+        return this.bad(TAG, 'Unknown command, wrong arguments, or not allowed before login');
     }
   }
 }

@@ -37,7 +37,7 @@ const codeByProblem = new Map([
 const CHANGES = new Set(['PUTSCRIPT', 'SETACTIVE', 'DELETESCRIPT', 'RENAMESCRIPT']);
 const DONE = response('OK', 'Done');
 const NOT_UNDERSTOOD = response('NO', 'Unknown command, or wrong arguments');
-const TOO_LARGE = response('NO', `A script may have ${sieveLimits.scriptBytes / 1024} KiB`, 'QUOTA/MAXSIZE');
+const TOO_LARGE = response('NO', `A script must not exceed ${sieveLimits.scriptBytes / 1024} KiB`, 'QUOTA/MAXSIZE');
 
 class ManageSieveInterpreter implements CommandInterpreter<SieveCommand> {
   readonly input = new SieveCommandReader(manageSieveLimits.afterLogin);
@@ -124,7 +124,7 @@ function finalResponse(command: SieveCommand, { hasMoreToReplay: wasMoreSaid }: 
   if (!wasMoreSaid || !CHANGES.has(command.name)) return undefined;
   return response(
     'BYE',
-    `Nobody knows whether this ${command.name} was done. Look, and do it again if not`,
+    `The outcome of this ${command.name} is unknown. Check, and repeat it if necessary`,
     'TRYLATER',
   );
 }
@@ -132,7 +132,7 @@ function finalResponse(command: SieveCommand, { hasMoreToReplay: wasMoreSaid }: 
 /** Problem('ScriptNameInvalid') */
 function nameIn(argument: Argument | undefined): string {
   if (typeof argument === 'object' && isUtf8(argument)) return argument.toString();
-  throw new Problem('ScriptNameInvalid', 'Cannot call a script so: the name is not UTF-8.');
+  throw new Problem('ScriptNameInvalid', 'Cannot name the script: the name is not UTF-8.');
 }
 
 /** An empty one is refused, as RFC 5804 2.6 advises. Problem('ScriptInvalid') */

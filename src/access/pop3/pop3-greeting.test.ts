@@ -31,14 +31,14 @@ test('pop3 greeting: what was said in the clear around STLS counts for nothing i
   const { greeting, say } = greeted(options);
   say('USER jo', 'STLS');
   greeting.tlsStarted();
-  assert.equal(say('PASS secret'), '-ERR USER comes first\n');
+  assert.equal(say('PASS secret'), '-ERR Send USER first\n');
 });
 
 test('pop3 greeting: USER and PASS: spaces belong to the password, refusals have their codes, the rest is handed over', () => {
   const { greeting, say } = greeted({ offersScram: () => true });
   assert.equal(say('user jö', 'PASS  a b '), '+OK Send the password\n<jö| a b >');
   assert.equal(told(greeting.refused('wrong')), '-ERR [AUTH] Wrong user or password\n');
-  assert.equal(say('PASS again'), '-ERR USER comes first\n');
+  assert.equal(say('PASS again'), '-ERR Send USER first\n');
   say('USER jo', 'PASS x', 'USER jo', 'PASS y', 'STAT');
   assert.equal(told(greeting.refused('temporary')), '-ERR [SYS/TEMP] Try again later\n+OK Send the password\n<jo|y>');
   const { tag, rest } = greeting.handOver();

@@ -46,14 +46,14 @@ export class Pop3Greeting extends LoginGreeting {
       case 'USER':
         return this.#onUser(tag, argument.trim());
       case 'PASS':
-        return user === undefined ? this.bad(tag, 'USER comes first') : this.login(tag, user, argument);
+        return user === undefined ? this.bad(tag, 'Send USER first') : this.login(tag, user, argument);
       case 'AUTH':
         return this.#onAuth(tag, argument.trim().split(/ +/));
       case 'QUIT':
         this.send(ok('Goodbye'));
         return this.close();
       default:
-        return this.bad(tag, 'Unknown command, or not before a login');
+        return this.bad(tag, 'Unknown command, or not allowed before login');
     }
   }
 

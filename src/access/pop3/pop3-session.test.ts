@@ -34,7 +34,7 @@ test('pop3: a whole visit: lists, reads and deletes; nothing is changed before Q
   assert.equal(await client.say('STAT', 'list'), '+OK 3 67\n+OK The list follows\n1 21\n2 21\n3 25\n.\n');
   assert.equal(await client.say('UIDL 2', 'LIST 3'), `+OK 2 ${id(2)}\n+OK 3 25\n`);
   assert.equal(await client.say('RETR 1'), '+OK 21 octets\nSubject: one\n\none\n.\n');
-  assert.equal(await client.say('TOP 3 0'), '+OK The beginning follows\nSubject: three\n\n.\n');
+  assert.equal(await client.say('TOP 3 0'), '+OK Top of message follows\nSubject: three\n\n.\n');
   assert.match(await client.say('CAPA'), /\nTOP\nUIDL\n.*\nUSER\nSASL PLAIN\n\.\n$/s);
   await client.say('DELE 1', 'RSET', 'DELE 2');
   assert.equal(await client.say('STAT', 'UIDL'), `+OK 2 46\n+OK The list follows\n1 ${id(1)}\n3 ${id(3)}\n.\n`);
@@ -58,7 +58,7 @@ test('pop3: the client hangs up, or falls silent, before QUIT: nothing is delete
   await silent.say('DELE 2');
   world.clock.advance(pop3Limits.inactivityMs);
   await nextTurn();
-  assert.deepEqual([silent.heard(), silent.isClosed], ['-ERR [SYS/TEMP] Nothing was heard for too long\n', true]);
+  assert.deepEqual([silent.heard(), silent.isClosed], ['-ERR [SYS/TEMP] Disconnected for inactivity\n', true]);
   assert.deepEqual(uids(), [1, 2, 3]);
 });
 
@@ -90,7 +90,7 @@ test('pop3: takeovers: numbers, ids and marks go on, and a QUIT that was done is
   await add(mail('five'));
   assert.equal(await client.takeover(), '');
   await client.feed(Buffer.from('UI'));
-  assert.equal(await client.takeover('DL 4', 'DELE 2'), `${id}+OK It is deleted at QUIT\n`);
+  assert.equal(await client.takeover('DL 4', 'DELE 2'), `${id}+OK Marked for deletion at QUIT\n`);
   assert.equal(await client.say('LIST'), '+OK The list follows\n4 23\n.\n');
   assert.match(await client.say('CAPA'), /SASL PLAIN\n/);
   assert.equal(await client.takeover('QUIT'), '+OK Goodbye\n');

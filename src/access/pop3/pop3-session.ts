@@ -45,14 +45,14 @@ class Pop3Interpreter implements CommandInterpreter<Pop3Line> {
   refusal(error: unknown): string | undefined {
     if (isProblem(error, 'BodyNotFound')) return NO_SUCH_MESSAGE;
     if (isProblem(error, 'BodyDamaged')) return refused('The message is damaged on this copy', 'SYS/TEMP');
-    if (isProblem(error, 'NotPermitted')) return refused('The rights that this needs are not there', 'SYS/PERM');
+    if (isProblem(error, 'NotPermitted')) return refused('Permission denied', 'SYS/PERM');
     return isProblem(error) && error.temporary ? refused('Try again later', 'SYS/TEMP') : undefined;
   }
 
   async answer(line: Pop3Line, response: ResponseWriter): Promise<Outcome> {
     if (line === 'tooLong' || this.#maildrop.isLost) {
       response.write(
-        pop3Responses.farewell(line === 'tooLong' ? 'Line is too long' : 'The inbox cannot be read any more'),
+        pop3Responses.farewell(line === 'tooLong' ? 'Line is too long' : 'The inbox can no longer be read'),
       );
       return 'last';
     }
@@ -90,10 +90,10 @@ class Pop3Interpreter implements CommandInterpreter<Pop3Line> {
       case 'DELE/1':
         if (maildrop.message(number) === undefined) return NO_SUCH_MESSAGE;
         maildrop.mark(number);
-        return ok('It is deleted at QUIT');
+        return ok('Marked for deletion at QUIT');
       case 'RSET/0':
         maildrop.unmark();
-        return ok('Nothing is marked');
+        return ok('No messages are marked for deletion');
       default:
         return undefined;
     }
@@ -124,7 +124,7 @@ class Pop3Interpreter implements CommandInterpreter<Pop3Line> {
     const { bodyPieceBytes } = pop3Limits;
     if (row.sizeBytes > bodyPieceBytes) await slice.through(store.stored.checkBody(row.bodyId));
     const [pieces, lines] = [store.stored.pieces(row.bodyId), new MessageLines(bodyLines)];
-    response.write(ok(bodyLines === Infinity ? `${row.sizeBytes} octets` : 'The beginning follows'));
+    response.write(ok(bodyLines === Infinity ? `${row.sizeBytes} octets` : 'Top of message follows'));
     for (let at = 0; at < pieces.sizeBytes && !lines.isComplete; at += bodyPieceBytes) {
       if (at > 0) await response.pause();
       response.write(lines.of(await pieces.read(at, bodyPieceBytes)));

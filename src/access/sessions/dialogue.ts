@@ -129,7 +129,7 @@ export class Dialogue<Command> implements Session {
   #watchInactivity(): void {
     if (this.#isOver || this.#isClientGone) return;
     const { clock, inactivityMs } = this.#options;
-    this.#cancelInactivity = clock.after(inactivityMs, () => void this.bye('Nothing was heard for too long'));
+    this.#cancelInactivity = clock.after(inactivityMs, () => void this.bye('Disconnected for inactivity'));
   }
 
   async #onCommand(command: Command): Promise<void> {
@@ -197,7 +197,7 @@ export class Dialogue<Command> implements Session {
       await link.account.settled();
       if (!this.#isClientGone) await link.send(parts, () => undefined, rest);
     } catch (error) {
-      throw new CannotRespond('The answer cannot leave', { cause: error });
+      throw new CannotRespond('The response cannot be sent', { cause: error });
     }
     this.#isMidResponse = true;
     if (this.#isClientGone) throw new CannotRespond('The client is gone');

@@ -59,5 +59,5 @@ export interface SessionProtocol {
 export function resumedState<T>(schema: v.GenericSchema<unknown, T>, { hello }: SessionLink): T | undefined {
   const parsed = v.safeParse(v.optional(schema), hello['resume']);
   if (parsed.success) return parsed.output;
-  throw new Problem('Malformed', 'Cannot go on with a session: its state is not understood');
+  throw new Problem('Malformed', 'Cannot resume a session: its state is not understood');
 }

@@ -21,7 +21,7 @@ test('callers: a gate: goes by the list as it is at each call, and says why it r
   const gate = gateOf(() => present);
   const refusalOf = (caller: string) => gate({ caller, service: 'open', roles: ['mailbox'] })?.message;
   assert.equal(refusalOf('node1'), undefined);
-  assert.match(refusalOf('hub1') ?? '', /^Cannot answer open to hub1: that is for the role mailbox/);
+  assert.match(refusalOf('hub1') ?? '', /^Cannot answer open to hub1: that requires the role mailbox/);
   present.length = 0;
   assert.match(refusalOf('node1') ?? '', /does not belong to this cluster/);
 });

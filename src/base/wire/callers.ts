@@ -59,7 +59,7 @@ export function gateOf(members: () => readonly Member[]): Gate {
     const state =
       decision === 'stranger'
         ? 'it does not belong to this cluster. Add-ClusterNode lets a node in'
-        : `that is for the role ${call.roles.join(' or ')}, and this host's list gives it ${rolesOf(present, call.caller)}`;
+        : `that requires the role ${call.roles.join(' or ')}, and this host's list gives it ${rolesOf(present, call.caller)}`;
     return new Problem('NotAllowed', `Cannot answer ${call.service} to ${call.caller}: ${state}.`);
   };
 }

@@ -77,7 +77,7 @@ export function decodeBody<T>(schema: v.GenericSchema<unknown, T>, body: Uint8Ar
   const result = v.safeParse(schema, value);
   if (result.success) return result.output;
   const field = v.getDotPath(result.issues[0]) ?? 'the whole body';
-  throw new Problem('Malformed', `Cannot read a body: ${field} is not as agreed`);
+  throw new Problem('Malformed', `Cannot read a body: ${field} is invalid`);
 }
 
 /** An Rpc, or what leads to one. */

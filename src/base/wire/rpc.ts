@@ -71,7 +71,7 @@ export class Rpc {
   ask(method: string, body: Frame, timeoutMs: number): Promise<Buffer> {
     if (this.#closed !== undefined) return Promise.reject(this.#channelClosed(method, this.#closed));
     if (this.#open.size >= MAX_OPEN_REQUESTS)
-      return Promise.reject(this.#cannotAsk('Busy', method, 'too many questions are open'));
+      return Promise.reject(this.#cannotAsk('Busy', method, 'too many requests are pending'));
     const id = this.#nextId;
     this.#nextId = id >= 0xffff_ffff ? 1 : id + 1;
     const answer = Promise.withResolvers<Buffer>();

@@ -171,7 +171,7 @@ export class Account {
   async setRights(folder: FolderRef, rights: FolderRights): Promise<void> {
     this.demand(folder, 'a');
     if (rights.granteeId === folder.mailboxId)
-      throw new Problem('OwnerHasAllRights', "Cannot change the owner's rights: he has all of them.");
+      throw new Problem('OwnerHasAllRights', "Cannot change the owner's rights: the owner always has all rights.");
     await this.#store.settings.setRights(folder.id, rights);
   }
 
@@ -213,12 +213,13 @@ export class Account {
    */
   newFolderPlace(name: string): FolderPlace {
     const place = placeOfName(this.#store, this.mailboxId, name);
-    if (place === undefined) throw new Problem('FolderNameInvalid', 'Cannot name a folder so. Choose another name.');
+    if (place === undefined)
+      throw new Problem('FolderNameInvalid', 'Cannot use this folder name: it is invalid. Choose another name.');
     if (place.mailboxId === this.mailboxId) {
       if (!isOthers(place.name)) return place;
       throw new Problem(
         'FolderNameReserved',
-        'Cannot name a folder so: it stands for other users. Choose another name.',
+        'Cannot use this folder name: it is reserved for other users. Choose another name.',
       );
     }
     const above = parentNames(place.name).map((each) => this.#store.folderByName(place.mailboxId, each));
@@ -245,12 +246,12 @@ export class Account {
   async renameFolder(from: string, to: string, once?: IdempotencyKey): Promise<void> {
     const named = placeOfName(this.#store, this.mailboxId, from);
     const source = named?.mailboxId === this.mailboxId ? named : this.findFolder(from, 'x');
-    if (source === undefined) throw new Problem('FolderNotFound', 'Cannot rename the folder: there is none.');
+    if (source === undefined) throw new Problem('FolderNotFound', 'Cannot rename the folder: it does not exist.');
     const place = this.newFolderPlace(to);
     if (place.mailboxId !== source.mailboxId)
       throw new Problem(
         'FolderOfOtherMailbox',
-        'Cannot rename the folder: it stays in its mailbox. Move its messages.',
+        'Cannot rename the folder: it cannot change mailboxes. Move its messages.',
       );
     // What is in another one's INBOX is not moved away by renaming it.
     if (source.name === INBOX && source.mailboxId !== this.mailboxId) throw notPermitted();

@@ -70,7 +70,7 @@ export async function appendTo(
   const folder = existingFolder(session, name, { needs: 'i', orElse: 'TRYCREATE' });
   // RFC 3502 4: so a client calls the whole thing off.
   if (messages.some(({ content }) => Buffer.isBuffer(content) && content.length === 0))
-    throw new CommandRefused(undefined, 'An empty message');
+    throw new CommandRefused(undefined, 'The message is empty');
   let contents: UploadedContents | undefined;
   try {
     const { uidValidity, uids } = await session.upload.withFile(async (file) => {

@@ -9,13 +9,13 @@ export const compress = defineCommand({
   level: neededLevel.imapExtensions,
   announcement: 'nothing',
   parse: (args) => {
-    if (args.keyword() !== 'DEFLATE') throw new ImapSyntaxError('Unknown way to compress');
+    if (args.keyword() !== 'DEFLATE') throw new ImapSyntaxError('Unknown compression algorithm');
   },
   run: ({ enabled, frontCompresses, selected }) => {
     if (!frontCompresses) throw new ImapSyntaxError('Unknown command');
     if (enabled.compressed) throw new CommandRefused('COMPRESSIONACTIVE', 'DEFLATE is active');
     if (selected !== undefined && selected.resumeState() === undefined)
-      throw new CommandRefused('CANNOT', 'Leave the folder first');
+      throw new CommandRefused('CANNOT', 'Close the folder first');
     return { next: 'compress' };
   },
 });

@@ -23,7 +23,7 @@ function readUses(args: ArgumentReader): readonly string[] {
 function useOf(wanted: readonly string[]): SpecialUse | undefined {
   const use = specialUseCalled(wanted[0]);
   if (wanted.length <= (use === undefined ? 0 : 1)) return use;
-  throw new CommandRefused('USEATTR', `A folder can be for one of ${SPECIAL_USES.join(' ')}`);
+  throw new CommandRefused('USEATTR', `A folder can have only one special use, one of ${SPECIAL_USES.join(' ')}`);
 }
 
 export const create = defineCommand({

@@ -48,8 +48,8 @@ async function run(session: SessionContext, { set, items, changes }: FetchArgume
   const uids = changes === undefined ? all : await changedOf(session, selected, all, changes);
   const count = await printMessages(session, uids, items);
   if (count.damaged > 0) throw new CommandRefused('CORRUPTION', 'A message is damaged on this copy');
-  if (count.undecodable > 0) throw new CommandRefused('UNKNOWN-CTE', 'A part has an encoding that is not known here');
-  return count.printed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages are gone' } : {};
+  if (count.undecodable > 0) throw new CommandRefused('UNKNOWN-CTE', 'A part has an unknown transfer encoding');
+  return count.printed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages no longer exist' } : {};
 }
 
 /** A FETCH response for each of `uids`, which ascend. Returns how many had which outcome. */
@@ -91,7 +91,7 @@ function sendVanishedOfSet(
   { sinceModseq }: ChangedSince,
 ): void {
   if (!session.enabled.qresync || numbering !== 'uid')
-    throw new ImapSyntaxError('VANISHED is for UID FETCH with QRESYNC');
+    throw new ImapSyntaxError('VANISHED requires UID FETCH and QRESYNC');
   const wanted = resolve(ranges, selected.uids.at(-1) ?? 0);
   sendVanished(session, selected, { wanted, sinceModseq });
 }

@@ -34,7 +34,8 @@ function parse(args: ArgumentReader, limits: SessionLimits): MetadataQuery {
   const behind = optionNames.has(args.peekInList() ?? '') ? readOptions(args) : {};
   const isList = args.peekKind() === 'open';
   const entries = isList ? args.list(() => readEntry(args, limits)) : [readEntry(args, limits)];
-  if (entries.length === 0 || entries.length > limits.metadataEntries) throw new ImapSyntaxError('Wrong entries');
+  if (entries.length === 0 || entries.length > limits.metadataEntries)
+    throw new ImapSyntaxError('Invalid number of entries');
   return { name, entries, maxSizeBytes: Number.POSITIVE_INFINITY, depth: 0, ...before, ...behind };
 }
 
@@ -51,7 +52,7 @@ function readOptions(args: ArgumentReader): Partial<MetadataQuery> {
 
 function readDepth(args: ArgumentReader): number {
   const depth = depths.get(args.keyword());
-  if (depth === undefined) throw new ImapSyntaxError('DEPTH is 0, 1 or infinity');
+  if (depth === undefined) throw new ImapSyntaxError('DEPTH must be 0, 1 or infinity');
   return depth;
 }
 

@@ -29,11 +29,12 @@ function parse(args: ArgumentReader, limits: SessionLimits): ListArguments {
   const select = args.peekKind() === 'open' ? readOptions(args, selectOptions) : new Set<string>();
   // RFC 5258 3.1: it modifies another option and means nothing without one.
   if (select.has('RECURSIVEMATCH') && !select.has('SUBSCRIBED'))
-    throw new ImapSyntaxError('RECURSIVEMATCH stands alone');
+    throw new ImapSyntaxError('RECURSIVEMATCH requires SUBSCRIBED');
   const reference = decodeName(args, args.astring());
   const isList = args.peekKind() === 'open';
   const patterns = isList ? args.list(() => args.listPattern()) : [args.listPattern()];
-  if (patterns.length === 0 || patterns.length > limits.listPatterns) throw new ImapSyntaxError('Wrong patterns');
+  if (patterns.length === 0 || patterns.length > limits.listPatterns)
+    throw new ImapSyntaxError('Invalid number of patterns');
   let status: readonly string[] = [];
   let returns: ReadonlySet<string> = new Set();
   if (args.accepts('RETURN')) {

@@ -77,7 +77,7 @@ test('store: add, remove, replace, keywords, silent: each as asked', async () =>
   assert.equal(
     await client.say('a STORE 1 +FLAGS (\\Seen $Junk)'),
     '* FLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $Junk)\n' +
-      '* OK [PERMANENTFLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $Junk \\*)] Flags that last\n' +
+      '* OK [PERMANENTFLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $Junk \\*)] Permanent flags\n' +
       '* 1 FETCH (FLAGS (\\Seen $Junk))\na OK STORE completed\n',
   );
   assert.equal(await client.say('a STORE 1 -FLAGS \\Seen'), '* 1 FETCH (FLAGS ($Junk))\na OK STORE completed\n');

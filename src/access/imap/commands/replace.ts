@@ -12,7 +12,7 @@ import { ImapSyntaxError } from '../wire/token.ts';
 import { appendTo, readMessage } from './append.ts';
 
 function readOne(args: ArgumentReader, numbering: Numbering): MessageSet {
-  if (!/^(?:\d+|\*)$/.test(args.peekAtom() ?? '')) throw new ImapSyntaxError('One message is replaced');
+  if (!/^(?:\d+|\*)$/.test(args.peekAtom() ?? '')) throw new ImapSyntaxError('REPLACE takes a single message');
   return readMessageSet(args, numbering);
 }
 

@@ -16,7 +16,8 @@ interface MetadataChange {
 function parse(args: ArgumentReader, limits: SessionLimits): MetadataChange {
   const name = readFolderName(args);
   const values = args.list(() => ({ name: readEntry(args, limits), value: args.nstringBytes() }));
-  if (values.length === 0 || values.length > limits.metadataEntries) throw new ImapSyntaxError('Wrong entries');
+  if (values.length === 0 || values.length > limits.metadataEntries)
+    throw new ImapSyntaxError('Invalid number of entries');
   return { name, values };
 }
 

@@ -76,9 +76,9 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
   }
   if (modified.length > 0) {
     const numbers = numbering === 'uid' ? modified : modified.map((uid) => selected.sequenceOf(uid) ?? 0);
-    return { code: `MODIFIED ${printUids(numbers)}`, text: 'Somebody else was faster with some' };
+    return { code: `MODIFIED ${printUids(numbers)}`, text: 'Conditional STORE failed for some messages' };
   }
-  return changed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages are gone' } : {};
+  return changed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages no longer exist' } : {};
 }
 
 /** They changed since the client looked, and are there. */

@@ -21,7 +21,7 @@ const threadings = new Map<string, Threading>([
 
 function readThreading(args: ArgumentReader): Threading {
   const threading = threadings.get(args.keyword());
-  if (threading === undefined) throw new ImapSyntaxError('Unknown way to thread');
+  if (threading === undefined) throw new ImapSyntaxError('Unknown threading algorithm');
   return threading;
 }
 

@@ -94,7 +94,7 @@ function readItem(args: ArgumentReader): FetchItem {
 
 function asBinary(name: string, section: SectionItem): SectionItem {
   if (name !== 'BINARY.SIZE') return { ...section, label: section.label.replace('BODY', 'BINARY'), decoded: 'content' };
-  if (section.partial !== undefined) throw new ImapSyntaxError('Wrong section');
+  if (section.partial !== undefined) throw new ImapSyntaxError('Invalid section');
   return { ...section, label: section.label.replace('BODY', name), decoded: 'size' };
 }
 
@@ -112,10 +112,10 @@ function readSection(args: ArgumentReader, { peek, spec, end }: SectionParts): S
   const path = numbers.split('.').filter(Boolean).map(Number);
   // A dot stands between number and text, and nowhere else.
   const isDotted = numbers === '' || numbers.endsWith('.') === (name !== '');
-  if (match === null || !isDotted || path.length > MAX_PATH) throw new ImapSyntaxError('Wrong section');
-  if (name === 'MIME' && path.length === 0) throw new ImapSyntaxError('MIME needs a part');
+  if (match === null || !isDotted || path.length > MAX_PATH) throw new ImapSyntaxError('Invalid section');
+  if (name === 'MIME' && path.length === 0) throw new ImapSyntaxError('MIME needs a part number');
   const hasFields = name.startsWith('HEADER.FIELDS');
-  if (hasFields === (end !== undefined)) throw new ImapSyntaxError('Wrong section');
+  if (hasFields === (end !== undefined)) throw new ImapSyntaxError('Invalid section');
   const names = hasFields ? readFieldNames(args) : [];
   const partial = readPartial(end ?? args.attachedWord());
   const fields = hasFields
@@ -136,16 +136,16 @@ function readFieldNames(args: ArgumentReader): string[] {
   const names = args.list(() => args.astring());
   // RFC 5322 3.6.8, which also keeps what we repeat to the client on one line.
   if (names.length === 0 || !names.every((name) => /^[\x21-\x39\x3b-\x7e]+$/.test(name))) {
-    throw new ImapSyntaxError('Wrong names of fields');
+    throw new ImapSyntaxError('Invalid header field names');
   }
   return names;
 }
 
 function readPartial(end: string): { offset: number; length: number } | undefined {
   const match = SECTION_END.exec(end);
-  if (match === null) throw new ImapSyntaxError('Wrong section');
+  if (match === null) throw new ImapSyntaxError('Invalid section');
   if (match[1] === undefined || match[2] === undefined) return undefined;
   const partial = { offset: Number(match[1]), length: Number(match[2]) };
-  if (partial.length === 0) throw new ImapSyntaxError('An empty part');
+  if (partial.length === 0) throw new ImapSyntaxError('The length of a partial fetch must not be 0');
   return partial;
 }

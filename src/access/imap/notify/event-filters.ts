@@ -65,22 +65,22 @@ export function readEventFilters(args: ArgumentReader, limits: SessionLimits): E
 }
 
 export function notificationOverflow(): CommandRefused {
-  return new CommandRefused('NOTIFICATIONOVERFLOW', 'This is too much to watch');
+  return new CommandRefused('NOTIFICATIONOVERFLOW', 'Too many folders or events to watch');
 }
 
 function readSelected(args: ArgumentReader, filter: string, limits: SessionLimits): SelectedFilter {
   const { events, items } = readEvents(args, limits);
   if (!events.isSubsetOf(new Set(MESSAGE_EVENTS)))
-    throw new ImapSyntaxError('The selected folder has events of messages only');
+    throw new ImapSyntaxError('Only message events are allowed for the selected folder');
   return { isDelayed: filter === 'SELECTED-DELAYED', events, items };
 }
 
 function readGroup(args: ArgumentReader, word: string, limits: SessionLimits): Group {
-  if (!Object.hasOwn(FILTERS, word)) throw new ImapSyntaxError('Unknown choice of folders');
+  if (!Object.hasOwn(FILTERS, word)) throw new ImapSyntaxError('Unknown folder filter');
   const filter = word as Group['filter'];
   const names = FILTERS[filter] === 0 ? [] : readNames(args);
   const { events, items } = readEvents(args, limits);
-  if (items.length > 0) throw new ImapSyntaxError('Items are fetched in the selected folder only');
+  if (items.length > 0) throw new ImapSyntaxError('Fetch items are allowed only for the selected folder');
   return { filter, names: new Set(names.flatMap((name) => normaliseMailboxName(name) ?? [])), events };
 }
 
@@ -103,7 +103,7 @@ function readEvents(args: ArgumentReader, limits: SessionLimits): Pick<SelectedF
   if (events.size === 0) throw new ImapSyntaxError('Events are missing');
   // RFC 5465 5
   if (MESSAGE_EVENTS.some((event) => events.has(event)) && !(events.has('MessageNew') && events.has('MessageExpunge')))
-    throw new ImapSyntaxError('Events of messages include MessageNew and MessageExpunge');
+    throw new ImapSyntaxError('Message events must include MessageNew and MessageExpunge');
   return { events, items };
 }
 

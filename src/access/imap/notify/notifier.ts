@@ -129,7 +129,7 @@ export class Notifier {
   /** RFC 5465 5.8 */
   async #overflow(): Promise<void> {
     await this.#begin(NO_FILTERS, NONE);
-    this.#session.out.text(untagged('OK', 'Not all can be told, say NOTIFY again', 'NOTIFICATIONOVERFLOW'));
+    this.#session.out.text(untagged('OK', 'Some events cannot be reported, send NOTIFY again', 'NOTIFICATIONOVERFLOW'));
   }
 
   /** A folder that is newly watched is told as it is: it may be another one of the same name (RFC 5465 5.1). */

@@ -61,7 +61,7 @@ function readKey(args: ArgumentReader, depth: number): PendingKey {
 
 function readGroup(args: ArgumentReader, depth: number): PendingKey {
   const keys = args.list(() => readKey(args, depth + 1));
-  if (keys.length === 0) throw new ImapSyntaxError('An empty group');
+  if (keys.length === 0) throw new ImapSyntaxError('Empty list of search keys');
   return all(keys);
 }
 
@@ -129,7 +129,7 @@ function readDay(args: ArgumentReader): number {
 function readAge(key: 'older' | 'younger'): KeyReader {
   return (args) => {
     const ageSeconds = args.number();
-    if (ageSeconds === 0) throw new ImapSyntaxError('An age of no seconds');
+    if (ageSeconds === 0) throw new ImapSyntaxError('The interval must be at least 1 second');
     return ({ nowMs }) => ({ key, timeSeconds: Math.floor(nowMs / 1_000) - ageSeconds });
   };
 }
@@ -181,7 +181,7 @@ function savedKey({ saved }: SearchScope): SearchKey {
 function readUids(args: ArgumentReader): PendingKey {
   if (args.accepts('$')) return savedKey;
   const ranges = parseSequenceSet(args.word());
-  if (ranges === undefined) throw new ImapSyntaxError('Not a set of messages');
+  if (ranges === undefined) throw new ImapSyntaxError('Invalid message set');
   return ({ uids }) => ({ key: 'uid', set: resolve(ranges, uids.at(-1) ?? 0) });
 }
 

@@ -66,7 +66,7 @@ async function findAndSave(session: SessionContext, wish: SearchRequest): Promis
   let saved = SavedResult.EMPTY;
   try {
     if (session.store.formatLevel < neededLevel.searchExtensions)
-      throw new CommandRefused('NOTSAVED', 'Results are saved once the whole cluster is upgraded');
+      throw new CommandRefused('NOTSAVED', 'Results cannot be saved until the whole cluster is upgraded');
     if (session.hasMoreToReplay && mayDiffer(session, keyOf(session, wish.criteria)))
       throw new Problem('CommandForgotten', 'Cannot search again: later commands may have used another result.');
     const found = await find(session, wish);

@@ -9,7 +9,7 @@ const MAX_FIELDS = 30;
 export function parseId(args: ArgumentReader): void {
   if (!args.accepts('NIL')) {
     const values = args.list(() => args.nstringBytes());
-    if (values.length > 2 * MAX_FIELDS || values.length % 2 !== 0) throw new ImapSyntaxError('Wrong list of fields');
+    if (values.length > 2 * MAX_FIELDS || values.length % 2 !== 0) throw new ImapSyntaxError('Invalid ID field list');
   }
   args.end();
 }

@@ -18,7 +18,7 @@ const ENTRY = /^\/(?:private|shared)(?:\/[ -$&-)+-.0-~]+)+$/;
 export function readEntry(args: ArgumentReader, limits: SessionLimits): string {
   const entry = args.astring().toLowerCase();
   if (entry.length > limits.metadataNameBytes || !ENTRY.test(entry))
-    throw new ImapSyntaxError('Not an entry of metadata');
+    throw new ImapSyntaxError('Invalid metadata entry');
   return entry;
 }
 

@@ -16,7 +16,9 @@ export function enableCondstore({ enabled, selected, store, out }: SessionContex
   enabled.condstore = true;
   const folder = selected && store.folderById(selected.folder.id);
   if (selected === undefined || folder === undefined) return;
-  out.text(untagged('OK', 'Highest', `HIGHESTMODSEQ ${Math.min(selected.reportedModseq, folder.highestModseq)}`));
+  out.text(
+    untagged('OK', 'Highest mod-sequence', `HIGHESTMODSEQ ${Math.min(selected.reportedModseq, folder.highestModseq)}`),
+  );
 }
 
 export function readModseq(args: ArgumentReader): number {

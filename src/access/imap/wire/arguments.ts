@@ -17,7 +17,7 @@ export function decodeText(bytes: Uint8Array, decode: Decode = decodeUtf8): stri
   try {
     return decode(bytes);
   } catch {
-    throw new ImapSyntaxError('Text is not in its charset');
+    throw new ImapSyntaxError('Text is not valid in its charset');
   }
 }
 
@@ -157,7 +157,7 @@ export class ArgumentReader {
   astring(): string {
     if (this.peekKind() !== 'atom') return this.text();
     const word = this.word();
-    if (/[%*\\]/.test(word)) throw new ImapSyntaxError('Wrong character in a name');
+    if (/[%*\\]/.test(word)) throw new ImapSyntaxError('Invalid character in a name');
     return word;
   }
 
@@ -213,7 +213,7 @@ export class ArgumentReader {
     const token = this.#tokens[this.#at];
     if (token === undefined) throw new ImapSyntaxError('Too few arguments');
     if (token.kind !== 'close' && !token.spaced && !this.#afterOpen) {
-      throw new ImapSyntaxError('Arguments are separated by a space');
+      throw new ImapSyntaxError('Arguments must be separated by a space');
     }
     this.#at++;
     this.#afterOpen = false;

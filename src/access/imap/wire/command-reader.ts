@@ -256,9 +256,9 @@ export class CommandReader {
   #finish(): ReaderEvent {
     if (this.#sink.depth !== 0) throw new ImapSyntaxError('Missing )');
     const tag = this.#tag();
-    if (tag === undefined) throw new ImapSyntaxError('A command starts with a tag');
+    if (tag === undefined) throw new ImapSyntaxError('A command must start with a tag');
     const name: Token | undefined = this.#sink.tokens[1];
-    if (name?.kind !== 'atom' || !name.spaced) throw new ImapSyntaxError('A command follows the tag');
+    if (name?.kind !== 'atom' || !name.spaced) throw new ImapSyntaxError('A command name must follow the tag');
     const command = { tag, name: name.text.toUpperCase(), arguments: this.#sink.tokens.slice(2) };
     this.#reset();
     return { type: 'command', command };
@@ -308,7 +308,7 @@ export class CommandReader {
 function checkLine(line: Buffer): void {
   if (line.includes(0)) throw new ImapSyntaxError('NUL in a command');
   if (line.indexOf(0x0d) !== line.length - 2)
-    throw new ImapSyntaxError('A line ends in CR LF, and CR stands nowhere else');
+    throw new ImapSyntaxError('A line must end in CR LF and contain no other CR');
 }
 
 /** Wrong line ends too: a literal that is announced before one is under way all the same. */

@@ -89,9 +89,10 @@ function cutQuoted(line: Buffer, start: number, spaced: boolean): Cut {
     if (line[end] === BACKSLASH) {
       end++;
       escapes++;
-      if (line[end] !== QUOTE && line[end] !== BACKSLASH) throw new ImapSyntaxError('Wrong escape in a quoted string');
+      if (line[end] !== QUOTE && line[end] !== BACKSLASH)
+        throw new ImapSyntaxError('Invalid escape in a quoted string');
     }
-    if (++end >= line.length) throw new ImapSyntaxError('Quoted string does not end');
+    if (++end >= line.length) throw new ImapSyntaxError('Unterminated quoted string');
   }
   const bytes = withoutEscapes(line.subarray(start, end), escapes);
   return { token: { kind: 'string', form: 'quoted', bytes, spaced }, end: end + 1 };
@@ -111,7 +112,7 @@ function withoutEscapes(quoted: Buffer, escapes: number): Buffer {
 
 function cutLiteral(line: Buffer, at: number, spaced: boolean): Cut {
   const announced = literalAtEnd(line);
-  if (announced === undefined || announced.start !== at) throw new ImapSyntaxError('Wrong literal');
+  if (announced === undefined || announced.start !== at) throw new ImapSyntaxError('Invalid literal');
   return { literal: { ...announced.literal, spaced }, end: line.length };
 }
 
