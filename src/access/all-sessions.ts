@@ -1,4 +1,4 @@
-/** The protocols that a copy's process speaks with people. */
+/** The mail access protocols that run in a copy's process. */
 import { ImapSessions, type ImapSessionsOptions } from './imap/imap-sessions.ts';
 import { manageSieveSessions } from './managesieve/managesieve-session.ts';
 import { pop3Sessions } from './pop3/pop3-session.ts';

@@ -1,11 +1,11 @@
 /**
- * Every bound of the access role, with its unit. Before a login a stranger speaks, so what he may make us hold is
- * small; after it the bounds are what mail clients need, and still finite.
+ * The limits of the access role. Before login they are small, because the client is unauthenticated. After login they
+ * are what mail clients need.
  */
 import { KIB, MIB, MINUTE_MS } from '../base/units.ts';
 import { sieveLimits } from '../mail/sieve/limits.ts';
 
-/** What a reader of commands holds for one command at most. */
+/** The most that the command reader buffers for one command. */
 export interface CommandLimits {
   /** Text of one command without its literals, over all of its lines. */
   readonly textBytes: number;
@@ -13,20 +13,19 @@ export interface CommandLimits {
   readonly literalBytes: number;
   /** All literals of one command, other than the messages of an APPEND. */
   readonly literalSumBytes: number;
-  /** The messages of one APPEND together; 0 where APPEND cannot be said. */
+  /** All messages of one APPEND; 0 where APPEND is not allowed. */
   readonly messageSumBytes: number;
-  /** A refused literal that comes anyway is dropped up to this size; behind a bigger one the connection closes. */
+  /** A refused literal that arrives anyway is discarded up to this size. A larger one closes the connection. */
   readonly swallowBytes: number;
   readonly tokens: number;
   readonly listDepth: number;
-  /** A tag comes back in every answer. */
   readonly tagBytes: number;
 }
 
 /** Announced as APPENDLIMIT (RFC 7889). */
 export const appendLimitBytes = 50 * MIB;
 
-/** Room for the longest ID that is lawful (RFC 2971 3.3): 30 names of 30 bytes and 30 values of 1,024, all escaped. */
+/** Fits the longest valid ID (RFC 2971 3.3): 30 names of 30 bytes and 30 values of 1,024, all escaped. */
 export const commandLimitsBeforeLogin: CommandLimits = {
   textBytes: 64 * KIB,
   literalBytes: 4 * KIB,
@@ -57,7 +56,7 @@ export interface GreetingLimits {
   readonly badCommands: number;
   /** One line of a SASL exchange. */
   readonly saslLineBytes: number;
-  /** Input that came while a password is being checked. */
+  /** Input that arrives during a password check. */
   readonly pendingInputBytes: number;
 }
 
@@ -72,26 +71,26 @@ export const greetingLimits: GreetingLimits = {
 export interface SessionLimits {
   readonly command: CommandLimits;
   readonly badCommands: number;
-  /** Input that came while a command runs and its feeder did not wait; more closes the connection. */
+  /** Input that is fed without waiting while a command runs. More closes the connection. */
   readonly pendingInputBytes: number;
-  /** Answers are handed on when this much has gathered. */
+  /** Output is flushed at this size. */
   readonly outputBytes: number;
-  /** A message leaves in pieces of this size. */
+  /** A message is sent in pieces of this size. */
   readonly bodyPieceBytes: number;
   /** The line that ends an IDLE. */
   readonly idleLineBytes: number;
-  /** Rows looked at for the first unseen message when a folder is opened; not finding it is lawful. */
+  /** The rows that SELECT scans for the first unseen message. The RFC allows it to report none. */
   readonly firstUnseenRows: number;
-  /** Without a word from the client; RFC 3501 5.4 wants 30 minutes at least. */
+  /** The autologout timer. RFC 3501 5.4 requires at least 30 minutes. */
   readonly inactivityMs: number;
   /**
-   * Silence after which a client that waits (in IDLE, or for a long command) hears that we are still here: routers and
-   * phone networks forget a connection that says nothing, some after three minutes.
+   * The interval of keep-alive responses during IDLE or a long command: routers and mobile networks drop silent
+   * connections, some after three minutes.
    */
   readonly signOfLifeMs: number;
-  /** Without a word from either side a session counts as at rest: another copy could go on with it. */
+  /** After this much silence, a session reports its resume state if no response has carried it. */
   readonly restMs: number;
-  /** Keywords of a folder that SELECT tells. */
+  /** The keywords that SELECT lists. */
   readonly toldKeywords: number;
   /** Items of one FETCH: webmail asks for the header of each part. */
   readonly fetchItems: number;
@@ -127,84 +126,78 @@ export const sessionLimits: SessionLimits = {
 };
 
 export const searchLimits = {
-  /** Of `$` as text, which goes to the front end with every answer. With a longer one a session is not at rest. */
+  /** The length of `$` as text in the resume state. With a longer one, the session cannot be resumed. */
   toldResultBytes: 4 * KIB,
 };
 
-/** Of a client's connection to a front end. */
 export const connectionLimits = {
-  /** From the first byte to the login; a slow speller does not hold a place for ever. */
+  /** Counted from the first byte, so that a slow client cannot hold a connection for ever. */
   loginTimeoutMs: 60_000,
-  /** With an answer under way of which the client takes nothing: what waits for it is memory here and in the copy. */
+  /** For a client that reads nothing of a response, which holds memory here and in the copy. */
   unreadTimeoutMs: 10 * MINUTE_MS,
-  /** Without a byte in either direction; the session itself ends idle clients sooner, with a word (RFC 3501 5.4). */
+  /** Without traffic in either direction. The session logs an idle client out sooner, with BYE (RFC 3501 5.4). */
   idleTimeoutMs: 35 * MINUTE_MS,
   /**
-   * A client that is gone without a word (a phone out of reach) is noticed by TCP's own probes. They
-   * have ended before the session's next sign of life: while data is on its way the kernel does not
-   * probe, and tries for a quarter of an hour.
+   * TCP probes detect a client that vanished, such as a phone out of range. They finish before the session's next
+   * keep-alive response: with data in flight the kernel does not probe, and retransmits for a quarter of an hour.
    */
   keepAlive: { enable: true, initialDelay: 90_000, interval: 5_000, count: 5 },
-  /** After our end of the connection, for the client's. */
+  /** How long the server waits for the client to close its side. */
   closeTimeoutMs: 5_000,
-  /** Unread bytes for the client, above which the session is made to wait. */
+  /** The session is paused while more than this waits for the client. */
   highWaterBytes: MIB,
-  /** A login is as much work here as to pass on so many bytes, and shares the same turn. */
+  /** The read scheduler charges a login like relaying this many bytes. */
   loginBytes: 16 * KIB,
 };
 
-/** Of NOTIFY. Beyond them a client hears NOTIFICATIONOVERFLOW. */
+/** Beyond these limits, the client gets NOTIFICATIONOVERFLOW. */
 export const notifyLimits = {
-  /** Its arguments are part of the session's state at rest, which is told with every answer. */
+  /** The arguments are part of the resume state, which accompanies every response. */
   commandBytes: 8 * KIB,
-  /** Of events, for folders other than the selected one. */
+  /** Event groups for folders other than the selected one. */
   groups: 256,
-  /** Names that the account has. Each is remembered, and all are looked at when one changes. */
+  /** The account's folder names. All are kept in memory, and compared when one changes. */
   folders: 2_000,
 };
 
-/** Of a connection that is compressed. */
 export const compressionLimits = {
-  /** zlib's quickest level: the thread serves everybody. */
+  /** zlib's fastest level, because one thread serves all clients. */
   effort: 1,
   /** Compressed at once, in about a millisecond. */
   pieceBytes: 64 * KIB,
-  /** To compress a byte is so many times the work of passing it on. */
+  /** Compressing a byte costs this many times as much as relaying it. */
   workFactor: 4,
-  /** Of what was sent last, so much is kept for the next piece to refer to. */
+  /** The latest output that is kept as the dictionary for the next piece. */
   dictionaryBytes: 2 * KIB,
-  /** Inflated at once. */
   inflatedChunkBytes: 16 * KIB,
 };
 
-/** Between a front end and a client's session. */
 export const relayLimits = {
   connectTimeoutMs: 2_000,
-  /** How long a client at rest is kept while no copy serves, and the pause between two attempts. */
+  /** How long a resumable client is kept while no copy serves, and the pause between attempts. */
   resumeTimeoutMs: 30_000,
   resumePauseMs: 200,
-  /** Bytes of the client that wait for its session, above which it is not read. Each connection may have as many. */
+  /** Reading from a client stops while more than this waits for its session. It applies to each connection. */
   unsentBytes: 64 * KIB,
-  /** Who sends more at once sends in bulk, and shares the turn with others who do. */
+  /** Larger chunks count as bulk input, which goes through the read scheduler. */
   shortChunkBytes: 16 * KIB,
 };
 
-/** Of what people teach the spam filter, for each copy's process. */
+/** Spam filter training, in each copy's process. */
 export const trainingLimits = {
-  /** Messages. */
+  /** Queued messages, in total and per mailbox: a user who moves a whole archive must not fill the queue. */
   waiting: 2_000,
-  /** Whoever moves a whole archive leaves room for others. */
   waitingOfMailbox: 200,
   timeoutMs: 30_000,
   maxAnswerBytes: 64 * KIB,
   reasonCharacters: 200,
 };
 
-/** Of a session of POP3 or ManageSieve. */
+/** For POP3 and ManageSieve sessions. */
 export const dialogueLimits = {
   /** In a row. */
   badCommands: 20,
-  /** A long answer is handed on when this much has gathered. */
+  /** A long response is flushed at this size. */
   outputBytes: 128 * KIB,
 };
 
@@ -215,23 +208,23 @@ export const pop3Limits = {
   bodyPieceBytes: 256 * KIB,
   /** RFC 1939 3 wants 10 minutes at least. */
   inactivityMs: 11 * MINUTE_MS,
-  /** Runs of messages that are marked as deleted. They go with every answer; with more a takeover ends the session. */
+  /** Ranges of deletion marks in the resume state. With more, a failover closes the session. */
   toldRuns: 256,
 };
 
-/** What a reader of ManageSieve holds for one command at most. */
+/** The most that the ManageSieve reader buffers for one command. */
 export interface SieveCommandLimits {
   /** Without its literals, over all of its lines. */
   readonly textBytes: number;
   readonly literalSumBytes: number;
-  /** Literals beyond that are dropped up to this size; behind a bigger one the connection closes. */
+  /** Excess literals are discarded up to this size. A larger one closes the connection. */
   readonly swallowBytes: number;
   readonly arguments: number;
 }
 
 export const manageSieveLimits = {
   beforeLogin: { textBytes: 8 * KIB, literalSumBytes: 8 * KIB, swallowBytes: 64 * KIB, arguments: 2 },
-  /** Room for the largest script and its name. */
+  /** Fits the largest script and its name. */
   afterLogin: {
     textBytes: 64 * KIB,
     literalSumBytes: sieveLimits.scriptBytes + 4 * KIB,

@@ -1,7 +1,7 @@
 /**
- * People teach rspamd by what they put into Junk and take out of it. Their commands only leave notes here, in memory;
- * the messages go to its controller afterwards, one at a time. What waits when the process ends is lost: a classifier
- * lives on many examples, and misses none of them.
+ * Trains rspamd with the messages that users move into and out of Junk. A command only queues them in memory, and they
+ * are sent to the controller later, one at a time. The queue is lost when the process ends, which is harmless: a
+ * classifier depends on no single sample.
  */
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
@@ -125,7 +125,7 @@ function folderKindOf(store: MailStore, folder: Folder): FolderKind {
   return use === '\\Trash' || TRASH_NAME.test(name) ? 'trash' : 'other';
 }
 
-/** Whoever throws spam away has not changed his mind. */
+/** Moving spam to the trash does not mark it as ham. */
 function sampleKindOf(from: FolderKind, to: FolderKind): TrainingSample['kind'] | undefined {
   if (from === 'junk') return to === 'other' ? 'ham' : undefined;
   return to === 'junk' ? 'spam' : undefined;

@@ -1,7 +1,7 @@
 /**
- * A binary layout as one value, from which its type, its writer and its reader follow, so that the three cannot drift
- * apart. The fields of a struct are written in the order in which they are declared: **that order is the format**.
- * Whatever cannot be read is a Problem('Malformed'). Buffers that were read are views of the source, not copies.
+ * Declares a binary layout as one value, from which its type, writer and reader are derived, so that they cannot drift
+ * apart. A struct's fields are written in declaration order: **that order is the format**. Invalid input throws
+ * Problem('Malformed'). Buffers that are read are views of the source, not copies.
  */
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { Problem } from './problem.ts';
@@ -25,7 +25,7 @@ export const bytes: Layout<Buffer> = { write: (to, run) => to.bytes(run), read: 
 export const rest: Layout<Buffer> = { write: (to, run) => to.raw(run), read: (from) => from.raw(from.remaining) };
 export const boolean = oneOf('a boolean', [false, true]);
 
-/** So many bytes, without a length. */
+/** A fixed number of bytes, without a length. */
 export function raw(length: number): Layout<Buffer> {
   return { write: (to, run) => to.raw(run), read: (from) => from.raw(length) };
 }
@@ -34,7 +34,7 @@ export function malformed(what: string, state: string): Problem {
   return new Problem('Malformed', `Cannot read ${what}: ${state}`);
 }
 
-/** One byte: the place of the value in `values`, to which one may only ever add at the end. */
+/** One byte: the value's index in `values`. New values may only be appended. */
 export function oneOf<const T>(what: string, values: readonly T[]): Layout<T> {
   const valueAt = (code: number): T => {
     if (code >= values.length) throw malformed(what, `${code} is unknown here`);
@@ -43,12 +43,12 @@ export function oneOf<const T>(what: string, values: readonly T[]): Layout<T> {
   return mapped(u8, (value: T) => values.indexOf(value), valueAt);
 }
 
-/** A value that is stored as another one. `loaded` may refuse it. */
+/** Stores a value as another type. `loaded` may throw to reject it. */
 export function mapped<S, T>(inner: Layout<S>, stored: (value: T) => S, loaded: (value: S) => T): Layout<T> {
   return { write: (to, value) => inner.write(to, stored(value)), read: (from) => loaded(inner.read(from)) };
 }
 
-/** `faultOf` says what is wrong with a value that was read, or false. */
+/** Validates what is read. `faultOf` returns the error text, or false. */
 export function checked<T>(what: string, inner: Layout<T>, faultOf: (value: T) => string | false): Layout<T> {
   const read = (from: ByteReader): T => {
     const value = inner.read(from);
@@ -67,7 +67,7 @@ export function optional<T, A extends null | undefined>(inner: Layout<T>, absent
   };
 }
 
-/** A last field that earlier versions do not write. */
+/** A last field that earlier versions do not write. `before` is its value when it is missing. */
 export function added<T>(inner: Layout<T>, before: T): Layout<T> {
   return { write: inner.write, read: (from) => (from.remaining > 0 ? inner.read(from) : before) };
 }
@@ -86,7 +86,7 @@ export function list<T>(item: Layout<T>, maxCount = Number.POSITIVE_INFINITY): L
   return { write, read };
 }
 
-/** `given`: what each value has beside the fields. It takes no bytes. */
+/** `given` holds constant properties that each value gets. They take no bytes. */
 export function struct<F extends Fields, const G extends object = object>(
   fields: F,
   given?: G,
@@ -103,7 +103,9 @@ export function struct<F extends Fields, const G extends object = object>(
   return { write, read };
 }
 
-/** A byte that is `first` for the first of `cases` and so on, then the struct whose name the value has under `tag`. */
+/**
+ * A tagged union: one byte that numbers the cases from `first`, then the struct of the case that `value[tag]` names.
+ */
 export function union<const Tag extends string, C extends Readonly<Record<string, Fields>>>(
   what: string,
   { tag, first = 0 }: { readonly tag: Tag; readonly first?: number },
@@ -125,7 +127,7 @@ export function union<const Tag extends string, C extends Readonly<Record<string
   };
 }
 
-/** `capacityBytes`: about how long it will be. That saves a copy of what is long. */
+/** `capacityBytes` is the expected size. A good estimate saves copying a long value. */
 export function encode<T>(of: Layout<T>, value: NoInfer<T>, capacityBytes = 64): Buffer {
   const writer = new ByteWriter(capacityBytes);
   of.write(writer, value);
@@ -140,7 +142,7 @@ export function decode<T>(of: Layout<T>, encoded: Uint8Array): T {
   return value;
 }
 
-/** Leaves unread what follows, such as the fields that a later version has added. */
+/** Ignores trailing bytes, such as fields that a later version has added. */
 export function decodeStart<T>(of: Layout<T>, encoded: Uint8Array): T {
   return of.read(new ByteReader(encoded));
 }

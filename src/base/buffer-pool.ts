@@ -1,6 +1,6 @@
 /**
- * Memory for bytes that pass through, used again and again. A new buffer each time would be cheap by itself, but V8
- * counts them, and goes through the whole heap after every 30 MB or so: half of a front end's work for large answers.
+ * Reusable buffers for data in transit. Allocating is cheap, but V8 counts buffer memory and runs a full garbage
+ * collection after about every 30 MB, which would be half of a front end's work for large responses.
  */
 export class BufferPool {
   readonly blockBytes: number;
@@ -8,7 +8,7 @@ export class BufferPool {
   readonly #free: Buffer[] = [];
   readonly #own = new WeakMap<ArrayBufferLike, Buffer>();
 
-  /** Keeps at most `maxFree` blocks that nobody uses. */
+  /** Keeps at most `maxFree` unused blocks. */
   constructor(blockBytes: number, maxFree: number) {
     this.blockBytes = blockBytes;
     this.#maxFree = maxFree;
@@ -25,8 +25,7 @@ export class BufferPool {
   }
 
   /**
-   * A block, or a part that stands for it: nobody looks at it any more. Other memory is nothing to us, and a block that
-   * never comes back is the garbage collector's.
+   * Takes a block that is no longer used, or any view of it. Other memory is ignored. Returning a block is optional.
    */
   giveBack({ buffer }: Uint8Array): void {
     const block = this.#own.get(buffer);

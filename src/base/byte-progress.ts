@@ -1,6 +1,6 @@
 /**
- * How far work is that goes through bytes, for whoever waits for it: a line for every tenth of the way, with the rate
- * and the time left. The console makes a bar of such lines.
+ * Reports progress through a number of bytes: one line per tenth, with the rate and the time left. The console turns
+ * these lines into a progress bar.
  */
 
 import type { Clock } from './clock.ts';
@@ -14,7 +14,7 @@ export class ByteProgress {
   #doneBytes = 0;
   #reportedTenths = 0;
 
-  /** `totalBytes` may be about right: nothing is told beyond the whole. */
+  /** `totalBytes` may be an estimate: nothing is reported beyond 100 %. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, totalBytes: number, tell: (line: string) => void) {
     this.#clock = clock;
     this.#totalBytes = totalBytes;

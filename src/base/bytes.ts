@@ -1,7 +1,7 @@
 /**
- * The two ends below every binary layout (binary.ts). Little-endian fixed numbers, LEB128 `varint`s up to 2^53-1, and
- * byte runs and strings with a varint length in front. The reader checks every length before it touches a byte, so a
- * hostile or damaged payload ends in a `Problem('Malformed')`, never in a crash or a huge allocation.
+ * The writer and reader beneath every binary layout (binary.ts): little-endian fixed-size numbers, LEB128 varints up to
+ * 2^53-1, and bytes and strings with a varint length prefix. The reader checks every length first, so a hostile or
+ * damaged payload causes Problem('Malformed'), never a crash or a huge allocation.
  */
 import { assert, assertUnsigned } from './assert.ts';
 import { Problem } from './problem.ts';
@@ -18,12 +18,12 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** All of it, also what is not written yet. */
+  /** The whole buffer, including the unwritten part. */
   get memory(): Buffer {
     return this.#buffer;
   }
 
-  /** Where the next bytes go. It may replace the memory, so it is called before `#buffer` is looked at. */
+  /** Reserves `bytes` and returns their offset. It may replace `#buffer`, so call it before reading that field. */
   #room(bytes: number): number {
     const start = this.#length;
     const needed = start + bytes;
@@ -91,7 +91,7 @@ export class ByteWriter {
   }
 }
 
-/** The same memory. What comes from another thread is a plain Uint8Array. */
+/** Wraps the same memory without copying. A Buffer from another thread arrives as a plain Uint8Array. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
@@ -180,13 +180,12 @@ export class ByteReader {
     this.#take(length);
   }
 
-  /** Goes back to where it was. */
   rewind(offset: number): void {
     assert(offset >= 0 && offset <= this.#offset, 'A reader goes back to where it was');
     this.#offset = offset;
   }
 
-  /** Refuses what follows the last field. */
+  /** Throws if bytes remain after the last field. */
   end(): void {
     if (this.remaining !== 0)
       throw new Problem('Malformed', `Cannot accept a payload: ${this.remaining} bytes follow its end`);

@@ -1,6 +1,6 @@
 /**
- * A small file of JSON that can tell whether it is whole: the text, a line feed, its CRC-32 in eight hex digits, a line
- * feed. Without it, one bit that turns over makes another number of a number, and nobody could see it.
+ * A small JSON file with a checksum: the text, a line feed, its CRC-32 in eight hex digits, and a line feed. Without
+ * the checksum, a flipped bit could change a number unnoticed.
  */
 import { crc32 } from './checksum.ts';
 
@@ -11,7 +11,7 @@ export function encodeCheckedJson(value: Readonly<Record<string, unknown>>): Buf
   return Buffer.from(`${text}\n${checksumOf(text)}\n`);
 }
 
-/** What was encoded; undefined when the bytes are not those that were written. */
+/** Returns undefined if the bytes are damaged. */
 export function decodeCheckedJson(bytes: Buffer): Readonly<Record<string, unknown>> | undefined {
   const [, text, checksum] = TAIL.exec(bytes.toString('utf8')) ?? [];
   if (text === undefined || checksum !== checksumOf(text) || !Buffer.from(text).equals(bytes.subarray(0, -10))) {

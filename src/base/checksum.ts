@@ -1,4 +1,4 @@
-/** Checksums in one place: crc32 for frames on disk (found by accident of hardware), sha256 for whole things. */
+/** Checksums: CRC-32 detects hardware errors in frames on disk, and SHA-256 covers whole objects. */
 import { createHash, hash as hashOnce } from 'node:crypto';
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { vectorLimits, vectors } from './vectors.ts';
@@ -17,7 +17,7 @@ export function sha256(...parts: Uint8Array[]): Buffer {
   return hash.digest();
 }
 
-/** CRC-32 of two runs of bytes as one, from the checksums of both and the length of the second. */
+/** The CRC-32 of two concatenated byte ranges, from their checksums and the second one's length. */
 export function joinedCrc32(first: number, second: number, secondLength: number): number {
   return (multiplied(powerOfX(secondLength), first) ^ second) >>> 0;
 }

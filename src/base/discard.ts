@@ -1,31 +1,30 @@
 /**
- * Gives memory back at once. V8 frees a buffer only when it collects garbage, and goes through its whole heap after
- * every few MB of new ones: a fifth of all work for large mail. Memory that comes back at once is also used again while
- * the processor's cache still has it.
+ * Frees buffers at once. V8 frees them only during garbage collection, and runs a full one after every few MB of new
+ * buffers: a fifth of all work for large mail. Memory that is freed at once is also reused while it is in the CPU
+ * cache.
  *
- * Whoever looks at discarded bytes finds none, and never somebody else's. But the system knows nothing of that. So
- * whoever hands other people's bytes to a socket, which may write them long after, holds them until then.
+ * JavaScript sees a discarded buffer as empty, never as other data. Native writes have no such protection. So code that
+ * passes a borrowed buffer to a socket, which may write it much later, must `hold` it until then.
  */
 
-/** Less is a part of Node's shared pool, or not worth the call. */
+/** A smaller buffer is part of Node's shared pool, or not worth the call. */
 const MIN_BYTES = 16 * 1024;
 
-/** By their memory. */
 const holds = new WeakMap<ArrayBufferLike, number>();
 
-/** Of bytes that are all of their memory, and that nobody holds. Any others are left to the garbage collector. */
+/** Frees `bytes` if they span their whole ArrayBuffer and are not held. Otherwise it does nothing. */
 export function discard(bytes: Uint8Array): void {
   if (bytes.length < MIN_BYTES) return;
   const { buffer } = bytes;
   if (bytes.length === buffer.byteLength && buffer instanceof ArrayBuffer && !holds.get(buffer)) buffer.transfer(0);
 }
 
-/** Of a result of zlib, which lies in a longer buffer of its own. A short one may lie in Node's shared pool. */
+/** Frees a zlib result, which is a view of a larger private buffer. A short one may be in Node's shared pool. */
 export function discardOutput(bytes: Uint8Array): void {
   if (bytes.length >= Buffer.poolSize) discard(new Uint8Array(bytes.buffer));
 }
 
-/** Nothing of `parts` is discarded until the result is called, once. It need not be. */
+/** Protects `parts` from `discard` until the returned function is called. Call it at most once. */
 export function hold(parts: readonly Uint8Array[]): () => void {
   const count = (step: number): void => {
     for (const { buffer } of parts) holds.set(buffer, (holds.get(buffer) ?? 0) + step);

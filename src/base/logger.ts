@@ -1,4 +1,4 @@
-/** What happened, for the administrator: one event, its fields, no sentence built from untrusted text. */
+/** The administrator's log. Each line has an event text and fields. Untrusted text goes only into the fields. */
 export interface Logger {
   info(fields: object, event: string): void;
   warn(fields: object, event: string): void;
@@ -7,7 +7,6 @@ export interface Logger {
   child(fields: object): Logger;
 }
 
-/** For tests and tools that want quiet. */
 export const silentLogger: Logger = {
   info: () => undefined,
   warn: () => undefined,

@@ -1,13 +1,13 @@
 /**
- * A record's place in the history of a storage group: `epoch * 2^32 + n`, one safe integer, so that it is compared,
- * stored and shown to clients as MODSEQ like any number. `n` starts again at 1 in every epoch: what two nodes wrote
- * under different epochs can then never carry the same number. 0 stands before everything.
+ * A log sequence number (LSN) is a record's position in a storage group's history: `epoch * 2^32 + n`. It is one safe
+ * integer, so it can be compared, stored and shown to clients as MODSEQ. `n` restarts at 1 in every epoch, and records
+ * of different epochs never share an LSN. 0 precedes all records.
  */
 import { assert } from './assert.ts';
 
 const NUMBERS_PER_EPOCH = 2 ** 32;
 
-/** 2^53 / 2^32, less one: an activation a second would last 24 days, an honest cluster lasts for ever. */
+/** 2^53 / 2^32 - 1. Even at one activation per second, the epochs last 24 days. */
 export const MAX_EPOCH = 2 ** 21 - 1;
 
 export function makeLsn(epoch: number, number: number): number {
@@ -24,7 +24,6 @@ export function numberOf(lsn: number): number {
   return lsn % NUMBERS_PER_EPOCH;
 }
 
-/** "epoch:n", for people. */
 export function formatLsn(lsn: number): string {
   return `${epochOf(lsn)}:${numberOf(lsn)}`;
 }

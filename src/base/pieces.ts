@@ -1,6 +1,6 @@
 /**
- * Bytes that are read piece by piece, because they lie in a file or with another process. Whoever works on a large
- * message takes it this way, so his memory is bounded by a piece and not by the message.
+ * Bytes that are read piece by piece from a file or another process. Large messages are handled this way, so that
+ * memory use is bounded by the size of a piece.
  */
 
 import { assert } from './assert.ts';
@@ -13,13 +13,13 @@ const NOTHING: Buffer = Buffer.alloc(0);
 export interface Pieces {
   readonly sizeBytes: number;
   /**
-   * Fewer than `length` only at the end. `memory` has room for them, and may be used: new buffers are what makes V8
-   * go through its heap. Rejects with a Problem when they are not to be had.
+   * Returns fewer than `length` bytes only at the end. It may read into `memory`, which must be large enough: new
+   * buffers cause garbage collections. Rejects with a Problem if the bytes are unavailable.
    */
   readonly read: (offset: number, length: number, memory?: Buffer) => Promise<Buffer>;
 }
 
-/** Of bytes that are here, and of what follows them. */
+/** A buffer, optionally followed by further pieces. */
 export function piecesOf(first: Buffer, rest?: Pieces): Pieces {
   return {
     sizeBytes: first.length + (rest?.sizeBytes ?? 0),
@@ -41,8 +41,8 @@ export function partOf({ read }: Pick<Pieces, 'read'>, start: number, end: numbe
 }
 
 /**
- * Of bytes that can only be gone through from their beginning, in chunks of any length. Reads take turns. One that
- * goes back, or follows one that failed, begins again.
+ * Adapts a source that can only be read sequentially, in chunks of any length. Reads run one at a time. A read that
+ * goes backwards, or follows a failed one, restarts the source.
  */
 export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buffer>): Pieces {
   let place: { readonly chunks: AsyncIterator<Buffer>; chunk: Buffer; start: number } | undefined;
@@ -71,7 +71,7 @@ export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buff
   };
 }
 
-/** From the beginning to the end, with a turn for others after each. A piece is good until the next one. */
+/** Iterates over all pieces, yielding to the event loop after each. A piece is valid until the next one. */
 export async function* eachPiece({ sizeBytes, read }: Pieces, yieldTurn: YieldTurn): AsyncGenerator<Buffer> {
   const memory = Buffer.allocUnsafeSlow(Math.min(sizeBytes, BYTES_PER_TURN));
   for (let offset = 0; offset < sizeBytes; offset += BYTES_PER_TURN) {
@@ -80,7 +80,7 @@ export async function* eachPiece({ sizeBytes, read }: Pieces, yieldTurn: YieldTu
   }
 }
 
-/** For a stream, whose reader keeps pieces: each is in memory of its own. */
+/** For a consumer that keeps the pieces: each has its own buffer. */
 export async function* streamOfPieces({ sizeBytes, read }: Pieces, pieceBytes: number): AsyncGenerator<Buffer> {
   for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
     const memory = Buffer.allocUnsafeSlow(Math.min(pieceBytes, sizeBytes - offset));
@@ -88,7 +88,7 @@ export async function* streamOfPieces({ sizeBytes, read }: Pieces, pieceBytes: n
   }
 }
 
-/** For what cannot work on pieces. The memory is its own. */
+/** Reads everything into a new buffer, for code that cannot work on pieces. */
 export async function wholeOf({ sizeBytes, read }: Pieces, yieldTurn: YieldTurn): Promise<Buffer> {
   const whole = Buffer.allocUnsafeSlow(sizeBytes);
   for (let offset = 0; offset < sizeBytes; offset += BYTES_PER_TURN) {
@@ -105,7 +105,7 @@ export async function crc32OfPieces(pieces: Pieces, yieldTurn: YieldTurn): Promi
   return checksum;
 }
 
-/** `piece`: what a read has given that was offered `memory`. */
+/** Returns `memory` with the result of a read, copying `piece` if the read did not use `memory`. */
 export function filled(memory: Buffer, piece: Buffer): Buffer {
   assert(piece.length === memory.length, 'There are as many bytes as was said');
   if (piece.buffer !== memory.buffer) piece.copy(memory);

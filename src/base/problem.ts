@@ -1,12 +1,12 @@
 /**
- * The world's mistakes, as values with a stable code: a disk that is full, a name that is taken, a copy that is not
- * there. The message states the action, then a colon and the state, then what to do next; it may be shown to an
- * administrator. What a mail client sees is made from the code, where its protocol is spoken.
+ * An expected failure with a stable code, such as a full disk, a name that is taken or a missing copy. Its message has
+ * the form "Cannot ACTION: STATE. NEXT STEP." and may be shown to an administrator. Each mail protocol derives its own
+ * response from the code.
  */
 export class Problem extends Error {
   override name = 'Problem';
   readonly code: string;
-  /** True when trying again later may succeed without anybody doing anything. */
+  /** True if a later retry may succeed without intervention. */
   readonly temporary: boolean;
 
   constructor(code: string, message: string, options: { temporary?: boolean; cause?: unknown } = {}) {
@@ -24,10 +24,10 @@ export function isProblem(error: unknown, code?: string): error is Problem {
   return error instanceof Problem && (code === undefined || error.code === code);
 }
 
-/** One line for a log or a person, whatever was thrown. */
+/** The message of any thrown value, for a log or a user. */
 export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  // Node advises a flag that cannot help: the trust store has the machine's authorities already.
+  // Node suggests a flag that cannot help: the trust store already includes the machine's authorities.
   return error.message.replace('; if the root CA is installed locally, try running Node.js with --use-system-ca', '');
 }
 
@@ -35,7 +35,7 @@ export function errorCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }
 
-/** Of a file or a folder. */
+/** Whether the error says that a file or folder does not exist. */
 export function isMissing(error: unknown): boolean {
   return errorCode(error) === 'ENOENT';
 }

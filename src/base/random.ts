@@ -1,6 +1,6 @@
 /**
- * Randomness comes in from outside, like time: a seeded generator in the simulator and in tests, the machine's in
- * production. Whoever needs an unguessable value asks for `bytes`.
+ * The source of randomness, injected like the clock: seeded in the simulator and in tests, and the machine's in
+ * production. Use `bytes` for values that must be unguessable.
  */
 export interface Random {
   /** A whole number in [0, bound). `bound` is at least 1 and at most 2^32. */

@@ -1,4 +1,4 @@
-/** SQLite's result codes (sqlite3.h) that we tell apart, and how to read them from what node:sqlite throws. */
+/** The SQLite result codes (sqlite3.h) that Holdfast distinguishes, and how to read them from node:sqlite's errors. */
 
 export const sqliteCodes = {
   busy: 5,
@@ -8,18 +8,17 @@ export const sqliteCodes = {
   full: 13,
   cannotOpen: 14,
   notADatabase: 26,
-  /** Extended ones, of `ioError`. */
+  /** Extended codes of `ioError`. */
   ioErrorRead: 266,
   ioErrorShortRead: 522,
   ioErrorCorruptFileSystem: 8458,
 } as const;
 
-/** 0 when it is none of SQLite's errors. */
+/** Returns 0 if the error is not from SQLite. */
 export function extendedCodeOf(error: unknown): number {
   return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number' ? error.errcode : 0;
 }
 
-/** The lowest byte of the extended one. */
 export function primaryCodeOf(error: unknown): number {
   return extendedCodeOf(error) % 256;
 }

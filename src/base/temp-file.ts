@@ -1,15 +1,13 @@
 /**
- * A file for a long message that comes or leaves. Whoever is slow, or has stopped in the middle, then holds no memory.
- * Nobody else finds the file, and it is gone with whoever has it open.
+ * An unnamed file for a large message in transit, so that a slow peer holds no memory. It vanishes with its process.
  */
 import type { Pieces } from './pieces.ts';
 
 export interface TempFile {
-  /** Behind what is there. The chunks are free again when it resolves. Problem('DiskFull' | 'DiskFailed' | …) */
+  /** The chunks may be reused once it resolves. Problem('DiskFull' | 'DiskFailed' | …) */
   readonly append: (chunks: readonly Buffer[]) => Promise<void>;
-  /** Of what was appended. */
   readonly read: Pieces['read'];
-  /** What is under way ends first. */
+  /** Waits for pending operations first. */
   close(): Promise<void>;
 }
 

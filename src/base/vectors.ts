@@ -1,9 +1,9 @@
 /**
- * What looks at every byte of mail, with the processor's vector instructions: checksums and line ends. In JavaScript,
- * and in Node's zlib, these were a tenth of all work for large mail. WebAssembly has the instructions and needs no
- * native module. It sees only its own memory, so the bytes are copied there, a window at a time.
+ * SIMD versions of the loops that read every byte of mail: checksums and line ends. In JavaScript and Node's zlib they
+ * were a tenth of all work for large mail. WebAssembly provides SIMD without a native module, but sees only its own
+ * memory, so the bytes are copied there one window at a time.
  *
- * Whoever uses this has a plain way as well: for short runs, and for a machine that cannot run it.
+ * Every caller has a scalar fallback, for short input and for machines that cannot run this.
  */
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { VECTORS_BINARY } from './vectors-binary.ts';
@@ -15,7 +15,7 @@ interface Loops {
   hasStray(at: number, end: number): number;
 }
 
-/** As far as it is used here. Node's types leave it out. */
+/** The part that is used here. Node's types omit it. */
 declare const WebAssembly: {
   validate(binary: Uint8Array): boolean;
   Module: new (binary: Uint8Array) => object;
@@ -23,15 +23,15 @@ declare const WebAssembly: {
 };
 
 const STEP_BYTES = 16;
-/** How far back `fold` looks, and so what is left of a run for zlib. */
+/** How far back `fold` reads, which is also the length of the tail that zlib processes. */
 const FOLD_BYTES = 2_400;
 const WINDOW_AT = 4_096;
 const WINDOW_BYTES = 64 * 1024;
-/** Behind the window, and behind the zeros that may follow it. */
+/** After the window and the zeros that may follow it. */
 const REST_AT = WINDOW_AT + WINDOW_BYTES + FOLD_BYTES;
 const [CR, SPACE] = [0x0d, 0x20];
 
-/** Below it the plain ways are as quick. */
+/** Below these sizes, the scalar code is as fast. */
 export const vectorLimits = { leastChecksumBytes: 2 * FOLD_BYTES, leastLookBytes: 256 } as const;
 
 export class Vectors {
@@ -46,9 +46,9 @@ export class Vectors {
   }
 
   /**
-   * As zlib's, of `leastChecksumBytes` or more. CRC-32's polynomial divides x^300 + x^155 + x^117 + x^89 + 1, also
-   * with x^64 in place of x (Sam Russell's "Chorba", arXiv 2412.16398). So a word of 64 bits may be left out when it is
-   * added to four later ones. That is done with all but the last 300, and zlib gets those.
+   * Equals zlib's CRC-32, for at least `leastChecksumBytes`. The polynomial divides x^300 + x^155 + x^117 + x^89 + 1,
+   * also with x^64 in place of x (Sam Russell's "Chorba", arXiv 2412.16398). So a 64-bit word can be dropped if it is
+   * added to four later words. This is done for all but the last 300 words, which go to zlib.
    */
   crc32(bytes: Uint8Array, seed: number): number {
     const memory = this.#memory;
@@ -58,11 +58,11 @@ export class Vectors {
     for (let from = 0; from < foldedBytes; from += WINDOW_BYTES) {
       if (from > 0) memory.copyWithin(WINDOW_AT - FOLD_BYTES, end - FOLD_BYTES, end);
       end = this.#bring(bytes, from, Math.min(from + WINDOW_BYTES, foldedBytes));
-      // What a CRC has seen before counts as if it were added to the next four bytes.
+      // The seed is equivalent to adding it to the first four bytes.
       if (from === 0) this.#words.setInt32(WINDOW_AT, this.#words.getInt32(WINDOW_AT, true) ^ ~seed, true);
       this.#loops.fold(WINDOW_AT, WINDOW_AT, WINDOW_AT, end - WINDOW_AT);
     }
-    // The last ones are added to no others.
+    // The last words are not added to any others.
     memory.fill(0, end, end + FOLD_BYTES);
     const rest = viewOf(bytes, foldedBytes, bytes.length);
     memory.set(rest, REST_AT);
@@ -70,7 +70,6 @@ export class Vectors {
     return zlibCrc32(viewOf(memory, REST_AT, REST_AT + rest.length), 0xff_ff_ff_ff);
   }
 
-  /** From `from` up to `end`. */
   countLineFeeds(bytes: Uint8Array, from: number, end: number): number {
     let count = 0;
     for (let at = from; at < end; at += WINDOW_BYTES)
@@ -78,7 +77,7 @@ export class Vectors {
     return count;
   }
 
-  /** Whether there is a NUL from `from` up to `end`, or a CR or LF that is no part of a CR LF there. */
+  /** Whether the range contains a NUL, or a CR or LF that is not part of a CR LF within it. */
   hasStray(bytes: Uint8Array, from: number, end: number): boolean {
     for (let at = from; at < end; ) {
       let stop = Math.min(at + WINDOW_BYTES, end);
@@ -89,13 +88,13 @@ export class Vectors {
     return false;
   }
 
-  /** Returns where they end in the window. */
+  /** Copies the range into the window, and returns its end there. */
   #bring(bytes: Uint8Array, from: number, end: number): number {
     this.#memory.set(viewOf(bytes, from, end), WINDOW_AT);
     return WINDOW_AT + end - from;
   }
 
-  /** With spaces around them, as far as a loop may look. */
+  /** Also pads the range with spaces, as far as a loop may read. */
   #bringText(bytes: Uint8Array, from: number, end: number): number {
     const stop = this.#bring(bytes, from, end);
     this.#memory[WINDOW_AT - 1] = SPACE;
@@ -110,7 +109,7 @@ function viewOf(bytes: Uint8Array, from: number, end: number): Uint8Array {
 
 let loaded: { readonly vectors: Vectors | undefined } | undefined;
 
-/** Of this thread. Undefined where the machine cannot run them. */
+/** This thread's instance, or undefined if the machine cannot run it. */
 export function vectors(): Vectors | undefined {
   loaded ??= { vectors: load() };
   return loaded.vectors;
@@ -118,7 +117,7 @@ export function vectors(): Vectors | undefined {
 
 function load(): Vectors | undefined {
   const binary = Buffer.from(VECTORS_BINARY, 'hex');
-  // Node without a compiler (--jitless), or a processor without SSE 4.1, as some hypervisors show it by default.
+  // Node runs with --jitless, or the processor lacks SSE 4.1, which some hypervisors hide by default.
   if (typeof WebAssembly === 'undefined' || !WebAssembly.validate(binary)) return undefined;
   try {
     return new Vectors(new WebAssembly.Instance(new WebAssembly.Module(binary)).exports as Loops);

@@ -1,59 +1,57 @@
 /**
- * Judges a process or a thread from outside. One that hangs cannot say so, and its last report says that all is well.
- * So two things are timed here: its silence, and a probe of its disk that it has to answer.
+ * Watches a process or thread from outside, because one that hangs cannot report it. Two things are timed: the target's
+ * heartbeats, and a disk probe that it must complete.
  *
- * Hung means that work waits without any progress. A busy machine is not a dead one, so these do not count: time in
- * which the watchdog stood still itself, time in which the watched one waited for a processor, and a long turn in which
- * it reads or writes.
+ * Hung means that work makes no progress. A busy machine is not a dead one, so this time does not count: time in which
+ * the watchdog itself was stalled, time in which the target waited for a processor, and a long turn with ongoing I/O.
  */
 
 import type { Cancel, Clock } from './clock.ts';
 import { messageOf } from './problem.ts';
 import { DAY_MS } from './units.ts';
 
-/** What the operating system says of a thread. The figures only grow. */
+/** A thread's statistics from the operating system. The counters only grow. */
 export interface Effort {
-  /** `runnable`: it has a processor or waits for one. `disk`: it sleeps in the kernel, and cannot be ended. */
+  /** `runnable`: running or waiting for a processor. `disk`: in uninterruptible sleep, where it cannot be killed. */
   readonly state: 'runnable' | 'disk' | 'other';
   readonly processorMs: number;
-  /** It could have run, and had no processor. */
+  /** The time spent waiting for a processor. */
   readonly runQueueMs: number;
-  /** Read and written. */
   readonly ioBytes: number;
 }
 
 export interface Stall {
   readonly of: 'process' | 'disk';
-  /** The disk answered with an error. */
+  /** The error that the disk returned. */
   readonly failure?: string;
-  /** It has lasted for the limit, or the disk has failed. Before that it may be over in a moment. */
+  /** The stall has reached the limit, or the disk has failed. Until then it may be transient. */
   readonly isHung: boolean;
 }
 
 export interface WatchdogOptions {
   readonly clock: Clock;
-  /** Without progress for so long, it hangs. */
+  /** The time without progress after which the target counts as hung. */
   readonly limitMs: () => number;
-  /** It is ended after so many limits: for one that may have been ended in the middle of long work before. */
+  /** Terminate only after this many limits: for a target that may have been killed during long work before. */
   readonly limitsToEnd?: number;
-  /** Its turns may take any time while it reads or writes. Otherwise up to `LIMITS_OF_A_TURN`. */
+  /** Allows turns of any length while there is I/O. Otherwise they may last up to `LIMITS_OF_A_TURN`. */
   readonly hasLongTurns?: boolean;
-  /** Undefined: the system does not tell. */
+  /** Returns undefined if the system provides no statistics. */
   readonly effort?: () => Effort | undefined;
-  /** It is to be ended. Told once. `wasComputing`: perhaps its work was only long. */
+  /** Called once, when the target should be terminated. `wasComputing`: its work may only have been long. */
   readonly onDead: (wasComputing: boolean) => void;
 }
 
-/** Whoever is watched gives a sign of life more often than this within the limit. */
+/** The target must send more heartbeats than this per limit. */
 export const CHECKS_PER_LIMIT = 10;
 const CHECKS_PER_PROBE = 2;
 /** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
 export const PROBE_TIMEOUT_MS = DAY_MS;
-/** Less than so many looks without an answer are no stall: a slow disk takes as long. */
+/** Fewer missed checks than this are no stall, because a slow disk takes as long. */
 const CHECKS_TO_STALL = 3;
-/** One turn may read and write for so many limits. One that waits for a disk is left alone for as long. */
+/** A turn with I/O may last this many limits. A target that waits for a disk is tolerated for as long. */
 const LIMITS_OF_A_TURN = 12;
-/** Less between two looks is no work: a thread also writes to wake another one. */
+/** Less I/O between two checks is not progress: a thread also writes to wake another one. */
 const MIN_PROGRESS_BYTES = 4_096;
 
 export class Watchdog {
@@ -62,10 +60,10 @@ export class Watchdog {
   #checkedMs: number;
   #checks = 0;
   #isHeard = false;
-  /** Since its last sign of life: all of the time, and what of it counts. */
+  /** Since the last heartbeat: the total time, and the part that counts towards the limit. */
   #turnMs = 0;
   #silentMs = 0;
-  /** At the last look, if it was silent. */
+  /** The statistics at the last check, if the target was silent. */
   #effort: Effort | undefined;
   #isDead = false;
   #probe: (() => Promise<unknown>) | undefined;
@@ -73,24 +71,23 @@ export class Watchdog {
   #probingMs = 0;
   #failure: string | undefined;
 
-  /** Watches from now on. */
   constructor(options: WatchdogOptions) {
     this.#options = options;
     this.#checkedMs = options.clock.monotonicMs();
     this.#cancel = this.#scheduleCheck();
   }
 
-  /** A sign of life. */
+  /** Records a heartbeat. */
   heard(): void {
     this.#isHeard = true;
   }
 
-  /** From now on it is probed again and again. `probe` resolves when its disk has synced. */
+  /** Starts periodic probes. `probe` resolves when the target's disk has synced. */
   probeWith(probe: () => Promise<unknown>): void {
     this.#probe = probe;
   }
 
-  /** Resolves when the probe has ended, however it went: `stall` tells. */
+  /** Resolves when the probe has ended. `stall` has the result. */
   probe(): Promise<void> {
     this.#probing ??= this.#probe?.().then(
       () => this.#probed(undefined),
@@ -105,7 +102,7 @@ export class Watchdog {
     this.#failure = failure;
   }
 
-  /** Undefined: it makes progress. */
+  /** Undefined while the target makes progress. */
   get stall(): Stall | undefined {
     if (this.#isDead) return { of: this.#effort?.state === 'disk' ? 'disk' : 'process', isHung: true };
     if (this.#failure !== undefined) return { of: 'disk', failure: this.#failure, isHung: true };
@@ -132,7 +129,7 @@ export class Watchdog {
 
   #check(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    // What stood still with this one, such as a whole machine, has had no time to answer.
+    // If the watchdog was stalled too, as in a paused machine, the target has had no time to respond.
     const elapsedMs = Math.min(nowMs - this.#checkedMs, 2 * this.#intervalMs);
     this.#checkedMs = nowMs;
     const countedMs = this.#isHeard ? this.#endSilence(elapsedMs) : this.#countSilence(elapsedMs);
@@ -158,7 +155,7 @@ export class Watchdog {
     const isWorking = mayWork && before && now && now.ioBytes - before.ioBytes >= MIN_PROGRESS_BYTES;
     const countedMs = isWorking ? 0 : Math.max(0, elapsedMs - waitedForProcessorMs(before, now));
     this.#silentMs = isWorking ? 0 : this.#silentMs + countedMs;
-    // To end one that waits for a disk takes effect when the disk answers, and then it would have gone on.
+    // Killing a target that waits for a disk takes effect only when the disk responds, when it would have continued.
     const limits = Math.max(limitsToEnd, now?.state === 'disk' ? LIMITS_OF_A_TURN : 1);
     if (!this.#isDead && this.#silentMs >= limits * limitMs()) {
       this.#isDead = true;
@@ -170,12 +167,12 @@ export class Watchdog {
 
 function waitedForProcessorMs(before: Effort | undefined, now: Effort | undefined): number {
   if (before === undefined || now === undefined) return 0;
-  // A wait is booked only when it ends.
+  // The kernel accounts for a wait only when it ends.
   const isStillWaiting = now.state === 'runnable' && now.processorMs === before.processorMs;
   return isStillWaiting ? Number.POSITIVE_INFINITY : now.runQueueMs - before.runQueueMs;
 }
 
-/** In words. `folder`: what lies on its disk. */
+/** `folder` names the data on the affected disk. */
 export function describeStall({ of, failure, isHung }: Stall, folder: string): string {
   if (failure !== undefined) return `the disk with ${folder} fails: ${failure.replace(/\.$/, '')}`;
   if (of === 'disk') return `the disk with ${folder} ${isHung ? 'hangs. Check that disk' : 'is slow to answer'}`;

@@ -1,4 +1,4 @@
-/** The process of the role access: mail programs are authenticated and led to the active copy; the HTTP interface. */
+/** The access process: it authenticates mail clients, relays them to the active copy, and serves HTTP. */
 import { readFileSync } from 'node:fs';
 import { type FrontOptions, startFront } from '../access/front/front.ts';
 import { imapProtocol } from '../access/imap/imap-protocol.ts';
@@ -86,7 +86,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
   });
 }
 
-/** Without its ports for IMAP the process ends. `onChange`: another port was opened or closed. */
+/** Rejects if the IMAP ports cannot be bound, which ends the process. `onChange`: another port opened or closed. */
 async function startFronts(parts: RoleParts, dataFolder: string, onChange: () => void) {
   const { config, clients, logger, copies, groups, certificate, loginsBy } = parts;
   const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
@@ -167,7 +167,7 @@ function startHttp(
   });
 }
 
-/** What the console shows: the cluster now, as it goes on, and as it was. */
+/** The cluster overviews for the console: current, live and historical. */
 function openOverviews({ groups, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
   const sharedLook = async (): Promise<ClusterOverview> => {
     const seen = await look();
@@ -177,12 +177,13 @@ function openOverviews({ groups, logger }: RoleParts, path: string, look: AdminA
   const history = new HistoryRecorder({ path, picture: sharedLook, clock: machineClock, logger });
   const picture = () => history.picture();
   const live = new LiveOverviews({ picture, clock: machineClock });
-  // They hear first that a copy serves, or does no more; on a host without copies nobody else does.
+  // The finders are the first to notice that a copy starts or stops serving, and the only ones on a host without
+  // copies.
   groups.follow({ onAdded: (finder) => void finder.onChange(() => live.noticed()) });
   return { history, picture, live };
 }
 
-/** Commands are carried out by this host's service, and it looks at the cluster: it knows the register. */
+/** This host's service executes commands and builds the overview, because it has access to the register. */
 function serviceClient(
   { config }: RoleParts,
   links: HostLinks,

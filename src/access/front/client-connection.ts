@@ -1,5 +1,5 @@
 /**
- * One client of the access role, from its first byte to its last:
+ * One client connection at a front end, from accept to close:
  *
  *     greeting (here: TLS, password) ──login──► joined (session-relay.ts: bytes both ways to the active copy's process)
  */
@@ -32,13 +32,12 @@ export class ClientConnection {
   readonly #greeting: Greeting;
   readonly #remoteAddress: string;
   readonly #cancelLoginTimeout: Cancel;
-  /** The one that the client's bytes come from: the TLS one once there is one. */
+  /** The TLS socket once TLS has started, and the plain one before. */
   #socket: net.Socket;
-  /** Stands in for it from when on the client has asked for that. */
+  /** Replaces the socket once the client has enabled compression. */
   #compressed: CompressedStream | undefined;
-  /** Of a login in several steps. */
   #exchange: LoginExchange | undefined;
-  /** While the session is made to wait. */
+  /** Set while the session is paused because the client reads too slowly. */
   #cancelUnreadTimeout: Cancel | undefined;
   #relay: SessionRelay | undefined;
   #isJoined = false;
@@ -59,7 +58,7 @@ export class ClientConnection {
       formatLevel: options.formatLevel?.(),
     });
     this.#cancelLoginTimeout = clock.after(connectionLimits.loginTimeoutMs, () => {
-      // Whatever half of a command has come: no answer is under way.
+      // The client may have sent half a command, but no response is in progress.
       this.#socket.write(protocol.farewell('Login timed out'));
       this.close('no login in time');
     });
@@ -72,7 +71,7 @@ export class ClientConnection {
     else this.#greet();
   }
 
-  /** Ends both sides; what was written for the client still goes out. */
+  /** Closes both sides. Bytes already written for the client are still sent. */
   close(reason: string): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -111,7 +110,7 @@ export class ClientConnection {
     }
   }
 
-  /** A client that talks and does not listen is not listened to. */
+  /** Stops reading from a client that does not read its responses. */
   #write(bytes: Buffer): void {
     const socket = this.#socket;
     if (socket.write(bytes) || socket.isPaused()) return;
@@ -121,9 +120,7 @@ export class ClientConnection {
     });
   }
 
-  /**
-   * Reading stops before the handshake has the socket: what came before it in the clear must not look like a command.
-   */
+  /** Stops reading first: plaintext that arrived before the handshake must not be taken for a command. */
   #startTls(): void {
     const socket = this.#socket;
     socket.pause();
@@ -138,7 +135,7 @@ export class ClientConnection {
 
   #beginTls(onSecure: () => void): void {
     const { socket, secureContext, protocol } = this.#options;
-    // Strict ALPN: a browser that was led here is refused in the handshake (ALPACA).
+    // Strict ALPN makes the handshake fail for a browser that was redirected here (ALPACA).
     const secured = new tls.TLSSocket(socket, { isServer: true, secureContext, ALPNProtocols: [protocol.name] });
     secured.on('error', (error) => this.close(messageOf(error)));
     secured.on('close', () => this.close('the client left'));
@@ -207,7 +204,7 @@ export class ClientConnection {
 
   #compress(): void {
     this.#socket.off('data', this.#onSessionData);
-    // The socket drains after every piece, however much still waits to be compressed.
+    // The socket's own 'drain' fires after every piece, even while more data waits to be compressed.
     this.#socket.removeAllListeners('drain');
     this.#compressed = new CompressedStream(this.#socket, this.#options.reading);
     this.#compressed.on('error', (error) => this.close(messageOf(error)));
@@ -216,7 +213,7 @@ export class ClientConnection {
   }
 
   #accountChanged({ isResumable: isAtRest }: SessionRelay): void {
-    // In the middle of an answer it would be read as part of a message.
+    // In the middle of a response, the client would read this line as part of a message.
     if (isAtRest) this.#stream.write(this.#options.protocol.farewell('The account has changed, log in again'));
     this.close('the account has changed');
   }
@@ -237,7 +234,7 @@ export class ClientConnection {
     };
   }
 
-  /** Who reads slowly takes some of it in this time. */
+  /** Disconnects a client that reads nothing at all within the timeout. A slow reader stays. */
   #watchReader(): void {
     const unread = this.#takenBytes();
     this.#cancelUnreadTimeout ??= this.#options.clock.after(connectionLimits.unreadTimeoutMs, () => {
@@ -250,7 +247,7 @@ export class ClientConnection {
     });
   }
 
-  /** By the system, for the client. */
+  /** The bytes that the kernel has accepted for the client. */
   #takenBytes(): number {
     return this.#stream.bytesWritten - this.#stream.writableLength;
   }
@@ -262,8 +259,8 @@ export class ClientConnection {
   }
 
   /**
-   * Answers to commands that came together arrive together, thousands in one turn: they leave in one write. A write for
-   * each would hold everybody else up for longer than the copy needs to answer them.
+   * Combines the responses of one event-loop turn into one write. Pipelined commands produce thousands per turn, and a
+   * write for each would delay other clients for longer than the copy takes to execute the commands.
    */
   #gather(): void {
     if (this.#isGathering) return;

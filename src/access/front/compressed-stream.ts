@@ -1,11 +1,11 @@
 /**
- * DEFLATE in both directions over a client's socket (RFC 4978), which it stands in for. It lives in the front end,
- * because the two streams go on through a takeover.
+ * Wraps a client's socket with DEFLATE in both directions (RFC 4978). It runs in the front end, because the two
+ * compressed streams must survive a failover.
  *
- * Most connections are quiet, and a compressor holds a quarter of a megabyte. So none is kept. Each piece is compressed
- * by itself and ends at a byte, with the last bytes before it as its dictionary: behind each other they are one stream.
+ * Most connections are idle, and a compressor holds a quarter of a megabyte, so none is kept. Each piece is compressed
+ * separately, ends on a byte boundary and uses the preceding bytes as its dictionary: together they form one stream.
  *
- * What comes in may swell a thousandfold. It is inflated only as fast as it is read, a chunk at a time.
+ * Input may expand a thousandfold, so it is inflated one chunk at a time, only as fast as it is read.
  */
 import type net from 'node:net';
 import { Duplex } from 'node:stream';
@@ -22,7 +22,7 @@ export class CompressedStream extends Duplex {
   #dictionary: Buffer = Buffer.alloc(0);
   #takenBytes = 0;
 
-  /** Nobody else reads from `socket` any more. A stream that is wrong, or has an end, is an error. */
+  /** Becomes the only reader of `socket`. Input that is invalid or ends the DEFLATE stream is an error. */
   constructor(socket: net.Socket, turns: ReadScheduler) {
     super({ readableHighWaterMark: compressionLimits.inflatedChunkBytes });
     this.#socket = socket;
@@ -35,7 +35,7 @@ export class CompressedStream extends Duplex {
     socket.pipe(inflater, { end: false });
   }
 
-  /** As a socket counts them: also those that still wait. */
+  /** Includes queued bytes, as net.Socket does. */
   get bytesWritten(): number {
     return this.#takenBytes + this.writableLength;
   }
@@ -62,7 +62,7 @@ export class CompressedStream extends Duplex {
     done(error);
   }
 
-  /** Whatever still comes is dropped as it is, so that the client's end is seen. */
+  /** Further input is dropped without being inflated, so that the client's close is noticed. */
   #endSocket(): void {
     this.#socket.unpipe(this.#inflater);
     this.#inflater.destroy();
@@ -70,7 +70,7 @@ export class CompressedStream extends Duplex {
     this.#socket.resume();
   }
 
-  /** Piece by piece, each when the system has taken the one before and the turn has room. */
+  /** Sends each piece once the kernel has accepted the previous one and the scheduler allows more work. */
   #send(bytes: Buffer, done: Done): void {
     if (bytes.length === 0 || this.destroyed) return done();
     const piece = bytes.subarray(0, compressionLimits.pieceBytes);
@@ -87,7 +87,7 @@ export class CompressedStream extends Duplex {
     const dictionary = this.#dictionary;
     const { dictionaryBytes, effort: level } = compressionLimits;
     const last = Buffer.concat([dictionary, piece.subarray(-dictionaryBytes)]).subarray(-dictionaryBytes);
-    // Memory of its own: a part of Node's pool would keep all of that alive.
+    // A slice of Node's shared pool would keep the whole pool alive.
     if (dictionary.length < last.length) this.#dictionary = Buffer.allocUnsafeSlow(last.length);
     const deflated = deflateRawSync(piece, { level, dictionary, finishFlush: constants.Z_SYNC_FLUSH });
     last.copy(this.#dictionary);

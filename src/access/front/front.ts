@@ -1,6 +1,6 @@
 /**
- * Where the clients of one protocol connect, with STARTTLS or with TLS from the first byte. Each connection is its own
- * object (client-connection.ts); here is what they share: ports, certificate, and how many there may be.
+ * Listens for the clients of one protocol, with STARTTLS or implicit TLS. It holds what all connections
+ * (client-connection.ts) share: the ports, the certificate and the connection limits.
  */
 import net from 'node:net';
 import tls from 'node:tls';
@@ -17,11 +17,10 @@ import { ClientConnection } from './client-connection.ts';
 import type { FrontProtocol } from './protocol.ts';
 import { ReplayBudget } from './replay-buffer.ts';
 
-/** Of those who come when there is no room: so many are told so at once. The others cost too much. */
+/** At most this many refused clients at a time get a response. Others are just closed, which is cheaper. */
 const MAX_REFUSALS = 50;
 const REFUSAL_MS = 5_000;
 const TOO_MANY_CONNECTIONS = 'Too many connections, try again later';
-/** One line for all of them. */
 const LOG_EVERY_MS = 60_000;
 
 export interface FrontOptions {
@@ -29,30 +28,29 @@ export interface FrontOptions {
   readonly listeners: readonly { readonly address: string; readonly port: number; readonly implicitTls: boolean }[];
   /** PEM. */
   readonly certificate: { readonly certificate: string; readonly key: string };
-  /** Passwords may come without TLS: only sensible over loopback. */
+  /** Accepts passwords without TLS, which is only sensible over loopback. */
   readonly allowPlaintextLogin: boolean;
   readonly verify: Logins;
   readonly finders: readonly CopyFinder[];
   readonly network: Network;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Asked at each connection. */
+  /** `limits` and the cluster's `formatLevel` are read for each new connection. */
   readonly limits: () => ConnectionLimits;
-  /** Of the cluster, asked at each connection. */
   readonly formatLevel?: () => number;
-  /** Is given each server before it listens. */
+  /** Called with each server before it listens. */
   readonly prepare?: (server: net.Server) => void;
 }
 
 export interface Front {
-  /** As bound, in the order of `listeners`. */
+  /** The bound ports, in the order of `listeners`. */
   readonly ports: readonly number[];
-  /** In the same order. They take clients from other sockets too, as connections. */
+  /** In the same order. Sockets that were accepted elsewhere can be passed to them as connections. */
   readonly servers: readonly net.Server[];
-  /** Rejects with the system's error when the port cannot be bound; the others stay. */
+  /** Rejects with the system's error if the port cannot be bound. The other ports stay open. */
   listenAlso(listener: FrontOptions['listeners'][number]): Promise<net.Server>;
   readonly connectionCount: () => number;
-  /** To whoever connects, or begins TLS, from now on. */
+  /** Applies to connections that are accepted from now on. */
   showCertificate(certificate: FrontOptions['certificate']): void;
   close(): Promise<void>;
 }
@@ -148,7 +146,7 @@ class ClientSet {
     socket.once('close', () => this.#leave(socket, address));
   }
 
-  /** `secureContext`: of a client that speaks TLS from the first byte. */
+  /** `secureContext` is given if the client uses implicit TLS. */
   refuse(socket: net.Socket, secureContext: tls.SecureContext | undefined): void {
     socket.on('error', () => socket.destroy());
     this.#logRefusal(socket.remoteAddress);

@@ -1,11 +1,10 @@
 /**
- * What the conversation before a login is in every protocol: STARTTLS, SASL, and the count of what went wrong. A
- * protocol adds how its commands are read and its answers are spelled. It runs in the access role, where TLS ends and
- * passwords are checked, and does neither itself (protocol.ts).
+ * The part of the dialogue before login that all protocols share: STARTTLS, SASL, and counting failures. A subclass
+ * parses the commands and formats the responses. It runs in the front end, and only requests TLS handshakes and
+ * password checks, as effects (protocol.ts). Input stays unread while one of them is in progress.
  *
- * While TLS or a password is being dealt with, input waits unread. After handOver() this object is done: the login is
- * answered by the session in the copy's process, which gets the tag and the bytes that were not read. The time that a
- * client may take before its login is the caller's to limit.
+ * After handOver(), the session in the copy's process gets the tag and the unread bytes, and responds to the login. The
+ * caller enforces the login timeout.
  */
 import { assert } from '../../base/assert.ts';
 import { type GreetingLimits, greetingLimits } from '../limits.ts';
@@ -14,10 +13,10 @@ import { decodeSasl, type PlainCredentials, parsePlain } from './sasl-plain.ts';
 
 type State = 'command' | 'sasl' | 'startTls' | 'authenticating' | 'done';
 
-/** Why a command is refused. `bad`: it is not understood, or out of place. */
+/** Why a command is refused. `bad`: it is malformed, or not allowed in this state. */
 export type Refusal = 'bad' | 'wrong' | 'temporary' | 'mechanism' | 'needsTls';
 
-/** How a protocol spells what is said here: whole lines. */
+/** Formats complete response lines in a protocol's syntax. */
 export interface LoginResponses {
   ok(tag: string, text: string): string;
   refusal(tag: string, why: Refusal, text: string): string;
@@ -25,20 +24,19 @@ export interface LoginResponses {
   farewell(reason: string): string;
 }
 
-/** What a client can do next. No mechanisms: passwords need TLS first. */
+/** The capabilities to advertise. `mechanisms` is empty while a login requires TLS first. */
 export interface LoginOffer {
   readonly startTls: boolean;
   readonly mechanisms: readonly string[];
 }
 
-/** What has come and was not read yet. */
 export interface GreetingInput {
   readonly pendingBytes: number;
   push(bytes: Buffer): void;
   drain(): Buffer;
 }
 
-/** A browser that was sent here by a foreign page (ALPACA) is cut off without an echo of what it said. */
+/** A browser that a malicious page sent here (ALPACA) is disconnected without an echo of its input. */
 const HTTP_VERBS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'PATCH', 'CONNECT', 'TRACE', 'PRI']);
 const SCRAM = 'SCRAM-SHA-256';
 
@@ -49,9 +47,8 @@ export abstract class LoginGreeting implements Greeting {
   readonly #responses: LoginResponses;
   #secure: boolean;
   #state: State = 'command';
-  /** Of the login under way. */
+  /** The tag of the login in progress. */
   #tag = '';
-  /** What the client's next response belongs to. */
   #method: 'PLAIN' | 'SCRAM' | 'SCRAM goes on' = 'PLAIN';
   #badCommands = 0;
   #refusedLogins = 0;
@@ -64,11 +61,11 @@ export abstract class LoginGreeting implements Greeting {
     this.#secure = options.secure;
   }
 
-  /** `afterTls`: after STARTTLS, where most protocols say nothing. */
+  /** The greeting. `afterTls`: STARTTLS has just completed, where most protocols send nothing. */
   protected abstract firstWords(afterTls: boolean): string;
-  /** Reads one command and carries it out. False when more bytes are needed. */
+  /** Reads and executes one command. Returns false if more bytes are needed. */
   protected abstract readCommand(): boolean;
-  /** The answer to a challenge, in base64 or `*`. Undefined when more bytes are needed. */
+  /** Reads the response to a challenge, base64 or `*`. Returns undefined if more bytes are needed. */
   protected abstract readResponse(): { readonly response: string } | 'tooLong' | undefined;
 
   greet(): readonly GreetingEffect[] {
@@ -78,13 +75,13 @@ export abstract class LoginGreeting implements Greeting {
 
   feed(bytes: Buffer): readonly GreetingEffect[] {
     if (this.#state === 'done') return [];
-    // Plaintext between STARTTLS and the handshake was put there by somebody else.
+    // Plaintext between STARTTLS and the handshake can only have been injected.
     if (this.#state === 'startTls') this.close();
     else this.input.push(bytes);
     return this.#pump();
   }
 
-  /** The handshake is complete; what was said before it counts for nothing any more (RFC 3501 6.2.1). */
+  /** Call this after the handshake. Whatever the client sent before it is discarded (RFC 3501 6.2.1). */
   tlsStarted(): readonly GreetingEffect[] {
     assert(this.#state === 'startTls', 'No STARTTLS is under way');
     this.#secure = true;
@@ -94,7 +91,7 @@ export abstract class LoginGreeting implements Greeting {
     return this.#takeEffects();
   }
 
-  /** 'wrong' credentials count towards the end of the connection; 'temporary' failures do not. */
+  /** 'wrong' credentials count towards the limit that closes the connection; 'temporary' failures do not. */
   refused(reason: 'wrong' | 'temporary'): readonly GreetingEffect[] {
     assert(this.#state === 'authenticating', 'No login is under way');
     this.#state = 'command';
@@ -103,7 +100,6 @@ export abstract class LoginGreeting implements Greeting {
     return this.#pump();
   }
 
-  /** The client is to answer this. */
   challenge(message: string): readonly GreetingEffect[] {
     assert(this.#state === 'authenticating', 'No login is under way');
     this.#method = 'SCRAM goes on';
@@ -111,7 +107,7 @@ export abstract class LoginGreeting implements Greeting {
     return this.#pump();
   }
 
-  /** The login succeeded. Nothing more is to be fed here. */
+  /** Call this after a successful login, and feed no more bytes. */
   handOver(): LoginHandover {
     assert(this.#state === 'authenticating', 'No login is under way');
     this.#state = 'done';
@@ -124,7 +120,7 @@ export abstract class LoginGreeting implements Greeting {
     return { startTls: startTls && !this.#secure, mechanisms: this.#secure || allowPlaintext ? mechanisms : [] };
   }
 
-  /** True: the first two words of the line are those of another protocol, and the connection ends. */
+  /** Closes the connection and returns true if a line starts with two words of another protocol. */
   protected endsAsForeign(first: string, second: string): boolean {
     if (HTTP_VERBS.has(first.toUpperCase())) this.close();
     else if (first === 'PROXY' && /^(TCP[46]|UNKNOWN)$/.test(second))
@@ -135,7 +131,7 @@ export abstract class LoginGreeting implements Greeting {
   protected startTls(tag: string): void {
     if (!this.offer.startTls) return this.bad(tag, 'STARTTLS is not available');
     if (this.input.pendingBytes > 0) {
-      // Commands injected before the handshake would be carried out as if they had come inside it (CVE-2011-0411).
+      // Commands injected before the handshake would run as if TLS had protected them (CVE-2011-0411).
       this.#refuse(tag, 'bad', 'Commands pipelined after STARTTLS');
       return this.bye('Nothing may follow STARTTLS');
     }
@@ -144,7 +140,7 @@ export abstract class LoginGreeting implements Greeting {
     this.#state = 'startTls';
   }
 
-  /** False: the client has been told why not. */
+  /** Sends the refusal if it returns false. */
   protected mayLogin(tag: string): boolean {
     const allowed = this.offer.mechanisms.length > 0;
     if (!allowed) this.#refuse(tag, 'needsTls', 'Passwords need TLS');
@@ -156,7 +152,7 @@ export abstract class LoginGreeting implements Greeting {
     if (this.mayLogin(tag)) this.#authenticate({ authorizationId: '', user, password });
   }
 
-  /** `mechanism` in capitals; `initial`: the first response in base64, where it came with the command. */
+  /** `mechanism` is in upper case. `initial` is the initial response in base64, if the command had one. */
   protected beginSasl(tag: string, mechanism: string, initial: string | undefined): void {
     const isScram = mechanism === SCRAM && this.#options.offersScram?.() === true;
     this.#tag = tag;

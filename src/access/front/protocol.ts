@@ -1,40 +1,35 @@
-/**
- * What a front end must know of a protocol: how to talk before the login, and how to say goodbye. Behind the login it
- * passes bytes on and reads none of them.
- */
+/** What a front end needs from a protocol. After the login it relays bytes without parsing them. */
 import type { PlainCredentials } from './sasl-plain.ts';
 
 export type GreetingEffect =
   | { readonly type: 'send'; readonly bytes: Buffer }
-  /** What was sent before leaves in the clear, then the handshake begins. No plaintext byte is left over. */
+  /** Earlier output is sent as plaintext, and then the handshake starts. No plaintext input is left over. */
   | { readonly type: 'startTls' }
   | ({ readonly type: 'authenticate'; readonly tag: string } & PlainCredentials)
-  /** A message of a login by SCRAM. */
+  /** One message of a SCRAM exchange. */
   | { readonly type: 'exchange'; readonly message: string; readonly isFirst: boolean }
   | { readonly type: 'close' };
 
 export interface GreetingOptions {
-  /** TLS runs already. */
+  /** Whether TLS is already active. */
   readonly secure: boolean;
-  /** STARTTLS can be done. */
   readonly startTls: boolean;
-  /** Passwords may come without TLS: for loopback only. */
+  /** Accepts passwords without TLS, for loopback only. */
   readonly allowPlaintext: boolean;
-  /** Absent: never. */
   readonly offersScram?: () => boolean;
-  /** Of the cluster. Absent: the first. */
+  /** The cluster's format level; the first level by default. */
   readonly formatLevel?: number | undefined;
 }
 
 export interface LoginHandover {
-  /** Of the login, which the session answers. */
+  /** The tag of the login command, to which the session responds. */
   readonly tag: string;
-  /** Bytes that the client sent behind its login. */
+  /** Bytes that the client pipelined after its login. */
   readonly rest: Buffer;
 }
 
 /**
- * The conversation before a login. Bytes go in, effects come out, in the order in which they are to be carried out:
+ * The dialogue before login. It takes bytes and returns effects, which the caller applies in order:
  *
  *     greet() ──► feed(bytes) ──► send · close
  *                             ├─► startTls      carried out, then tlsStarted()
@@ -51,13 +46,13 @@ export interface Greeting {
 }
 
 export interface FrontProtocol {
-  /** For ALPN (RFC 7301), and in the log. */
+  /** Used for ALPN (RFC 7301) and in log lines. */
   readonly name: string;
-  /** Of a copy: there its sessions run. */
+  /** The service of a copy that runs this protocol's sessions. */
   readonly service: string;
-  /** The command that sets how many connections there may be. */
+  /** The administration command that sets the connection limits. */
   readonly settingsCommand: string;
   greeting(options: GreetingOptions): Greeting;
-  /** The last line for a client that has not asked for it. */
+  /** The line that the server sends when it closes the connection on its own. */
   farewell(reason: string): string;
 }

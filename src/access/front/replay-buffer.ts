@@ -1,20 +1,19 @@
 /**
- * What a client has said since its session was at rest. When the copy dies before it answers, the next one hears the
- * same again. Only the end of it is kept, up to a bound. Messages that are uploaded share theirs with those of all
- * other clients of the front end: for whom there is no room, the connection ends with its copy.
+ * Keeps what a client has sent since its session's last resume state, to replay it to the next copy after a failover.
+ * Each client has a small allowance. Larger input, such as an upload, draws on a budget that the whole front end
+ * shares. If the budget is exhausted, the input is dropped and a failover closes that connection.
  */
 import { KIB, MIB } from '../../base/units.ts';
 
 export const replayLimits = {
-  /** For each client. */
   ownBytes: 64 * KIB,
-  /** For all of them, beyond that: the largest message has room. */
+  /** Shared by all clients beyond their `ownBytes`. The largest message fits. */
   sharedBytes: 64 * MIB,
-  /** Shorter pieces are put together. */
+  /** Shorter pieces are concatenated. */
   pieceBytes: 4 * KIB,
 };
 
-/** One for all connections of a front end. */
+/** Shared by all connections of a front end. */
 export class ReplayBudget {
   #bytes = 0;
 
@@ -22,7 +21,7 @@ export class ReplayBudget {
     return this.#bytes;
   }
 
-  /** `change`: less than 0 gives back. False: there is no room, and nothing was taken. */
+  /** A negative `change` releases bytes. Returns false, and takes nothing, if the budget would be exceeded. */
   take(change: number): boolean {
     if (change > 0 && this.#bytes + change > replayLimits.sharedBytes) return false;
     this.#bytes += change;
@@ -34,7 +33,7 @@ export class ReplayBuffer {
   readonly #budget: ReplayBudget;
   #pieces: Buffer[] = [];
   #keptBytes = 0;
-  /** Of the shared room. */
+  /** The bytes taken from the shared budget. */
   #takenBytes = 0;
   #sentBytes = 0;
   #acknowledgedBytes = 0;
@@ -53,7 +52,7 @@ export class ReplayBuffer {
     if (!this.#updateBudget()) this.clear();
   }
 
-  /** The session was at rest when it had heard so much. What the client said since may be on its way. */
+  /** Drops the input that a resume state covers: the first `heardBytes` sent to the session. */
   acknowledge(heardBytes: number): void {
     this.#acknowledgedBytes = heardBytes;
     while (this.#keptBytes > this.#unacknowledgedBytes) {
@@ -66,12 +65,11 @@ export class ReplayBuffer {
     this.#updateBudget();
   }
 
-  /** Undefined: it was too much. */
+  /** Undefined if some of the input had to be dropped. */
   get pieces(): readonly Buffer[] | undefined {
     return this.#unacknowledgedBytes > this.#keptBytes ? undefined : this.#pieces;
   }
 
-  /** Gives the room back. */
   clear(): void {
     this.#pieces = [];
     this.#keptBytes = 0;

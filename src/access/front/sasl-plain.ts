@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 
 export interface PlainCredentials {
-  /** Whom the client wants to act as; '' for itself. */
+  /** The user that the client wants to act as, or '' for itself. */
   readonly authorizationId: string;
   readonly user: string;
   readonly password: string;
@@ -10,7 +10,7 @@ export interface PlainCredentials {
 
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
-/** `fault` is for the client. */
+/** `fault` is the error text for the client. */
 export function decodeSasl(base64: string): { readonly message: string } | { readonly fault: string } {
   if (!BASE64.test(base64)) return { fault: 'Not base64' };
   const bytes = Buffer.from(base64, 'base64');

@@ -1,12 +1,11 @@
 /**
- * Joins a client that has logged in to its session in the process of the active copy, and outlives a takeover. It knows
- * no protocol and no socket, so the simulation runs it too.
+ * Connects a logged-in client to its session in the active copy's process, and survives a failover. It knows neither
+ * protocols nor sockets, so the simulator runs it too. Back-pressure applies in both directions.
  *
- * It is a pipe with back-pressure: whoever reads slowly makes the other side wait. With its answers the session tells a
- * state by which another copy can go on. When its channel closes, or another copy becomes active, the client is joined
- * to the copy that serves next, and notices nothing. What it has said since and nobody has answered is said again
- * there, and answered late. A client that has half an answer is cut off at once: the sooner it comes again the sooner
- * it is served.
+ * The session attaches a resume state to each complete response. When its channel closes or another copy becomes
+ * active, the relay opens a session on the next copy with that state, and replays the input that has had no response.
+ * The client notices only a delay. A client that has received part of a response cannot be resumed. It is disconnected
+ * at once, so that it reconnects sooner.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -21,17 +20,16 @@ import type { FrontProtocol, LoginHandover } from './protocol.ts';
 import { type ReplayBudget, ReplayBuffer } from './replay-buffer.ts';
 
 export interface RelayedClient {
-  /** `taken`: the bytes may change again. False: the client has too much to read; `onDrained` tells when it has not. */
+  /** Calls `taken` when the buffer may be reused. Returns false if the client lags, until `onDrained` is called. */
   send(bytes: Buffer, taken: () => void): boolean;
-  /** Nothing is forwarded until `resume`. */
   pause(): void;
   resume(): void;
   close(reason: string): void;
-  /** All that is told or forwarded from now on is compressed on the wire. Absent: it cannot be. */
+  /** Compresses all further traffic with the client. Absent if the connection cannot do that. */
   compress?(): void;
 }
 
-/** One for all clients of a front end. */
+/** Shared by all clients of a front end. */
 export interface RelayParts {
   readonly protocol: Pick<FrontProtocol, 'name' | 'service'>;
   readonly lanes: CopyLanes;
@@ -45,11 +43,11 @@ export interface RelayOptions extends RelayParts {
   readonly client: RelayedClient;
   readonly finder: CopyFinder;
   readonly mailboxId: number;
-  /** The GUID of that mailbox. Absent below format level 7. */
+  /** The mailbox's GUID. Absent below format level 7. */
   readonly guid?: string | undefined;
-  /** It is not his own. */
+  /** Whether the user has opened another user's mailbox. */
   readonly isDelegate?: boolean;
-  /** 32 hex digits that nobody can guess. A frame that begins with them has a line for this side in front. */
+  /** 32 unguessable hex digits. A frame that starts with them has a resume state as its first line. */
   readonly restMark: string;
 }
 
@@ -57,13 +55,12 @@ export class SessionRelay {
   readonly #options: RelayOptions;
   #channel: Channel | undefined;
   #stopWatching: (() => void) | undefined;
-  /** The session's state, as it wrote it. Since it was told nothing was answered. */
+  /** The state that the session last reported. Undefined if it has sent a frame without one since. */
   #resumeState: { readonly compressed?: boolean } | undefined;
-  /** To the present session. */
   #replay: ReplayBuffer;
-  /** Since the session was at rest, the client was told so often to go on with a literal. */
+  /** The number of continuation requests (`+`) that the client has received since the resume state. */
   #invited = 0;
-  /** Until the next session has said something. */
+  /** The deadline of a resume in progress. The new session's first frame clears it. */
   #resumeUntilMs: number | undefined;
   #isCompressed = false;
   #isClosed = false;
@@ -73,12 +70,12 @@ export class SessionRelay {
     this.#replay = new ReplayBuffer(options.unanswered);
   }
 
-  /** The client is between two answers. */
+  /** True between two responses, if the session has reported its state. */
   get isResumable(): boolean {
     return this.#resumeState !== undefined;
   }
 
-  /** False: no copy can be reached now. `handOver` is called once one is; from then on the client is forwarded. */
+  /** Returns false if no copy is reachable. Otherwise it calls `handOver` and starts forwarding. */
   async begin(handOver: () => LoginHandover): Promise<boolean> {
     const copy = this.#options.finder.active();
     const channel = copy && (await this.#open(copy));
@@ -99,7 +96,7 @@ export class SessionRelay {
     const { client, reading } = this.#options;
     client.pause();
     const readOn = (): void => {
-      // A channel that ends is drained too. What was read before there is another one would go nowhere.
+      // A closed channel also counts as drained. Input read before the next channel exists would be lost.
       if (this.#channel === channel) client.resume();
     };
     void channel.drained(unsentBytes).then(() => reading.spend(bytes.length, readOn));
@@ -109,7 +106,6 @@ export class SessionRelay {
     this.#channel?.resume?.();
   }
 
-  /** Ends both sides. */
   close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -131,7 +127,7 @@ export class SessionRelay {
     return undefined;
   }
 
-  /** `input`: the copy before may have carried it out. */
+  /** `input` is replayed to the new session. The previous copy may already have executed it. */
   #join(channel: Channel, epoch: number, how: { tag: string; resume?: object }, input: readonly Buffer[] = []): void {
     const { finder, mailboxId, guid, isDelegate, restMark, protocol, unanswered, client } = this.#options;
     this.#channel = channel;
@@ -161,17 +157,17 @@ export class SessionRelay {
     this.#resume(epoch, this.#resumeState, input).catch((error: unknown) => this.close(messageOf(error)));
   }
 
-  /** With the copy that serves next. One that lost something may lack what the client was told. */
+  /** Resumes on the next active copy, unless a lossy failover may have dropped what the client has seen. */
   async #resume(epoch: number, atRest: object, input: readonly Buffer[]): Promise<void> {
     const { clock, finder, client } = this.#options;
-    // Until the next session is heard: a copy that ends just now would take what the client says along.
+    // Stay paused until the new session responds: a copy that is just dying would lose the client's input.
     client.pause();
     const deadlineMs = this.#resumeUntilMs ?? clock.monotonicMs() + relayLimits.resumeTimeoutMs;
     this.#resumeUntilMs = deadlineMs;
     while (!this.#isClosed && clock.monotonicMs() < deadlineMs) {
       const copy = await finder.whenActive(deadlineMs - clock.monotonicMs());
       if (copy === undefined || mayLackSince(copy, epoch)) break;
-      // It may be the one that has just ended, and nobody has heard of it yet.
+      // This may be the copy that has just failed, if the failure is not known yet.
       if (copy.epoch <= epoch) await sleep(clock, relayLimits.resumePauseMs);
       const channel = this.#isClosed ? undefined : await this.#open(copy);
       if (channel !== undefined) return this.#join(channel, copy.epoch, { tag: '*', resume: atRest }, input);
@@ -191,7 +187,7 @@ export class SessionRelay {
     this.#compressIfAgreed();
   }
 
-  /** The first frame whose state says so ends with the last byte that is not compressed. */
+  /** Compression starts right after the first frame whose state has `compressed`. */
   #compressIfAgreed(): void {
     if (this.#isCompressed || this.#resumeState?.compressed !== true) return;
     this.#isCompressed = true;
@@ -199,13 +195,13 @@ export class SessionRelay {
   }
 
   /**
-   * By the first line another copy can go on as soon as the client has the rest, which comes back. Both come in one
-   * frame: a copy may die between any two.
+   * Stores the resume state in the frame's first line, and returns the remainder for the client. The state is valid
+   * once the client has that remainder. Both share a frame because a copy may die between any two frames.
    */
   #takeState(frame: Buffer): Buffer {
     const end = frame.indexOf('\n');
     const line = frame.toString('utf8', this.#options.restMark.length, end === -1 ? frame.length : end);
-    // It comes from this cluster's own copy, as the session wrote it.
+    // The line is not validated, because a copy of this cluster wrote it.
     const { heardBytes, invited = 0, ...atRest } = JSON.parse(line) as { heardBytes: number; invited?: number };
     this.#resumeState = atRest;
     this.#invited = invited;

@@ -1,7 +1,6 @@
 /**
- * The front of a protocol that administrators turn on and off while the process runs. Its ports come on top of those
- * that a host was set up with, and another program may have one of them. That stops nothing else: it is reported, and
- * tried again until the port is free.
+ * The listener of a protocol that administrators enable and disable at run time. Its ports were not reserved at setup,
+ * so another program may hold one. That is not fatal: it is reported, and retried until the port is free.
  */
 
 import type net from 'node:net';
@@ -10,14 +9,14 @@ import type { Cancel } from '../../base/clock.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { type Front, type FrontOptions, startFront } from './front.ts';
 
-/** A host that missed the command follows within this time. */
+/** A host that missed the command applies the setting within this time. */
 const POLL_MS = 1_000;
 
 export interface SwitchedFrontOptions extends FrontOptions {
-  /** As people call the protocol. */
+  /** The protocol's name in messages. */
   readonly label: string;
   readonly isOn: () => boolean;
-  /** A port was opened or closed. */
+  /** Called when a port has been opened or closed. */
   readonly onChange: () => void;
 }
 
@@ -25,7 +24,7 @@ export class SwitchedFront {
   readonly #options: SwitchedFrontOptions;
   #certificate: FrontOptions['certificate'];
   #front: Front | undefined;
-  /** Both by port. */
+  /** Both maps are keyed by port. */
   readonly #servers = new Map<number, net.Server>();
   readonly #faults = new Map<number, string>();
   readonly #mutex = new Mutex();
@@ -42,7 +41,7 @@ export class SwitchedFront {
     return this.#options.listeners.map(({ port }) => ({ port, server: () => this.#servers.get(port) }));
   }
 
-  /** Of each port that should be open and is not. */
+  /** One message for each port that should be open and is not. */
   get faults(): readonly string[] {
     return [...this.#faults.values()];
   }
@@ -56,7 +55,7 @@ export class SwitchedFront {
     this.#front?.showCertificate(certificate);
   }
 
-  /** Resolves when the ports are as `isOn` says, or `faults` says why not. After that it looks by itself. */
+  /** Opens or closes the ports according to `isOn`, records failures in `faults`, and keeps polling. */
   follow(): Promise<void> {
     const { clock, logger, protocol, isOn } = this.#options;
     return this.#mutex.run(async () => {

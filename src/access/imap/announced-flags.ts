@@ -1,8 +1,8 @@
 /**
- * The flags that a client knows a folder to have. It hears of a keyword by FLAGS before a FETCH shows it (RFC 3501
- * 7.2.6): programs build their menus of labels from that list, and some ignore a keyword that is not on it.
+ * The flags that the client knows for a folder. FLAGS announces a keyword before a FETCH shows it (RFC 3501 7.2.6),
+ * because clients build their label menus from that list, and some ignore other keywords.
  *
- * A session that goes on after a takeover begins with none, so its client may hear the same list once more.
+ * A resumed session starts with none, so its client may receive the same list again.
  */
 import { ALL_FLAGS, addKeywords, flagNames, isKeyword } from '../../mail/flags.ts';
 import type { SelectedFolder } from './selected-folder.ts';
@@ -20,20 +20,20 @@ export class AnnouncedFlags {
     this.#selected = selected;
   }
 
-  /** Never when the list is full: it would be told again before each message. */
+  /** False once the list is full, or it would be resent before each message. */
   lacks(keywords: readonly string[]): boolean {
     if (keywords.length === 0 || this.#keywords.length >= this.#session.limits.toldKeywords) return false;
     return keywords.some((keyword) => !this.#lowerKeywords.has(keyword.toLowerCase()) && isKeyword(keyword));
   }
 
-  /** Between two lines of an answer, before a message with these keywords is shown. */
+  /** Call this between two response lines, before a message with these keywords is sent. */
   announceNew(keywords: readonly string[]): void {
     if (!this.lacks(keywords)) return;
     this.sendFlags(keywords);
     this.sendPermanentFlags();
   }
 
-  /** With all keywords of the folder, so that one line is enough for many messages with new ones. */
+  /** Includes all keywords of the folder, so that one line covers many messages with new ones. */
   sendFlags(shown: readonly string[] = []): void {
     const { store, limits, out } = this.#session;
     const all = addKeywords(this.#keywords, [...shown, ...store.keywords(this.#selected.folder.id)]);

@@ -1,16 +1,16 @@
-/** What we announce, in one place, and nothing that does not work. */
+/** The capabilities that the server advertises. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { appendLimitBytes } from '../limits.ts';
 import type { SessionContext } from './session-context.ts';
 
 const ALWAYS = ['IMAP4rev1', 'LITERAL+', 'ID'];
 
-/** RFC 3501 6.2.3, 7.2.1: without TLS no password may be sent, and the client is told so before it sends one. */
+/** Without TLS, LOGINDISABLED tells the client not to send its password (RFC 3501 6.2.3, 7.2.1). */
 export function capabilitiesBeforeLogin(
   state: { startTls: boolean; login: boolean; scram: boolean },
   formatLevel: number,
 ): string {
-  // A client that knows no other version looks for it in the greeting.
+  // A client that supports only IMAP4rev2 looks for it in the greeting.
   const rev2 = formatLevel >= neededLevel.imapExtensions ? ['IMAP4rev2'] : [];
   const methods = ['AUTH=PLAIN', ...(state.scram ? ['AUTH=SCRAM-SHA-256'] : [])];
   const login = state.login ? ['SASL-IR', ...methods] : ['LOGINDISABLED'];
@@ -54,7 +54,7 @@ const SEARCH_EXTENSIONS = [
   'PREVIEW', // RFC 8970
 ].join(' ');
 
-/** A copy of an earlier version knows none of them, and may take over until the level is raised. */
+/** Earlier versions lack these, and such a copy may become active until the format level is raised. */
 const FROM_LEVEL = [
   'IMAP4rev2', // RFC 9051
   'UTF8=ACCEPT', // RFC 9755

@@ -1,7 +1,4 @@
-/**
- * The shape of a command: its name, where it may be said, what it takes, what it does. One file under commands/ holds
- * each; dispatch.ts is the list of them.
- */
+/** How an IMAP command is defined. Each command has a file in commands/, and dispatch.ts lists them. */
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import type { SessionLimits } from '../limits.ts';
 import type { SessionContext } from './session-context.ts';
@@ -11,21 +8,20 @@ import type { ArgumentReader } from './wire/arguments.ts';
 export interface Completion {
   readonly text?: string;
   readonly code?: string;
-  /** 'idle': the tagged OK comes when the client says DONE. The others happen to the connection behind it. */
+  /** 'idle' defers the tagged OK until the client sends DONE. The other two take effect after the OK. */
   readonly next?: 'idle' | 'logout' | 'compress';
 }
 
-/** What of the changes that others made may be told before the tagged reply (RFC 3501 5.2, 7.4.1). */
+/** Which changes by other sessions may be sent before the tagged response (RFC 3501 5.2, 7.4.1). */
 export type Announcement = 'all' | 'withoutExpunge' | 'nothing';
 
 export interface CommandDefinition {
   readonly name: string;
-  /** Below this format level it is unknown, as it is to a copy that may take over then. */
+  /** Below this format level the command is unknown, because a copy of an earlier version may become active. */
   readonly level: number;
-  /** Needs a folder selected. */
   readonly needsSelected: boolean;
   readonly announcement: Announcement;
-  /** Reads all arguments; ImapSyntaxError when they are wrong. What comes back carries the command out. */
+  /** Parses all arguments or throws ImapSyntaxError. The returned function executes the command. */
   readonly prepare: (
     args: ArgumentReader,
     limits: SessionLimits,
@@ -39,7 +35,7 @@ interface CommandParts<Arguments> {
   readonly announcement?: Announcement;
   readonly parse: (args: ArgumentReader, limits: SessionLimits) => Arguments;
   readonly run: (session: SessionContext, args: Arguments) => Promise<Completion> | Completion;
-  /** In place of `run`, where another copy has done it (replayed-commands.ts). Absent: a plain OK. */
+  /** Replaces `run` if the previous copy executed the command (replayed-commands.ts). The default is a plain OK. */
   readonly done?: (session: SessionContext, args: Arguments) => Completion;
 }
 

@@ -1,6 +1,6 @@
 /**
- * How a session stands to the one before it, with which another copy has died, and to the one that may come after it:
- * what of a client's words was said before, and by what state they go on (resume-state.ts).
+ * Tracks a session's position in the client's input across failovers. It knows which commands are replayed from the
+ * previous copy, and builds the state from which the next copy can resume (resume-state.ts).
  */
 import type { MailQueries } from '../../mailbox/account/account.ts';
 import { commandId, type IdempotencyKey } from '../../store/messages/command-history.ts';
@@ -17,12 +17,12 @@ export class Continuity {
   readonly #connectionId: Buffer | undefined;
   readonly #input: { readonly pendingBytes: number };
   #receivedBytes = 0;
-  /** Of the client, when this session began. */
+  /** The input position and LSN at which this session was resumed. */
   #before: ImapResumeState['commands'];
   #repeatedBytes = 0;
-  /** By the copy before: so many literals come without being asked for. */
+  /** The previous copy has already sent the continuation request for this many literals. */
   #invited = 0;
-  /** What the front end goes by, as long as the client hears nothing more. */
+  /** The state that the front end holds. Output without a state clears it. */
   #reportedState: ReportedResumeState | undefined;
 
   constructor(store: MailQueries, connectionId: Buffer | undefined, input: { readonly pendingBytes: number }) {
@@ -41,17 +41,17 @@ export class Continuity {
     this.#invited = said?.invited ?? 0;
   }
 
-  /** All of the command that ends there, to another copy. Only what came whole can have been carried out. */
+  /** Whether the previous copy was sent all of the current command. It cannot have executed a partial one. */
   get isReplayed(): boolean {
     return this.#consumedBytes <= this.#repeatedBytes;
   }
 
-  /** Behind that place, to another copy. */
+  /** Whether the previous copy was also sent input after the current command. */
   get hasMoreToReplay(): boolean {
     return this.#consumedBytes < this.#repeatedBytes;
   }
 
-  /** Of the command that ends there. */
+  /** The current command's key, derived from the connection and the command's position in its input. */
   get once(): IdempotencyKey | undefined {
     if (this.#connectionId === undefined || this.#store.commandsRecordedAt === undefined) return undefined;
     const id = commandId(this.#connectionId, this.#position);
@@ -59,13 +59,13 @@ export class Continuity {
     return this.#before && { id, saidSinceLsn: this.#before.lsn };
   }
 
-  /** Undefined: nobody can go on in the selected folder. */
+  /** Undefined if the selected folder's state cannot be resumed. */
   stateOf({ enabled, idleTag, selected, notifier }: Snapshot): ReportedResumeState | undefined {
     const notify = notifier.resumeState();
     const folder = selected?.resumeState();
     if (selected !== undefined && folder === undefined) return undefined;
     const notedAt = this.#connectionId && this.#store.commandsRecordedAt;
-    // What is still to be heard again may have been done since the rest before.
+    // Commands that are still to be replayed may have been executed at any time since the earlier state's LSN.
     const lsn = notedAt !== undefined && this.hasMoreToReplay ? this.#before?.lsn : notedAt;
     return {
       ...enabled,
@@ -78,7 +78,7 @@ export class Continuity {
     };
   }
 
-  /** The client hears something. `state`: by it somebody can go on behind that; absent: nobody can. */
+  /** Call this for all output, with the resume state that accompanies it, if any. */
   onSent(state: ReportedResumeState | undefined): void {
     this.#reportedState = state;
   }
@@ -87,14 +87,14 @@ export class Continuity {
     return this.#reportedState !== undefined;
   }
 
-  /** False: the copy before has asked the client to go on with this literal. */
+  /** Returns false if the previous copy has already sent the `+` for this literal. */
   needsContinuation(): boolean {
     if (this.#invited === 0) return true;
     this.#invited -= 1;
     return false;
   }
 
-  /** The state as it was, for a client that is asked to go on with a literal. */
+  /** The last reported state, with one more continuation request counted. */
   stateAfterContinuation(): ReportedResumeState | undefined {
     return this.#reportedState && { ...this.#reportedState, invited: (this.#reportedState.invited ?? 0) + 1 };
   }

@@ -1,4 +1,4 @@
-/** The commands that a logged-in client has. */
+/** The table of commands that are available after login, grouped by whether they are safe to replay. */
 import type { CommandDefinition } from './command.ts';
 import { append } from './commands/append.ts';
 import { capability } from './commands/capability.ts';
@@ -40,7 +40,7 @@ import { unselect } from './commands/unselect.ts';
 import { unsubscribe } from './commands/unsubscribe.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 
-/** A flag \Seen that FETCH sets twice is set once. */
+/** FETCH may set \Seen, but that is idempotent. */
 const queries: readonly CommandDefinition[] = [
   capability,
   noop,
@@ -74,7 +74,7 @@ const queries: readonly CommandDefinition[] = [
   uidThread,
 ];
 
-/** What they say is how it is to be, whatever there was before. */
+/** These set a target state, whatever the state was before. */
 const idempotentChanges: readonly CommandDefinition[] = [
   subscribe,
   unsubscribe,
@@ -86,7 +86,7 @@ const idempotentChanges: readonly CommandDefinition[] = [
   uidExpunge,
 ];
 
-/** They do something else when they are done a second time. Of STORE it is so with UNCHANGEDSINCE. */
+/** These have a different effect when they run twice. STORE does with UNCHANGEDSINCE. */
 const nonIdempotentChanges: readonly CommandDefinition[] = [
   create,
   deleteFolder,
@@ -106,12 +106,12 @@ const byName = new Map(
   [...queries, ...idempotentChanges, ...nonIdempotentChanges].map((definition) => [definition.name, definition]),
 );
 
-/** `UID` is the first half of a name, whose second half is the first argument. */
+/** For `UID`, the first argument is the second half of the command's name. */
 export function findCommand(name: string, args: ArgumentReader): CommandDefinition | undefined {
   return byName.get(name === 'UID' ? `UID ${args.keyword()}` : name);
 }
 
-/** Done twice it leaves what it leaves when it is done late. */
+/** Whether running the command twice has the same result as running it once at the later time. */
 export function isRepeatable(definition: CommandDefinition): boolean {
   return !nonIdempotentChanges.includes(definition);
 }

@@ -1,6 +1,6 @@
 /**
- * What went wrong, as a client is told: a status, a response code (RFC 5530 and others), a text of ours. The one place
- * where a Problem's code becomes IMAP's. Details are for the log.
+ * Maps errors to IMAP responses: a status, a response code (RFC 5530 and others) and a fixed text. A Problem's own
+ * message is never sent to the client.
  */
 import { isProblem } from '../../base/problem.ts';
 import { SessionEnded } from './output.ts';
@@ -12,7 +12,7 @@ export interface Reply {
   readonly text: string;
 }
 
-/** A command is refused; thrown by whoever finds out. */
+/** Becomes a tagged NO. */
 export class CommandRefused extends Error {
   override name = 'CommandRefused';
   readonly code: string | undefined;
@@ -48,7 +48,7 @@ const replyByProblem: Readonly<Record<string, readonly [code: string | undefined
   DatabaseDamaged: ['UNAVAILABLE', 'The database is damaged, try again later'],
 };
 
-/** 'close' when nothing may be said any more; 'internal' when it is our own mistake, to be logged. */
+/** Returns 'close' if no response may be sent, and 'internal' for a bug, which the caller logs. */
 export function replyFor(error: unknown): Reply | 'close' | 'internal' {
   if (error instanceof SessionEnded || isProblem(error, 'NotActive')) return 'close';
   if (error instanceof ImapSyntaxError) return { status: 'BAD', code: undefined, text: error.message };

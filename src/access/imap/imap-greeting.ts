@@ -1,4 +1,4 @@
-/** IMAP before a login (RFC 3501 6.1, 6.2). What it shares with other protocols is in front/login-greeting.ts. */
+/** IMAP before login (RFC 3501 6.1, 6.2). The protocol-independent part is in front/login-greeting.ts. */
 import { assert } from '../../base/assert.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { LoginGreeting, type LoginResponses, type Refusal } from '../front/login-greeting.ts';

@@ -1,4 +1,4 @@
-/** IMAP as a copy's process sees it (sessions/copy-sessions.ts), with what all its sessions there share. */
+/** Opens IMAP sessions in a copy's process (sessions/copy-sessions.ts), and holds what they share. */
 
 import * as v from 'valibot';
 import { present } from '../../base/assert.ts';
@@ -53,15 +53,14 @@ const resumeStateSchema = v.strictObject({
   commands: v.exactOptional(v.strictObject({ position: count, lsn: count })),
 });
 
-/** Room for what gathers before it leaves, and for a message, or a piece of one, behind it. */
+/** Fits the output that is buffered before a flush, plus one message or piece of a message. */
 const RESPONSE_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBytes + 16 * KIB;
-/** Of all sessions. */
 const MAX_FREE_RESPONSE_BLOCKS = 8;
 
 export interface ImapSessionsOptions {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** For what comes of long messages. */
+  /** Opens the files that hold large uploads. */
   readonly openFile: OpenTempFile;
 }
 
@@ -83,7 +82,7 @@ export class ImapSessions implements SessionProtocol {
       structures: new StructureCache(),
     };
     store?.recentMarks.begin().catch((error: unknown) => {
-      // The copy that leads next begins with it; what comes until then counts as told.
+      // The next active copy tries again. Messages that arrive until then are not \Recent.
       this.#options.logger.warn(
         { reason: messageOf(error) },
         'imap: the starting point for recent messages was not saved',

@@ -1,4 +1,4 @@
-/** Notices that nothing was said for a while. One timer, however much is said. */
+/** Detects a period without activity. `reset` is cheap, because it does not restart the underlying timer. */
 import type { Cancel, Clock } from '../../base/clock.ts';
 
 export class InactivityTimer {
@@ -8,7 +8,7 @@ export class InactivityTimer {
   #lastActivityMs: number;
   #cancel: Cancel = () => undefined;
 
-  /** `onSilence` is called after `limitMs` without a word, and again as long as it lasts. */
+  /** Calls `onSilence` after each `limitMs` without a `reset`. */
   constructor(clock: Clock, limitMs: number, onSilence: () => void) {
     this.#clock = clock;
     this.#limitMs = limitMs;

@@ -1,4 +1,4 @@
-/** The messages that a command names, by sequence number or by UID, in the view that its session has. */
+/** Parses a command's message set, and resolves it against the session's view of the folder. */
 import { parseSequenceSet, resolve, type SequenceRange } from '../../mail/uid-set.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
@@ -21,8 +21,8 @@ export function readMessageSet(args: ArgumentReader, numbering: Numbering): Mess
 }
 
 /**
- * UIDs, ascending, of messages that the client knows. A UID that is not there means nothing; a sequence number that is
- * not there is a mistake (RFC 3501 9, seq-number), but `1:*` in an empty folder is too common to be one.
+ * Returns ascending UIDs of messages in the client's view. An unknown UID is ignored. An unknown sequence number is an
+ * error (RFC 3501 9, seq-number), except in an empty folder, where clients commonly send `1:*`.
  */
 export function resolveMessages(folder: SelectedFolder, set: MessageSet): Uint32Array {
   const { uids } = folder;

@@ -1,22 +1,22 @@
 /**
- * What a session is going to say. Lines gather here and leave together, and only through `flush`, which waits for the
- * account to be settled first: that is the commit rule, kept in the one place through which every byte goes.
+ * Buffers a session's output. Every send first waits until the account is settled, which enforces the commit rule
+ * (mailbox/account/account.ts) in one place.
  */
 import type { BufferPool } from '../../base/buffer-pool.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import type { ReportedResumeState } from './resume-state.ts';
 import { ResponseBuffer } from './wire/response-buffer.ts';
 
-/** The connection is to be closed without another word: this copy no longer serves, or the client is gone. */
+/** Closes the connection without a response: the copy no longer serves, or the client has disconnected. */
 export class SessionEnded extends Error {
   override name = 'SessionEnded';
 }
 
 export interface OutputOptions {
   readonly account: Pick<Account, 'settled'>;
-  /** Bytes that stand behind each other. Resolves when the client's side has room again. */
+  /** Resolves when more can be sent. */
   readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ReportedResumeState) => Promise<void>;
-  /** For long answers; given back when `send` says that they were taken. */
+  /** Buffers for long responses. They are returned when `send` calls `taken`. */
   readonly memory: BufferPool | undefined;
   readonly highWaterBytes: number;
   readonly isClosed: () => boolean;
@@ -24,12 +24,12 @@ export interface OutputOptions {
 
 export class Output {
   readonly #options: OutputOptions;
-  /** Behind all that was said. For those who say much; a line or two go by `text`. */
+  /** The tail of the output. Bulk responses write to it directly, and short ones use `text`. */
   readonly buffer: ResponseBuffer;
   #parts: Buffer[] = [];
   #partsBytes = 0;
   #flushes = 0;
-  /** Bytes of the answer under way have left: what follows them belongs behind them. */
+  /** Whether part of the current response has been sent, so that nothing else may be inserted. */
   #isMidResponse = false;
 
   constructor(options: OutputOptions) {
@@ -41,7 +41,7 @@ export class Output {
     this.buffer.text(text);
   }
 
-  /** Bytes of data inside a literal that was announced before. The buffer must not change afterwards. */
+  /** Appends the data of a literal that has been announced. The buffer must not change afterwards. */
   bytes(bytes: Buffer): void {
     this.#sealText();
     this.#push(bytes);
@@ -51,13 +51,13 @@ export class Output {
     return this.#partsBytes + this.buffer.length;
   }
 
-  /** A place to come back to; of use until the next flush only. */
+  /** A position for `rewind`, valid until the next flush. */
   mark(): OutputMark {
     this.#sealText();
     return { parts: this.#parts.length, partsBytes: this.#partsBytes, flushes: this.#flushes };
   }
 
-  /** Unsays what was said since `mark`; false when some of it has left already. */
+  /** Drops the output since `mark`. Returns false if some of it has already been sent. */
   rewind(mark: OutputMark): boolean {
     if (mark.flushes !== this.#flushes) return false;
     this.buffer.cut(0);
@@ -66,19 +66,18 @@ export class Output {
     return true;
   }
 
-  /** Everything that was said is complete; a new answer begins. */
   beginResponse(): void {
     this.#isMidResponse = false;
   }
 
-  /** A line of its own while a command works and has said nothing yet; not said once it has. */
+  /** Sends a line while a command runs, unless part of its response has already been sent. */
   async interject(line: string): Promise<void> {
     if (this.#isMidResponse) return;
     await this.#settle();
     if (!this.#isMidResponse && !this.#options.isClosed()) await this.#send([Buffer.from(line)]);
   }
 
-  /** For hot loops, which then call `flush` only when it is worth a promise. */
+  /** Lets hot loops avoid a promise until a `flush` is due. */
   get isLarge(): boolean {
     return this.pendingBytes >= this.#options.highWaterBytes;
   }
@@ -87,7 +86,7 @@ export class Output {
     if (this.isLarge) await this.flush();
   }
 
-  /** `rest`: behind this the session is at rest. */
+  /** `rest` is the resume state after this output. */
   async flush(rest?: ReportedResumeState): Promise<void> {
     this.#sealText();
     if (this.#partsBytes === 0) return;

@@ -1,15 +1,14 @@
 /**
- * \Recent (RFC 3501 2.3.2): a message is recent for the first session that has its folder selected for writing and is
- * told of it, and for no other. Sessions ask the process's memory; the store notes it a moment later, behind the
- * answer, so that a session after a restart or a takeover gets what came since, and not the whole folder. What a crash
- * keeps from being noted is told as new once more, which is what the RFC wants when it cannot be known.
+ * \Recent (RFC 3501 2.3.2): a message is recent only for the first read-write session that is notified of it. Sessions
+ * use this in-memory registry. The store saves it shortly after the response, so that a restart or failover does not
+ * make the whole folder recent. What a crash leaves unsaved is recent again, as the RFC requires when in doubt.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Folder, MailStore } from '../../store/mail-store.ts';
 
-/** News of a moment are noted together: a folder that takes much mail while a client idles costs few records. */
+/** Saves are batched, so that a busy folder with an idling client costs few log records. */
 const NOTE_DELAY_MS = 50;
 
 export interface RecentOptions {
@@ -20,7 +19,7 @@ export interface RecentOptions {
 
 export class RecentRegistry {
   readonly #options: RecentOptions;
-  /** By folder: the first UID that nobody has been told of. Bounded by the number of folders. */
+  /** By folder: the first UID that no session has been notified of. Bounded by the number of folders. */
   readonly #untold = new Map<number, number>();
   readonly #toSave = new Set<number>();
 
@@ -28,7 +27,7 @@ export class RecentRegistry {
     this.#options = options;
   }
 
-  /** Of `uids` (ascending), those that are the caller's: from now on nobody else's. */
+  /** Returns those of the ascending `uids` that are recent for the caller, and from now on for no other session. */
   claim(folder: Folder, uids: ArrayLike<number>): readonly number[] {
     const untold = this.#untoldFrom(folder);
     const last = uids[uids.length - 1] ?? 0;
@@ -40,12 +39,11 @@ export class RecentRegistry {
     return claimed;
   }
 
-  /** Whether there is nothing to count. */
   isAllTold(folder: Folder): boolean {
     return this.#untoldFrom(folder) >= folder.uidNext;
   }
 
-  /** How many of `uids` nobody has been told of, without taking them: for EXAMINE and STATUS. */
+  /** Counts the recent ones among `uids` without claiming them, for EXAMINE and STATUS. */
   count(folder: Folder, uids: ArrayLike<number>): number {
     return uids.length - firstFrom(uids, this.#untoldFrom(folder));
   }
@@ -68,13 +66,13 @@ export class RecentRegistry {
     try {
       await store.recentMarks.note(folderId, this.#untold.get(folderId) ?? 1);
     } catch (error) {
-      // The folder is gone, this copy no longer serves, or the log takes nothing now: the next news are noted again.
+      // A Problem (folder deleted, copy not active, log not writable) is harmless: the next claim saves again.
       if (!isProblem(error)) logger.error({ folderId, reason: messageOf(error) }, 'imap.recent.failed');
     }
   }
 }
 
-/** Index of the first of `uids` (ascending) that is `uid` or above; looked for from the end. */
+/** The index of the first of the ascending `uids` that is at least `uid`. It scans from the end. */
 function firstFrom(uids: ArrayLike<number>, uid: number): number {
   let start = uids.length;
   while (start > 0 && (uids[start - 1] ?? 0) >= uid) start--;

@@ -1,6 +1,6 @@
 /**
- * Commands that a client said to another copy, which may have done them before it died. Most can be done again. Of the
- * others the store knows whether they were done, and what their answer was (store/messages/command-history.ts).
+ * Handles commands that are replayed after a failover, and that the previous copy may have executed. Most are safe to
+ * repeat. For the others, the store remembers whether they ran and their result (store/messages/command-history.ts).
  */
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -12,9 +12,7 @@ import { expunge, uidExpunge } from './commands/expunge.ts';
 import { isRepeatable } from './dispatch.ts';
 import type { SessionContext } from './session-context.ts';
 
-/**
- * `run` answers what was done before, too. `done`: all that is left to say is OK. `unknown`: the client has to look.
- */
+/** 'run': execute it; the store returns a remembered result. 'done': just send OK. 'unknown': send BYE. */
 export type ReplayAction = 'run' | 'done' | 'unknown';
 
 export function replayActionFor(
@@ -38,8 +36,8 @@ function lookUp({ store, once }: SessionContext, definition: CommandDefinition):
 }
 
 /**
- * The commands behind it may have been done, too. Then it would remove what they have left: a folder that got its name
- * after the DELETE was refused, a message that got its flag after the EXPUNGE.
+ * Later commands may have been executed too, and a replay could remove what they created: a folder that got this name
+ * after the DELETE was refused, or a message that was marked \Deleted after the EXPUNGE.
  */
 function mayRemoveMore({ store, selected, once }: SessionContext, definition: CommandDefinition): boolean {
   if (definition === deleteFolder) return true;
@@ -49,7 +47,7 @@ function mayRemoveMore({ store, selected, once }: SessionContext, definition: Co
   return changed.length >= accountLimits.pageRows || changed.some(({ flags }) => (flags & FLAG_DELETED) !== 0);
 }
 
-/** A command that was done and is refused now, because others have changed something since: NO would be wrong. */
+/** Whether a failed command may have succeeded on the previous copy, in which case NO would be wrong. */
 export function wasAlreadyExecuted({ store, once }: SessionContext, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
   return once?.saidSinceLsn !== undefined && store.responseTo(once) !== undefined;

@@ -1,6 +1,6 @@
 /**
- * What is left of a session while its client waits: few numbers, by which another process goes on with it. So a
- * takeover ends no connection that was quiet: its front end keeps them, and gives them to the copy that serves next.
+ * The small state from which another copy resumes an IMAP session. The front end keeps it and passes it to the next
+ * active copy, so a failover closes no connection that is between two responses.
  */
 import type { ViewMark } from '../../mailbox/account/folder-changes.ts';
 import type { ArgumentText } from './wire/arguments.ts';
@@ -11,53 +11,49 @@ export interface FolderResumeState extends ViewMark {
   readonly saved?: string;
 }
 
-/** What an earlier version does not know is absent while it is off, and cannot be switched on before its level. */
+/** Flags that earlier versions do not know are absent while off, and cannot be enabled below their format level. */
 export interface EnabledExtensions {
   condstore: boolean;
-  /** Expunged messages are told by UID. */
+  /** Expunges are reported by UID. */
   qresync: boolean;
-  /** Names of folders are in UTF-8. */
+  /** Folder names are in UTF-8. */
   utf8?: true;
   rev2?: true;
   compressed?: true;
 }
 
-/** notify/notifier.ts */
 export interface NotifyResumeState {
   /** The arguments of the last NOTIFY. */
   readonly said: ArgumentText;
-  /** Up to here the client was told of the messages in other folders. */
+  /** Message events in other folders have been reported up to this LSN. */
   readonly lsn: number;
-  /** Of what else it knows of them. */
+  /** A digest of the client's other knowledge of those folders (notify/outline.ts). */
   readonly digest: string;
 }
 
 export interface ImapResumeState extends Readonly<EnabledExtensions> {
-  /** Of the IDLE under way. */
+  /** The tag of the IDLE in progress. */
   readonly idleTag: string | null;
   readonly folder: FolderResumeState | null;
   readonly notify?: NotifyResumeState;
-  /** Absent where commands are not noted (store/messages/command-history.ts). */
+  /** Absent if the store does not remember commands (store/messages/command-history.ts). */
   readonly commands?: {
-    /** Bytes that the client has said since its login. */
+    /** The number of bytes that the client has sent since its login. */
     readonly position: number;
-    /** Nothing that it says from here on was done before. */
+    /** No command after `position` was executed before this LSN. */
     readonly lsn: number;
   };
 }
 
-/** To whoever is to go on with it. */
+/** The state as it is sent to the front end. ResumeState in sessions/session-protocol.ts explains the two fields. */
 export interface ReportedResumeState extends ImapResumeState {
-  /** Of what the client said to this session: so much is answered. */
   readonly heardBytes: number;
-  /** As of `resume`, when that has not come up yet. */
   readonly invited?: number;
 }
 
-/** What the client has said, and heard, since it was at rest with the copy before. */
+/** The input that is replayed from the previous copy. SessionLink explains the fields. */
 export interface ReplayedInput {
   readonly repeatedBytes: number;
-  /** So often it was told to go on with a literal. */
   readonly invited: number;
 }
 

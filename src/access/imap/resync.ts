@@ -1,6 +1,6 @@
 /**
- * Catching up (QRESYNC, RFC 7162 3.2.5): a client that comes back says what it knows of a folder, and hears what
- * changed since: which messages are gone, and the flags of those that came or changed.
+ * Quick resynchronisation (QRESYNC, RFC 7162 3.2.5). A returning client sends its last known state of a folder, and
+ * receives the UIDs of expunged messages and the flags of new or changed ones.
  */
 import { resolve, UidSet } from '../../mail/uid-set.ts';
 import { changedPages } from '../../mailbox/account/folder-changes.ts';
@@ -17,11 +17,10 @@ import { ImapSyntaxError } from './wire/token.ts';
 export interface KnownState {
   readonly uidValidity: number;
   readonly modseq: number;
-  /** Undefined: everything that there was. */
+  /** Undefined means all UIDs. */
   readonly uids: UidSet | undefined;
 }
 
-/** Of SELECT and EXAMINE. */
 export interface SelectArguments {
   readonly name: string;
   readonly condstore: boolean;
@@ -47,7 +46,7 @@ function readKnownState(args: ArgumentReader): KnownState {
   const uidValidity = args.number();
   const modseq = readModseq(args);
   const uids = args.peekKind() === 'atom' ? readUids(args) : undefined;
-  // Pairs of numbers and UIDs help servers that forget soon what was removed.
+  // The sequence match data is ignored. It helps only servers that soon forget expunges.
   if (args.peekKind() === 'open') args.list(() => args.word());
   if (!args.closes()) throw new ImapSyntaxError('Invalid QRESYNC arguments');
   return { uidValidity, modseq, uids };
@@ -59,7 +58,7 @@ function readUids(args: ArgumentReader): UidSet {
   return uids;
 }
 
-/** Nothing for a folder that is another one by now. */
+/** Sends nothing if the folder's UIDVALIDITY has changed. */
 export async function sendChanges(
   session: SessionContext,
   { folder, selected }: { readonly folder: Folder; readonly selected: SelectedFolder },
@@ -72,7 +71,7 @@ export async function sendChanges(
   for (const rows of changedPages(session.store, folder.id, sinceModseq)) {
     for (const row of rows) {
       const sequence = selected.sequenceOf(row.uid);
-      // What is new is told too: who knows some UIDs wants to hear of all behind them.
+      // Messages above the client's known UIDs are reported too.
       if (sequence === undefined || !(wanted.has(row.uid) || row.uid > lastOf(wanted))) continue;
       selected.announcedFlags.announceNew(row.keywords);
       const flags = printFlags(row, selected.isRecent(row.uid));
@@ -83,7 +82,7 @@ export async function sendChanges(
   }
 }
 
-/** Of `wanted`, what was removed; everything that is not there when that is forgotten (RFC 7162 3.2.5.1). */
+/** Reports the expunged UIDs in `wanted`, or all absent ones if that history is lost (RFC 7162 3.2.5.1). */
 export function sendVanished(
   { store, out }: SessionContext,
   selected: SelectedFolder,
@@ -109,13 +108,13 @@ function gapsIn(uids: Uint32Array, upTo: number): UidSet {
   return gaps;
 }
 
-/** RFC 7162 3.2.7: then the client knows all up to there, though what is gone can say no MODSEQ. */
+/** Reports HIGHESTMODSEQ after an expunge, because removed messages carry no MODSEQ (RFC 7162 3.2.7). */
 export function afterRemoval(
   session: SessionContext,
   selected: SelectedFolder,
   removed: readonly number[],
 ): Completion {
-  // Another copy may have removed them, before it died.
+  // The previous copy may have removed them before it failed.
   if (removed.length === 0 && !selected.hasRemovals) return {};
   selected.recordOwnChange(selected.folder);
   const folder = session.store.folderById(selected.folder.id);

@@ -1,4 +1,4 @@
-/** What SELECT and EXAMINE say of a folder (RFC 3501 6.3.1, RFC 9051 6.3.2). */
+/** Opens a folder for SELECT and EXAMINE, and sends their responses (RFC 3501 6.3.1, RFC 9051 6.3.2). */
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import type { Folder } from '../../store/mail-store.ts';
@@ -12,7 +12,7 @@ import { mailboxIdCode } from './syntax/object-ids.ts';
 import { untagged } from './wire/print.ts';
 import { ImapSyntaxError } from './wire/token.ts';
 
-/** A refusal leaves no folder selected, as the RFC wants. */
+/** A failure leaves no folder selected, as the RFC requires. */
 export async function selectFolder(
   session: SessionContext,
   args: SelectArguments,
@@ -21,13 +21,13 @@ export async function selectFolder(
   const { name, condstore, known } = args;
   const { enabled } = session;
   if (known !== undefined && !enabled.qresync) throw new ImapSyntaxError('QRESYNC was not enabled');
-  // What follows is about the other folder (RFC 7162 3.2.11).
+  // CLOSED tells the client that the following responses concern the new folder (RFC 7162 3.2.11).
   if (session.selected !== undefined && (enabled.qresync || enabled.rev2))
     session.out.text(untagged('OK', 'Previous folder closed', 'CLOSED'));
   session.select(undefined);
   const folder = existingFolder(session, name, { needs: 'r' });
   const rights = session.account.rightsIn(folder);
-  // RFC 4314 5.2: nothing that could be changed is READ-ONLY.
+  // Without any right to change the folder, it is READ-ONLY (RFC 4314 5.2).
   const readOnly = isExamine || !hasAny(rights, 'istwe');
   if (condstore) enabled.condstore = true;
   const selected = new SelectedFolder(session, { folder, readOnly });
@@ -50,13 +50,13 @@ export async function selectFolder(
   return { code: readOnly ? 'READ-ONLY' : 'READ-WRITE' };
 }
 
-/** RFC 9208 5.3: above the limit that only warns. */
+/** Whether the mailbox has reached its warning quota (RFC 9208 5.3). */
 function isNearlyFull(session: SessionContext, folder: Folder): boolean {
   const { usedBytes, warningBytes } = session.store.settings.quota(folder.mailboxId);
   return usedBytes >= warningBytes;
 }
 
-/** Searched for from the beginning, so not for ever: leaving it out tells the client nothing, which is allowed. */
+/** Scans a bounded number of rows from the start. The response is optional, so giving up is allowed. */
 async function firstUnseen(
   session: SessionContext,
   folder: Folder,

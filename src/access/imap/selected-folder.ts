@@ -1,4 +1,4 @@
-/** The view of the selected folder, and how its news are told: EXPUNGE, EXISTS, RECENT, FETCH (RFC 3501 7.3, 7.4). */
+/** The view of the selected folder, and its updates as EXPUNGE, EXISTS, RECENT and FETCH (RFC 3501 7.3, 7.4). */
 
 import type { DecodedPart } from '../../mail/message/decoded-part.ts';
 import { UidSet } from '../../mail/uid-set.ts';
@@ -18,16 +18,16 @@ export interface SelectedFolderOptions {
   readonly folder: Folder;
   readonly readOnly: boolean;
   readonly known?: KnownView;
-  /** As it was told at rest. */
+  /** `$` from the resume state. */
   readonly saved?: string | undefined;
 }
 
 export class SelectedFolder extends FolderView {
   readonly readOnly: boolean;
   readonly announcedFlags: AnnouncedFlags;
-  /** `$` */
+  /** The saved search result, `$`. */
   saved: SavedResult;
-  /** A client that loads an attachment piece by piece would have all of it measured for each. */
+  /** A cache: a client that fetches an attachment in pieces would otherwise have it measured for each piece. */
   lastDecoded: { readonly key: string; readonly part: DecodedPart } | undefined;
   readonly #session: SessionContext;
   readonly #recent = new Set<number>();
@@ -42,7 +42,7 @@ export class SelectedFolder extends FolderView {
     if (known === undefined) this.#claimRecent(this.uids);
   }
 
-  /** Undefined: nobody can go on. */
+  /** Undefined if the folder's state cannot be resumed. */
   resumeState(): FolderResumeState | undefined {
     const mark = this.mark();
     const saved = this.saved.told;
@@ -58,7 +58,7 @@ export class SelectedFolder extends FolderView {
     return this.#recent.has(uid) && !this.#session.enabled.rev2;
   }
 
-  /** The command under way has added `uids` to `folder`, or has removed messages from it. */
+  /** Records that the current command has added `uids` to `folder`, or has removed messages from it. */
   recordOwnChange(folder: Pick<Folder, 'id'>, uids: readonly number[] = []): void {
     if (folder.id === this.folder.id) this.#own = [...(this.#own ?? []), ...uids];
   }
@@ -68,8 +68,8 @@ export class SelectedFolder extends FolderView {
   }
 
   /**
-   * Tells the client what changed. Without `expunges` the numbers of messages stay as they are; without `flags` their
-   * changes are dropped. Returns the UIDs that others have added.
+   * Sends the pending changes. Without `expunges`, sequence numbers stay as they are. Without `flags`, flag changes are
+   * dropped. Returns the UIDs that were not added by this session.
    */
   async announce(expunges: boolean, flags = true): Promise<readonly number[]> {
     const own = this.#own && new Set(this.#own);
@@ -83,8 +83,8 @@ export class SelectedFolder extends FolderView {
   }
 
   /**
-   * The view changes before the first pause, so that whatever happens meanwhile is noted against the new one. From the
-   * highest number down, so that no number printed depends on the ones before it.
+   * The view changes before the first await, so that concurrent events apply to the new view. Numbers are sent in
+   * descending order, so that none depends on an earlier one.
    */
   async #announceGone(): Promise<void> {
     const { out, enabled } = this.#session;
@@ -102,7 +102,7 @@ export class SelectedFolder extends FolderView {
     const added = this.takeAdded();
     if (added.length === 0) return added;
     this.#claimRecent(added);
-    // The keywords of further messages are told when those are fetched.
+    // Keywords beyond the first page are announced when their messages are fetched.
     for (const row of store.messages(this.folder.id, added[0] ?? 0, added.at(-1) ?? 0, accountLimits.pageRows))
       this.announcedFlags.announceNew(row.keywords);
     out.text(`* ${this.uids.length} EXISTS\r\n`);
@@ -122,14 +122,13 @@ export class SelectedFolder extends FolderView {
     }
   }
 
-  /** What a client is told of a message whose flags changed. */
   printChanged(row: MessageRow): string {
     const flags = `FLAGS ${printFlags(row, this.isRecent(row.uid))}`;
     return this.#session.enabled.condstore ? `${flags} ${printModseq(row)}` : flags;
   }
 
   #claimRecent(uids: ArrayLike<number>): void {
-    // IMAP4rev2 has no \Recent, and leaves it to a client that has.
+    // IMAP4rev2 has no \Recent, so such a session leaves the flag to an IMAP4rev1 client.
     if (this.readOnly || this.#session.enabled.rev2) return;
     for (const uid of this.#session.recent.claim(this.folder, uids)) this.#recent.add(uid);
   }

@@ -1,11 +1,10 @@
 /**
- * One logged-in IMAP client (RFC 3501: authenticated and selected state), beside the data it works on. Bytes come in
- * through `feed`, bytes go out through `send`; commands are carried out one after the other, in the order they came.
+ * The protocol loop of one logged-in IMAP client (RFC 3501: authenticated and selected state), in the active copy's
+ * process. It reads commands from `feed`, executes them in order, and writes the responses to `send`.
  *
- * Whatever the session does, answering a command or telling an idle client what happened, it does in a *turn*; turns
- * follow one another and never overlap, so that no code here has to think of two things at once. A turn that fails for
- * a reason that is the client's becomes NO or BAD; one that fails because this copy no longer serves ends the
- * connection without a word, since any word would be a guess.
+ * All work, whether a command or an update for an idle client, runs in a *turn*, and turns never overlap. A client's
+ * error becomes NO or BAD. If the copy no longer serves, the connection closes without a response, because the outcome
+ * is unknown.
  */
 
 import { Mutex } from '../../base/async/mutex.ts';
@@ -87,7 +86,7 @@ export class ImapSession {
     return this.#isClosed;
   }
 
-  /** Answers the login that led here: `tag` is the one of the LOGIN or AUTHENTICATE. */
+  /** Responds to the LOGIN or AUTHENTICATE with this tag. */
   start(tag: string): Promise<void> {
     return this.#turn(async () => {
       this.#out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin(this.#context)}`));
@@ -95,16 +94,13 @@ export class ImapSession {
     });
   }
 
-  /**
-   * In place of `start`: the client notices nothing. Where that cannot be it hears BYE, and comes again.
-   * `replayed`: so much of what comes next was said to another copy, which may have carried it out.
-   */
+  /** Replaces `start` after a failover. If the state cannot be restored, the client gets BYE and reconnects. */
   resume(state: ImapResumeState, replayed?: ReplayedInput): Promise<void> {
     this.#continuity.resume(state, replayed);
     return this.#turn(async () => {
       if (!this.#context.restore(state)) return this.#bye('The selected folder has changed, log in again');
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
-      // The front end waits for a word: half a command that it has said again gets no answer.
+      // The front end waits for a first frame, and a replayed partial command produces none: always report the state.
       this.#idleTag = state.idleTag ?? undefined;
       if (this.#acceptsUpdates) await this.#sendUnsolicited();
       await this.#out.flush();
@@ -113,8 +109,7 @@ export class ImapSession {
   }
 
   /**
-   * Resolves when the commands in `bytes` are answered; until then the caller reads nothing more from the client. After
-   * it nobody looks at `bytes`: the beginning of a command that they end with is copied.
+   * Resolves when the commands in `bytes` are done. The caller feeds nothing until then, and may then reuse `bytes`.
    */
   feed(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
@@ -127,14 +122,11 @@ export class ImapSession {
     return this.#turn(() => this.#pump());
   }
 
-  /** The client is gone: nothing more is sent, and the folder is left. */
   disconnected(): void {
     this.#end();
   }
 
-  /**
-   * Ends the session from our side, behind the command that is under way: before a move, or at the end of the service.
-   */
+  /** Closes the session after the current command, for example before a move or at shutdown. */
   bye(text: string): Promise<void> {
     return this.#turn(() => this.#bye(text));
   }
@@ -155,7 +147,7 @@ export class ImapSession {
     });
   }
 
-  /** For who has heard something that did not say it. */
+  /** If the last output carried no resume state, reports one after a short silence. */
   #scheduleStateReport(): void {
     if (this.#link.onRest === undefined) return;
     this.#cancelStateReport();
@@ -172,7 +164,7 @@ export class ImapSession {
     this.#link.onRest?.(state);
   }
 
-  /** Between two commands, when all that was said of the first one has left or leaves now. */
+  /** Valid only between two commands, when the first one's output has been sent or is sent with this state. */
   #resumeState(): ReportedResumeState | undefined {
     if (this.#link.onRest === undefined) return undefined;
     const { enabled, selected, notifier } = this.#context;
@@ -198,11 +190,11 @@ export class ImapSession {
 
   async #pump(): Promise<void> {
     while (!this.#isClosed) {
-      // Short commands that came together are one stretch of work, too.
+      // Pipelined short commands share one time slice.
       if (this.#context.slice.isOver()) await this.#context.slice.step();
       if (this.#idleTag === undefined) {
         const event = this.#reader.next();
-        // What NOTIFY asks for may have had to wait for this command.
+        // NOTIFY events may have been held back during the command.
         if (event === undefined) return this.#wake();
         await this.#onEvent(event);
       } else if (!(await this.#onIdleLine(this.#idleTag))) return;
@@ -236,7 +228,7 @@ export class ImapSession {
   }
 
   async #onCommand(command: Command): Promise<void> {
-    // SELECT and EXAMINE leave the folder, and tell the client its new UIDVALIDITY if it has one.
+    // SELECT and EXAMINE leave the folder, and report its new UIDVALIDITY if it has one.
     const leavesFolder = command.name === 'SELECT' || command.name === 'EXAMINE';
     if (!leavesFolder && this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
     try {
@@ -280,7 +272,7 @@ export class ImapSession {
     if (completion.next === 'compress') return this.#beginCompression(command.tag);
     this.#out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
     if (completion.next !== 'logout') return this.#endResponse();
-    // The front end would go on with a session that ends at rest.
+    // Send no resume state, or the front end would resume the session.
     await this.#out.flush();
     this.#end();
   }
@@ -293,7 +285,7 @@ export class ImapSession {
     await this.#endResponse();
   }
 
-  /** What the client has said already behind the command, it says again to whoever goes on. */
+  /** Attaches the resume state. The front end replays any input after this command to the next copy. */
   #endResponse(): Promise<void> {
     return this.#out.flush(this.#reader.isBetweenCommands ? this.#resumeState() : undefined);
   }
@@ -304,25 +296,25 @@ export class ImapSession {
     this.#end();
   }
 
-  /** RFC 4978 3: what the client said behind COMPRESS has passed the front end as it was. */
+  /** Input pipelined after COMPRESS has passed the front end without being inflated, so it is refused (RFC 4978 3). */
   async #beginCompression(tag: string): Promise<void> {
     if (!this.#reader.isEmpty || this.#resumeState() === undefined)
       return this.#refuse(tag, { status: 'BAD', code: undefined, text: 'Wait for the response to COMPRESS' });
     this.#context.enabled.compressed = true;
     this.#out.text(tagged(tag, 'OK', 'DEFLATE active'));
     await this.#endResponse();
-    // So that no further answer gets into the same frame.
+    // This ends the frame, so that no later response shares it.
     this.#reportState();
   }
 
-  /** IDLE (RFC 2177): from here on, changes are told as they come. */
+  /** From here on, changes are sent as they happen (RFC 2177). */
   async #beginIdle(tag: string): Promise<void> {
     this.#idleTag = tag;
     this.#out.text('+ Idling\r\n');
     await this.#endResponse();
   }
 
-  /** Not within a command, nor before those that were said to another copy, whose numbers an expunge would change. */
+  /** False within a command, and before replayed commands, whose sequence numbers an EXPUNGE would change. */
   get #acceptsUpdates(): boolean {
     if (this.#idleTag !== undefined) return true;
     return this.#context.notifier.isOn && this.#reader.isBetweenCommands && !this.#continuity.hasMoreToReplay;
@@ -332,7 +324,7 @@ export class ImapSession {
     return sendUpdates(this.#context, this.#idleTag === undefined ? 'unasked' : true);
   }
 
-  /** Events of one moment are told together: the turn begins when the code that caused them is done. */
+  /** Simultaneous events are sent together, because the turn starts after the code that caused them has finished. */
   #wake(): void {
     if (this.#wakeIsDue || !this.#acceptsUpdates) return;
     this.#wakeIsDue = true;
@@ -347,7 +339,7 @@ export class ImapSession {
     });
   }
 
-  /** False when more bytes are needed. */
+  /** Returns false if more bytes are needed. */
   async #onIdleLine(tag: string): Promise<boolean> {
     const line = this.#reader.nextRawLine(this.#context.limits.idleLineBytes);
     if (line === undefined) return false;
@@ -365,11 +357,11 @@ export class ImapSession {
   }
 
   #onInactivity(): void {
-    // A command that takes so long because the client reads so slowly is no inactivity.
+    // A client that is slowly reading a long response is not inactive.
     if (this.#openTurns === 0) void this.bye('Disconnected for inactivity');
   }
 
-  /** An untagged OK may come at any time (RFC 3501 7.1), but between answers and never inside of one. */
+  /** An untagged OK is allowed at any time (RFC 3501 7.1), but never inside another response. */
   #sendKeepAlive(): void {
     const line = untagged('OK', 'Still here');
     if (this.#openTurns > 0) this.#out.interject(line).catch((error: unknown) => this.#fail(error));

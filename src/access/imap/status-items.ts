@@ -24,18 +24,18 @@ const items = new Map<string, Item>([
   ['MAILBOXID', (folder, { store }) => printMailboxId(store, folder)], // RFC 8474
 ]);
 
-/** STATUS is asked often and finds something recent seldom: only then are the messages listed. */
+/** STATUS is frequent and recent messages are rare, so the UIDs are listed only if there may be some. */
 function countRecent(folder: Folder, { recent, store }: SessionContext): number {
   return recent.isAllTold(folder) ? 0 : recent.count(folder, store.uids(folder.id));
 }
 
-/** Who asks for it wants to hear more of them. */
+/** Requesting this item enables CONDSTORE. */
 function highestModseq({ highestModseq: highest }: Folder, session: SessionContext): number {
   enableCondstore(session);
   return highest;
 }
 
-/** Names of items, each once. */
+/** Returns the item names without duplicates. */
 export function readStatusItems(args: ArgumentReader): readonly string[] {
   const names = new Set(args.list(() => args.keyword()));
   for (const name of names) if (!items.has(name)) throw new ImapSyntaxError('Unknown status item');

@@ -1,10 +1,10 @@
 /**
- * Room for messages that clients upload by APPEND, over all sessions of a process: each lies in a file until the
- * storage group has it (imap/upload.ts). Who finds no room waits, and his connection with him; nobody is refused for
- * it. Who holds room and has fallen silent gives way when others wait. One APPEND may bring several messages: when all
- * who hold room wait for more of it, the last one gives way.
+ * Limits the disk space for APPEND uploads across all sessions of a process. An upload stays in a file until the
+ * storage group has it (upload.ts). If space runs out, the connection waits and is not refused. While others wait, a
+ * holder whose client has gone silent is evicted. An APPEND may carry several messages, so all holders may be waiting
+ * for more space: then the last one is evicted.
  *
- * One person has a share of the room. What he uploads beyond it waits for his own messages, and others go by.
+ * Each mailbox has a share. Uploads beyond it wait for that mailbox's earlier ones, and other mailboxes overtake them.
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
@@ -13,13 +13,13 @@ import type { OpenTempFile } from '../../base/temp-file.ts';
 import { GIB, KIB, MIB } from '../../base/units.ts';
 
 export const uploadLimits = {
-  /** In files, as much as a hub has for mail that comes. */
+  /** The total size of the files, the same as a hub allows for incoming mail. */
   maxBytes: 2 * GIB,
-  /** Of one mailbox's sessions. */
+  /** For all sessions of one mailbox. */
   shareBytes: 64 * MIB,
-  /** So much of one command needs no file, and does not wait. */
+  /** This much of one command stays in memory, and never waits. */
   inMemoryBytes: 256 * KIB,
-  /** Of those that are looked through and stored at the same time; there is room for the largest one. */
+  /** For complete uploads that are being parsed and stored at the same time. The largest message fits. */
   maxWholeBytes: 64 * MIB,
   silenceMs: 30_000,
   lookMs: 5_000,
@@ -32,7 +32,7 @@ export interface Uploader {
 
 interface Hold {
   bytes: number;
-  /** Infinity: it has all come. */
+  /** When data last arrived. Infinity once the upload is complete. */
   heardMs: number;
 }
 
@@ -49,7 +49,7 @@ export class UploadSpace {
   readonly #held = new Map<Uploader, Hold>();
   /** By mailbox; the holders oldest first. */
   readonly #shares = new Map<number, { bytes: number; readonly holders: Set<Uploader> }>();
-  /** In the order in which they came. */
+  /** In order of arrival. */
   readonly #waiting = new Map<Uploader, Wait>();
   #bytes = 0;
   #isEvictionScheduled = false;
@@ -64,7 +64,7 @@ export class UploadSpace {
     return this.#bytes;
   }
 
-  /** Resolves when there is room, or the uploader has left or gives way. One at a time for each uploader. */
+  /** Resolves when there is space, or the uploader is released or evicted. One call at a time per uploader. */
   reserve(bytes: number, uploader: Uploader): Promise<void> {
     return new Promise((go) => {
       this.#waiting.set(uploader, { bytes, go });
@@ -73,24 +73,23 @@ export class UploadSpace {
     });
   }
 
-  /** Something of what he uploads has come. */
   onActivity(uploader: Uploader): void {
     const hold = this.#held.get(uploader);
     if (hold !== undefined) hold.heardMs = Math.max(hold.heardMs, this.#clock.monotonicMs());
   }
 
-  /** All of it has come, and is on its way to the storage group: that its client says nothing is no silence. */
+  /** The upload is complete and is being stored, so the client's silence no longer counts. */
   markComplete(uploader: Uploader): void {
     const hold = this.#held.get(uploader);
     if (hold !== undefined) hold.heardMs = Number.POSITIVE_INFINITY;
   }
 
-  /** For work that has so many bytes of a file in memory. */
+  /** Runs work that loads `bytes` of a file, within `maxWholeBytes`. */
   withMemory<T>(bytes: number, work: () => Promise<T>): Promise<T> {
     return this.#memory.run(work, bytes);
   }
 
-  /** The storage group has it, or it will not come any more. */
+  /** Call this when the upload has been stored or abandoned. */
   release(uploader: Uploader): void {
     if (!this.#held.has(uploader) && !this.#waiting.has(uploader)) return;
     const bytes = this.#held.get(uploader)?.bytes ?? 0;
@@ -107,7 +106,7 @@ export class UploadSpace {
     return this.#held.size === 0 || this.#bytes + bytes <= this.#maxBytes;
   }
 
-  /** The first of his sessions always is, or they could all wait for each other. */
+  /** A mailbox's oldest holder is always within its share, or its sessions could deadlock. */
   #isWithinShare(bytes: number, uploader: Uploader): boolean {
     const share = this.#shares.get(uploader.mailboxId);
     if (share === undefined) return true;
@@ -129,7 +128,7 @@ export class UploadSpace {
     wait?.go();
   }
 
-  /** One after the other: a large one that others pass by would never find room. */
+  /** Admits in order: a large upload would starve if smaller ones could overtake it. */
   #admit(): void {
     for (const [uploader, { bytes }] of this.#waiting) {
       if (!this.#isWithinShare(bytes, uploader)) continue;
@@ -156,7 +155,7 @@ export class UploadSpace {
   #evictionCandidates(): Uploader[] {
     const latestMs = this.#clock.monotonicMs() - uploadLimits.silenceMs;
     const holders = [...this.#held.keys()];
-    // Who waits for us is not silent.
+    // An uploader that waits for space is not silent.
     const sending = holders.filter((uploader) => !this.#waiting.has(uploader));
     if (sending.length === 0) return holders.slice(-1);
     return sending.filter((uploader) => (this.#held.get(uploader)?.heardMs ?? 0) <= latestMs);

@@ -1,6 +1,6 @@
 /**
- * The messages of the APPEND that a session is reading. Short ones stay in memory. The others come into one file, and
- * the storage group takes them from there: a client that is slow, or stops in the middle, holds no memory.
+ * Holds the messages of the APPEND that a session is reading. Short ones stay in memory. The others go into one
+ * temporary file, from which the storage group reads them, so that a slow or stalled client holds no memory.
  */
 
 import { isProblem, type Problem } from '../../base/problem.ts';
@@ -8,7 +8,7 @@ import type { TempFile } from '../../base/temp-file.ts';
 import { SessionEnded } from './output.ts';
 import { type Uploader, type UploadSpace, uploadLimits } from './upload-space.ts';
 
-/** The pieces that have come, behind each other. More may be appended. */
+/** The uploaded pieces in order. More may be appended. */
 export interface UploadFile extends Pick<TempFile, 'read' | 'append'> {
   readonly uploadedBytes: number;
 }
@@ -19,7 +19,7 @@ export class Upload {
   #inMemoryBytes = 0;
   #file: TempFile | undefined;
   #inFileBytes = 0;
-  /** The rest of the command is read all the same, and dropped: none of it may be taken for commands. */
+  /** After a disk error the rest of the upload is still read and dropped, so that it is not parsed as commands. */
   #problem: Problem | undefined;
   #isClosed = false;
 
@@ -28,7 +28,7 @@ export class Upload {
     this.#uploader = uploader;
   }
 
-  /** Resolves when a literal of that size may come. True: it is to come in pieces, for `add`. */
+  /** Resolves when a literal of this size may be received. If true, the caller passes it to `add` in pieces. */
   async announce(sizeBytes: number): Promise<boolean> {
     const fits = this.#inMemoryBytes + sizeBytes <= uploadLimits.inMemoryBytes;
     if (fits) this.#inMemoryBytes += sizeBytes;
@@ -36,12 +36,11 @@ export class Upload {
     return !fits;
   }
 
-  /** Its client is not silent. */
   onActivity(): void {
     this.#space.onActivity(this.#uploader);
   }
 
-  /** One piece after the other. What goes wrong with the disk is told by `withFile`. */
+  /** One call at a time. Disk errors are thrown later, by `withFile`. */
   async add(piece: Buffer): Promise<void> {
     if (this.#problem !== undefined) return;
     try {
@@ -56,7 +55,7 @@ export class Upload {
     }
   }
 
-  /** `work` gets the file, if there is one, when it is its turn. Problems as of TempFile. */
+  /** Runs `work` with the file, if there is one, once the memory limit allows it. Throws TempFile's Problems. */
   async withFile<T>(work: (file: UploadFile | undefined) => Promise<T>): Promise<T> {
     if (this.#problem !== undefined) throw this.#problem;
     if (this.#file === undefined && !this.#isClosed) return work(undefined);
@@ -65,7 +64,7 @@ export class Upload {
       return await this.#space.withMemory(this.#inFileBytes, async () => {
         const file = this.#file;
         if (file === undefined) throw new SessionEnded('The client is gone');
-        // What has begun is finished, also when the client leaves.
+        // Taking the file lets the work finish even if the client disconnects.
         this.#file = undefined;
         try {
           return await work({ read: file.read, append: file.append, uploadedBytes: this.#inFileBytes });
@@ -74,12 +73,12 @@ export class Upload {
         }
       });
     } finally {
-      // Not behind the answer: that may wait for a client who does not read.
+      // Release the space before the response, which may wait for a client that does not read.
       this.end();
     }
   }
 
-  /** The command is over, carried out or not. */
+  /** Call this after each command, whether it was executed or not. */
   end(): void {
     void this.#file?.close();
     this.#file = this.#problem = undefined;
@@ -87,7 +86,6 @@ export class Upload {
     this.#space.release(this.#uploader);
   }
 
-  /** No further command comes. */
   close(): void {
     this.#isClosed = true;
     this.end();

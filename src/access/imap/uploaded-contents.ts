@@ -1,6 +1,6 @@
 /**
- * What an APPEND brings, in the form in which the storage group takes it: mended if need be, and with its structure.
- * A large upload stays in its file. What is mended of it is written behind it there.
+ * Prepares the messages of an APPEND for the store: it repairs them if necessary and parses their structure. A large
+ * upload stays in its file, and its repaired version is appended to that file.
  */
 import { present } from '../../base/assert.ts';
 import { BYTES_PER_TURN, type YieldTurn } from '../../base/async/turns.ts';
@@ -14,7 +14,7 @@ import type { NewMessage } from '../../store/mail-store.ts';
 import type { UploadFile } from './upload.ts';
 import type { PieceRange } from './wire/token.ts';
 
-/** Of one command's file. They are stored by one record, in one turn. */
+/** How much of one command's file is kept in memory. One record stores all of it, in one event-loop turn. */
 const MAX_IN_MEMORY_BYTES = BYTES_PER_TURN;
 
 type Content = Pick<NewMessage, 'bytes' | 'coming' | 'structure'>;
@@ -24,7 +24,7 @@ export class UploadedContents {
   readonly #yieldTurn: YieldTurn;
   #fileBytes: number;
   #inMemoryBytes = 0;
-  /** Something went wrong with the file, whoever has asked for it. */
+  /** Whether any access to the file has failed. */
   hasFailed = false;
 
   constructor(file: UploadFile | undefined, yieldTurn: YieldTurn) {
@@ -33,7 +33,7 @@ export class UploadedContents {
     this.#fileBytes = file?.uploadedBytes ?? 0;
   }
 
-  /** Problems as of TempFile. */
+  /** Throws TempFile's Problems. */
   async of(literal: Buffer | PieceRange): Promise<Content> {
     if (Buffer.isBuffer(literal)) return this.#inMemory(literal);
     const uploaded = this.#part(literal.start, literal.end);
@@ -47,7 +47,7 @@ export class UploadedContents {
     return { ...content, bytes: first, coming: { ...message, crc32: crc32(content.bytes) } };
   }
 
-  /** For a binary literal: the parts that mending would spoil are in base64. Problems as of TempFile. */
+  /** Encodes in base64 those parts of a binary literal that a repair would corrupt. Throws TempFile's Problems. */
   async encoded(literal: Buffer | PieceRange): Promise<Buffer | PieceRange> {
     if (Buffer.isBuffer(literal)) {
       const pieces = await withBinaryPartsEncoded(piecesOf(literal), this.#yieldTurn);

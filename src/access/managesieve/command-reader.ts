@@ -1,9 +1,9 @@
 /**
- * What a ManageSieve client says, cut anywhere (RFC 5804 4): a line of words, in which a literal is announced at the
- * end of a line, follows at once, and is followed by the rest of the line.
+ * Parses ManageSieve commands from input that is split anywhere (RFC 5804 4). A literal is announced at the end of a
+ * line, and the command continues after it.
  *
- * A literal comes without being asked for. So that of a refused command is still read, and dropped: otherwise the
- * lines of a script would be taken for commands.
+ * Clients send literals without waiting. The literal of a refused command is therefore read and dropped, or the lines
+ * of a script would be parsed as commands.
  */
 import type { SieveCommandLimits } from '../limits.ts';
 import { GrowingBytes } from '../wire/growing-bytes.ts';
@@ -30,7 +30,6 @@ export class SieveCommandReader {
   readonly #limits: SieveCommandLimits;
   readonly #input = new InputQueue();
   readonly #literal = new GrowingBytes();
-  /** Of the command under way. */
   #name: string | undefined;
   #arguments: Argument[] = [];
   #fault: 'syntax' | 'tooLarge' | undefined;

@@ -1,9 +1,9 @@
 /**
- * The commands of a ManageSieve client that has logged in (RFC 5804 2.3 to 2.13).
+ * The ManageSieve commands after login (RFC 5804 2.3 to 2.13). A session has no state between two commands.
  *
- * After a takeover a change may come that the copy before has made. To store or activate a script again changes
- * nothing, and a script that was to go and is gone is answered OK. With further commands behind it that may have been
- * done too, it could undo them: then the client has to look.
+ * After a failover, a replayed command may already have run. Storing or activating a script again changes nothing, and
+ * removing one that no longer exists gets OK. If later commands may have run too, a replay could undo them, so the
+ * session closes and the client must check.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -116,7 +116,7 @@ function listLine({ name, isActive }: NamedScript): string {
   return `${string(name)}${isActive ? ' ACTIVE' : ''}\r\n`;
 }
 
-/** Of a command that ends the connection. */
+/** The response that closes the connection. */
 function finalResponse(command: SieveCommand, { hasMoreToReplay: wasMoreSaid }: ResponseWriter): string | undefined {
   if (command.fault === 'outOfStep') return response('BYE', 'The command is too long');
   if (command.fault !== undefined) return undefined;

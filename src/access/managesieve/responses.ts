@@ -1,4 +1,4 @@
-/** How ManageSieve spells its answers (RFC 5804 1.3, 1.7, 4). */
+/** Formats ManageSieve responses (RFC 5804 1.3, 1.7, 4). */
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { extensionsAt } from '../../mail/sieve/signatures.ts';
 import type { LoginOffer, LoginResponses, Refusal } from '../front/login-greeting.ts';

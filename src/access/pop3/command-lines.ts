@@ -1,6 +1,6 @@
 /**
- * What a POP3 client says, cut anywhere: lines of a keyword and what follows it (RFC 1939 3). That stays whole here,
- * because a password may have spaces in it (RFC 1939 7).
+ * Splits POP3 input into lines of a keyword and a remainder (RFC 1939 3). The remainder is not split, because a
+ * password may contain spaces (RFC 1939 7).
  */
 import { isUtf8 } from 'node:buffer';
 import { pop3Limits } from '../limits.ts';

@@ -1,9 +1,9 @@
 /**
- * The inbox as one POP3 session sees it: the messages that were there at the login, under numbers that never change,
- * and the marks of DELE, which nobody else sees before QUIT (RFC 1939 5, 6).
+ * One POP3 session's view of the inbox: the messages that existed at login, with fixed numbers, and the DELE marks,
+ * which other sessions do not see before QUIT (RFC 1939 5, 6).
  *
- * It is not locked, since a phone that has lost its connection would lock its owner out. A message that another
- * session removes keeps its number, and is answered like one that is marked.
+ * The inbox is not locked, because a phone that lost its connection would lock its owner out. A message that another
+ * session removes keeps its number, and is treated like a marked one.
  */
 import * as v from 'valibot';
 import { count, text } from '../../base/wire/schemas.ts';

@@ -1,6 +1,6 @@
 /**
- * A message as the lines of an answer (RFC 1939 3), from pieces that are cut anywhere: a dot at the beginning of a line
- * is doubled, and a line with one dot ends it. For TOP it stops after some lines of the body.
+ * Turns the pieces of a message into a multi-line response (RFC 1939 3): a leading dot is doubled, and a line with one
+ * dot ends it. For TOP it stops after the requested number of body lines.
  */
 import { END_OF_LIST } from './responses.ts';
 
@@ -9,7 +9,7 @@ const [LINE_FEED, CARRIAGE_RETURN, DOT] = [0x0a, 0x0d, 0x2e];
 export class MessageLines {
   #bodyLinesLeft: number;
   #isInHeader = true;
-  /** Of the header's line under way: nothing but a carriage return has come. */
+  /** Whether the current header line has nothing but a carriage return so far. */
   #isEmptyLine = true;
   #isAtLineStart = true;
 

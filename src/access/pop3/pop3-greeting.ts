@@ -9,7 +9,7 @@ import { capabilities, list, ok, pop3Responses } from './responses.ts';
 
 export class Pop3Greeting extends LoginGreeting {
   protected readonly input = new CommandLines();
-  /** Of the USER that was the last command. */
+  /** The name from USER, if that was the previous command. */
   #user: string | undefined;
 
   constructor(options: GreetingOptions) {
@@ -73,7 +73,7 @@ export class Pop3Greeting extends LoginGreeting {
   }
 }
 
-/** Of the tag that a login has handed over. */
+/** Reads the mechanisms from the tag that the login handed over. */
 export function mechanismsIn(tag: string): readonly string[] {
   return tag.split(' ').slice(1);
 }

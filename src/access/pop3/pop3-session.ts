@@ -1,7 +1,4 @@
-/**
- * The commands of a POP3 client that has logged in (RFC 1939 5 to 7). Only QUIT changes the mailbox, so every command
- * can be said again to another copy.
- */
+/** The POP3 commands after login (RFC 1939 5 to 7). Only QUIT changes the mailbox, so all are safe to replay. */
 import * as v from 'valibot';
 import { isProblem } from '../../base/problem.ts';
 import { list, text } from '../../base/wire/schemas.ts';
@@ -162,7 +159,7 @@ export function pop3Sessions({ clock, logger }: DialogueParts): SessionProtocol 
   };
 }
 
-/** Under other numbers a DELE would hit another message. */
+/** Refuses to resume: with different message numbers, a DELE would delete the wrong message. */
 function turnedAway({ send, close }: SessionLink): ReturnType<SessionProtocol['open']> {
   const nothing = (): Promise<void> => Promise.resolve();
   const words = Buffer.from(front.farewell('The inbox has changed, log in again'));

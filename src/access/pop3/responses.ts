@@ -1,4 +1,4 @@
-/** How POP3 spells its answers, with the response codes of RFC 2449 8 and RFC 3206. */
+/** Formats POP3 responses, with the response codes of RFC 2449 8 and RFC 3206. */
 import type { LoginOffer, LoginResponses, Refusal } from '../front/login-greeting.ts';
 
 export const END_OF_LIST = '.\r\n';
@@ -11,7 +11,7 @@ export function refused(text: string, code?: 'AUTH' | 'SYS/TEMP' | 'SYS/PERM'): 
   return `-ERR ${code === undefined ? '' : `[${code}] `}${text}\r\n`;
 }
 
-/** Of lines that do not begin with a dot. */
+/** No line may start with a dot. */
 export function list(text: string, lines: readonly string[]): string {
   return ok(text) + lines.map((line) => `${line}\r\n`).join('') + END_OF_LIST;
 }

@@ -1,8 +1,7 @@
 /**
- * The sessions of a copy's process, in whichever protocol. Each is joined to a client through the access role: the
- * channel's frames are the client's bytes and ours. When the copy stops serving, all of them end at once, so that they
- * are led to the copy that serves now: those at rest by their front end, which was told how to go on, and the others by
- * their clients.
+ * Hosts the sessions of all protocols in a copy's process. Each session has a channel to a front end, whose frames
+ * carry the client's bytes. When the copy stops serving, all sessions close at once so that they move to the new active
+ * copy: the front end resumes those that have a resume state, and the other clients reconnect.
  */
 
 import * as v from 'valibot';
@@ -24,25 +23,19 @@ import type { Session, SessionLink, SessionProtocol } from './session-protocol.t
 
 const helloSchema = v.looseObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
-  /** Absent: an earlier front end, or a format level below 7. */
+  /** Absent from an earlier front end, and below format level 7. */
   guid: v.optional(v.string()),
   isDelegate: v.optional(v.boolean()),
   tag: v.pipe(v.string(), v.minLength(1), v.maxLength(1_024)),
-  /**
-   * A frame that begins so is none of the client's bytes: it tells how to go on. Absent: the front end cannot use it.
-   */
+  /** Marks a frame that starts with a resume state. Absent if the front end cannot resume sessions. */
   restMark: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/))),
   resume: v.optional(v.unknown()),
-  /** The client said so much of what comes first to another copy, which may have carried it out. */
   repeatedBytes: v.optional(count, 0),
-  /**
-   * So often the client was told to go on with a literal in it. Absent: an earlier front end, which takes an answer and
-   * how to go on behind it as two frames.
-   */
+  /** See SessionLink. An earlier front end omits it, and expects a response and its state in separate frames. */
   invited: v.optional(count),
 });
 
-/** Bytes of a client that wait while its session works. */
+/** The channel is paused when more input than this waits for a busy session. */
 const MAX_WAITING_BYTES = 256 * KIB;
 
 export interface CopySessionsOptions
@@ -64,7 +57,7 @@ export class CopySessions {
     this.#turns = new SessionScheduler({ ...options, sliceMs: accountLimits.sliceMs });
   }
 
-  /** From now on sessions work on `store`; those on another one end. */
+  /** New sessions use `store`. Sessions on the previous store are closed. */
   serve(store: MailStore | undefined): void {
     if (this.#store === store) return;
     this.#store = store;
@@ -83,14 +76,14 @@ export class CopySessions {
     const { mailboxId, guid, isDelegate, resume } = parsed.output;
     const inbox = store.folderByName(mailboxId, INBOX);
     const mailbox = store.mailboxById(mailboxId);
-    // Since the login the mailbox may have been removed. After a loss or a restore, another one may have its id.
+    // The mailbox may have been removed since the login, and its id reused after data loss or a restore.
     if (inbox === undefined || mailbox === undefined || (guid !== undefined && mailbox.guid !== guid)) {
       if (resume !== undefined) channel.send(Buffer.from(protocol.front.farewell('The mailbox was removed')));
       throw new Problem('MailboxNotFound', 'Cannot open a session: the mailbox was removed');
     }
     const account = new Account({ ...this.#options, store, mailboxId, isDelegate, turns: this.#turns });
     const { session, begun } = protocol.open({ account, hello, ...this.#linkOver(channel, parsed.output) });
-    // An inbox goes with its mailbox only.
+    // An inbox is deleted only together with its mailbox.
     const forget = store.listen(inbox.id, ({ type }) => {
       if (type === 'deleted') void session.bye('The mailbox was removed');
     });
@@ -135,7 +128,7 @@ export class CopySessions {
   }
 }
 
-/** One chunk after the other: while a session has enough to do, its client is made to wait. */
+/** Feeds a session one chunk at a time, and pauses the client while the session has a backlog. */
 class SessionInput {
   readonly #session: Session;
   readonly #channel: Channel;
@@ -154,7 +147,7 @@ class SessionInput {
     const fed = this.#mutex.run(() => this.#session.feed(bytes));
     void fed.then(() => {
       this.#waitingBytes -= bytes.length;
-      // As garbage, the frames of one upload would take up to 40 MB.
+      // Left to the garbage collector, the frames of one upload would take up to 40 MB.
       this.#channel.giveBack?.(bytes);
       this.#pause(this.#waitingBytes > MAX_WAITING_BYTES);
     });

@@ -1,7 +1,7 @@
 /**
- * A session in a protocol whose server speaks only when it is asked: POP3 and ManageSieve. Commands are answered one
- * after the other. No byte leaves before the account is settled, and each whole answer takes along the state by which
- * another copy goes on behind it. What the commands are and do is the `CommandInterpreter`'s.
+ * A session of a protocol whose server only responds to commands: POP3 and ManageSieve. A `CommandInterpreter` parses
+ * and executes the commands, one at a time. No byte is sent before the account is settled, and each complete response
+ * carries the state from which another copy can resume.
  */
 import { Mutex } from '../../base/async/mutex.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
@@ -11,29 +11,27 @@ import type { FrontProtocol } from '../front/protocol.ts';
 import { dialogueLimits } from '../limits.ts';
 import type { ResumeState, Session, SessionLink } from './session-protocol.ts';
 
-/** The answer to one command. */
 export interface ResponseWriter {
-  /** The whole command was said to another copy too, which may have carried it out. */
+  /** Whether the whole command was also sent to the previous copy, which may have executed it. */
   readonly isReplayed: boolean;
-  /** And so was something behind it. */
+  /** Whether that also holds for input after this command. */
   readonly hasMoreToReplay: boolean;
-  /** Bytes must not change afterwards. */
+  /** The caller must not change the buffer afterwards. */
   write(words: string | Buffer): void;
-  /** Between two parts of a long one: waits for a client that reads slowly, and lets others have their turn. */
+  /** Call this between the parts of a long response: it waits for a slow client, and yields. */
   pause(): Promise<void>;
 }
 
-/** `bad`: the command was not understood. `last`: the connection ends. */
+/** `bad`: the command was not understood. `last`: the connection closes. */
 export type Outcome = 'answered' | 'bad' | 'last';
 
 export interface CommandInterpreter<Command> {
   readonly input: { readonly pendingBytes: number; push(bytes: Buffer): void; next(): Command | undefined };
   answer(command: Command, response: ResponseWriter): Promise<Outcome>;
-  /** The line for a command that has failed so. Undefined: it is our own mistake. */
+  /** The response to a command that failed with `error`. Undefined for a bug, which gets `internalError`. */
   refusal(error: unknown): string | undefined;
-  /** The line for such a mistake. */
   readonly internalError: string;
-  /** Between two commands, for the speaker that goes on. Undefined: nobody can. */
+  /** The resume state between two commands. Undefined if the session cannot be resumed. */
   state(): object | undefined;
   leave?(): void;
 }
@@ -50,7 +48,7 @@ interface DialogueOptions<Command> extends DialogueParts {
   readonly inactivityMs: number;
 }
 
-/** The client is gone, or what was to be said is not settled. */
+/** The client has disconnected, or the response depends on changes that are not committed. */
 class CannotRespond extends Error {
   override name = 'CannotRespond';
 }
@@ -59,10 +57,9 @@ export class Dialogue<Command> implements Session {
   readonly #options: DialogueOptions<Command>;
   #parts: Buffer[] = [];
   #partsBytes = 0;
-  /** Bytes of the answer under way have left. */
+  /** Whether part of the current response has been sent. */
   #isMidResponse = false;
   #heardBytes = 0;
-  /** In a row. */
   #consecutiveBadCommands = 0;
   readonly #mutex = new Mutex();
   #cancelInactivity: Cancel = () => undefined;
@@ -73,12 +70,12 @@ export class Dialogue<Command> implements Session {
     this.#options = options;
   }
 
-  /** `words` answer the login. Absent: the session goes on, and the client notices nothing. */
+  /** `words` is the response to the login. A resumed session passes undefined, and the client sees nothing. */
   begin(words: string | undefined): Promise<void> {
     return this.#turn(async () => {
       const rest = this.#resumeState();
       if (words !== undefined) this.#write(words);
-      // The front end waits for a word.
+      // The front end waits for a first frame.
       else if (rest !== undefined) this.#options.link.onRest?.(rest);
       await this.#flush(rest);
     });
@@ -101,10 +98,7 @@ export class Dialogue<Command> implements Session {
     return this.#turn(() => this.#endWith(this.#options.front.farewell(text)));
   }
 
-  /**
-   * What has come is carried out until the first answer finds nobody: some clients say their last command and hang up
-   * at once.
-   */
+  /** Received commands still run until a response fails: some clients disconnect right after their last command. */
   disconnected(): void {
     this.#isClientGone = true;
     this.#cancelInactivity();
@@ -155,7 +149,7 @@ export class Dialogue<Command> implements Session {
         },
       });
     } catch (error) {
-      // Half an answer cannot be taken back.
+      // A partly sent response cannot be retracted.
       if (this.#isMidResponse || isSilentEnd(error)) throw error;
       const refusal = speaker.refusal(error);
       if (refusal === undefined) this.#log(error);
@@ -188,7 +182,7 @@ export class Dialogue<Command> implements Session {
     return parts;
   }
 
-  /** The commit rule, in the one place through which every byte goes. */
+  /** All output passes through here, which enforces the commit rule (mailbox/account/account.ts). */
   async #flush(rest?: ResumeState): Promise<void> {
     const { link } = this.#options;
     const parts = this.#takeParts();
@@ -203,7 +197,7 @@ export class Dialogue<Command> implements Session {
     if (this.#isClientGone) throw new CannotRespond('The client is gone');
   }
 
-  /** Without a state: the front end would go on with a session that ends at rest. */
+  /** Sends no resume state, or the front end would resume the session after it closes. */
   async #endWith(words: string): Promise<void> {
     this.#write(words);
     await this.#flush();
@@ -223,7 +217,7 @@ export class Dialogue<Command> implements Session {
   }
 }
 
-/** Any word would be a guess. */
+/** After these errors the outcome is unknown, so the connection closes without a response. */
 function isSilentEnd(error: unknown): boolean {
   return error instanceof CannotRespond || isProblem(error, 'NotActive');
 }

@@ -1,10 +1,9 @@
 /**
- * What a session says, on its way to the client's front end. The first answer of a turn leaves at once. Those that
- * follow in the same turn leave together: a client that sends thousands of commands at once would keep the front end,
- * and everybody behind it, busy with as many frames.
+ * Packs a session's responses into frames for the front end. The first response of an event-loop turn is sent at once,
+ * and later ones are combined: otherwise a client that pipelines thousands of commands would delay the front end and
+ * its other clients with as many frames.
  *
- * In front of a frame stands by which state another copy can go on as soon as the client has the rest of it. Both are
- * one frame, because a copy may die between any two.
+ * A resume state precedes the responses after which it is valid, in the same frame: a copy may die between two frames.
  */
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import { GrowingBytes } from '../wire/growing-bytes.ts';
@@ -15,23 +14,23 @@ const GATHERED_BYTES = 32 * 1024;
 export interface ResponseBatcherOptions {
   readonly channel: Channel;
   readonly yieldTurn: () => Promise<void>;
-  /** How a state begins. */
+  /** The prefix that marks a resume state. */
   readonly restMark: string;
 }
 
 export class ResponseBatcher {
   readonly #options: ResponseBatcherOptions;
   #isFirst = true;
-  /** A copy. Thousands of small buffers that wait for the socket would grow old, and V8 would go through its heap. */
+  /** Responses are copied here: thousands of small queued buffers would be promoted and cause full collections. */
   #gathered: GrowingBytes | undefined;
-  /** Behind what is gathered. */
+  /** The resume state after the gathered responses. */
   #state: ResumeState | undefined;
 
   constructor(options: ResponseBatcherOptions) {
     this.#options = options;
   }
 
-  /** `taken` as Channel.send has it. `rest`: behind these parts the session is between two commands. */
+  /** `taken` is as in Channel.send. `rest` is the resume state after these parts, if they end a command. */
   send(parts: readonly Uint8Array[], taken?: () => void, rest?: ResumeState): void {
     if (this.#isFirst) {
       this.#isFirst = false;
@@ -52,7 +51,7 @@ export class ResponseBatcher {
     taken?.();
   }
 
-  /** To be called before anything else is done to the channel. */
+  /** Call this before any other use of the channel. */
   flush(): void {
     const parts = this.#take();
     if (parts.length > 0) this.#sendFrame(parts, undefined, this.#state);
@@ -64,7 +63,7 @@ export class ResponseBatcher {
     return gathered === undefined || gathered.length === 0 ? [] : [gathered.take()];
   }
 
-  /** There is nothing new for the client. */
+  /** Sends a resume state without a response. */
   sendState(rest: ResumeState): void {
     this.flush();
     this.#sendFrame([], undefined, rest);

@@ -1,4 +1,4 @@
-/** What a copy's process must know of a protocol: how a session of it is opened, fed and ended. */
+/** What a copy's process needs from a protocol: how to open, feed and close its sessions. */
 import * as v from 'valibot';
 import { Problem } from '../../base/problem.ts';
 import type { CopyHello } from '../../copy-api/copy-protocol.ts';
@@ -6,56 +6,55 @@ import type { Account } from '../../mailbox/account/account.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { FrontProtocol } from '../front/protocol.ts';
 
-/** By it another copy goes on with a session. The front end keeps it, and reads no more of it than this. */
+/** The state from which another copy resumes a session. The front end stores it, and reads only these fields. */
 export interface ResumeState {
-  /** Of what the client said to this session: so much is answered. */
+  /** The number of input bytes that this session has fully processed. */
   readonly heardBytes: number;
-  /** So often the client was told to go on with a literal since. */
+  /** The number of continuation requests (`+`) that the client has received after that point. */
   readonly invited?: number;
-  /** Behind the answer with which this comes first, the front end compresses. */
+  /** The front end starts compressing after the first response that carries this flag. */
   readonly compressed?: boolean;
 }
 
-/** A session's way to its client. */
+/** A session's connection to its client, through the front end. */
 export interface SessionLink<State = ResumeState> {
   readonly account: Account;
-  /** With the protocol's own fields unchecked. */
+  /** Its protocol-specific fields are not validated yet. */
   readonly hello: CopyHello;
-  /** Of the login. */
+  /** The tag of the login command. */
   readonly tag: string;
-  /** The client said so much of what comes first to another copy, which may have carried it out. */
+  /** The first `repeatedBytes` of input are replayed, and `invited` of their literals have already had a `+`. */
   readonly repeatedBytes: number;
   readonly invited: number;
   /**
-   * Resolves when there is room, or the client is gone. The parts stay as they are until `taken` is called.
-   * `rest`: as soon as the client has them, another copy can go on by it.
+   * Resolves when more can be sent, or the client has disconnected. `parts` must not change until `taken` is called.
+   * `rest` is the resume state, which is valid as soon as the client has the parts.
    */
   readonly send: (parts: readonly Buffer[], taken: () => void, rest?: State) => Promise<void>;
   readonly close: () => void;
-  /** For a state that comes without an answer. Absent with `connectionId`: the front end cannot use one. */
+  /** Sends a state without a response. It is absent, as `connectionId` is, if the front end cannot resume. */
   readonly onRest?: (rest: State) => void;
-  /** 16 bytes, the same for the sessions that go on with this one. */
+  /** 16 bytes that identify the client's connection across failovers. */
   readonly connectionId?: Buffer;
 }
 
 export interface Session {
-  /** Resolves when the commands in `bytes` are answered. After it nobody looks at `bytes`. */
+  /** Resolves when the commands in `bytes` have their responses. The buffer may then be reused. */
   feed(bytes: Buffer): Promise<void>;
-  /** Ends it from our side, behind the command that is under way. */
+  /** Closes the session after the current command. */
   bye(text: string): Promise<void>;
-  /** The client is gone. */
   disconnected(): void;
 }
 
 export interface SessionProtocol {
   readonly front: Pick<FrontProtocol, 'service' | 'farewell'>;
-  /** Sessions work on this store from now on. */
+  /** New sessions use this store. */
   serve?(store: MailStore | undefined): void;
-  /** `begun`: the login is answered, or the session has gone on. Problem('Malformed') */
+  /** `begun` resolves after the login response or the resume. Problem('Malformed') */
   open(link: SessionLink): { readonly session: Session; readonly begun: Promise<void> };
 }
 
-/** What the session before this one has left. Undefined: the client has just logged in. Problem('Malformed') */
+/** The previous session's state, or undefined after a fresh login. Problem('Malformed') */
 export function resumedState<T>(schema: v.GenericSchema<unknown, T>, { hello }: SessionLink): T | undefined {
   const parsed = v.safeParse(v.optional(schema), hello['resume']);
   if (parsed.success) return parsed.output;

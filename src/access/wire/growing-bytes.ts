@@ -1,6 +1,6 @@
 /**
- * Memory that grows with what arrives, never with what was announced: a client that says `{52428800}` and falls silent
- * holds a few bytes here. Doubling keeps the work linear.
+ * A buffer that grows with the bytes that arrive, never with an announced size: a client that sends `{52428800}` and
+ * stalls holds only a few bytes. Doubling keeps the work linear.
  */
 const FIRST_BYTES = 256;
 
@@ -23,7 +23,7 @@ export class GrowingBytes {
     this.#length = needed;
   }
 
-  /** What is in it, as a view that the next `append` after a `clear` overwrites. */
+  /** A view of the content, which an `append` after `clear` overwrites. */
   view(): Buffer {
     return this.#buffer.subarray(0, this.#length);
   }
@@ -33,7 +33,7 @@ export class GrowingBytes {
     this.#length = 0;
   }
 
-  /** Gives its memory away and starts again. */
+  /** Hands the memory over to the caller, and starts empty. */
   take(): Buffer {
     const taken = this.view();
     this.#buffer = Buffer.alloc(0);

@@ -1,12 +1,10 @@
-/**
- * Bytes as they arrived, in order; taken line by line or by number. Every byte is looked at once, however it was cut.
- */
+/** Queues input, to be read by line or by count. Each byte is scanned once, however the input was split. */
 import { GrowingBytes } from './growing-bytes.ts';
 
 const LINE_FEED = 0x0a;
-/** Memory for lines that an idle connection keeps. */
+/** The largest line buffer that an idle connection keeps. */
 const KEPT_LINE_BYTES = 4 * 1024;
-/** Chunks that were taken stay in the array until there are this many, and more of them than of those to come. */
+/** Consumed chunks stay in the array until there are this many, and at least as many as unread ones. */
 const KEPT_CHUNKS = 64;
 
 export class InputQueue {
@@ -16,7 +14,7 @@ export class InputQueue {
   #pending = 0;
   readonly #line = new GrowingBytes();
 
-  /** Bytes that arrived and were not taken yet, the beginning of an unfinished line among them. */
+  /** The unread bytes, including an incomplete line. */
   get length(): number {
     return this.#pending + this.#line.length;
   }
@@ -28,8 +26,8 @@ export class InputQueue {
   }
 
   /**
-   * The next line with its line feed, as a view that is good until the next call; `undefined` until it has all come;
-   * 'tooLong' once it is longer than `maxBytes`.
+   * The next line with its line feed, as a view that is valid until the next call. Returns undefined while the line is
+   * incomplete, and 'tooLong' once it exceeds `maxBytes`.
    */
   line(maxBytes: number): Buffer | 'tooLong' | undefined {
     for (;;) {
@@ -48,9 +46,7 @@ export class InputQueue {
     }
   }
 
-  /**
-   * At least one and at most `maxBytes` bytes as they came, or `undefined`. Not to be mixed with an unfinished line.
-   */
+  /** Returns 1 to `maxBytes` bytes, or undefined. Do not call it while a line is incomplete. */
   some(maxBytes: number): Buffer | undefined {
     const chunk = this.#chunks[this.#head];
     if (chunk === undefined || maxBytes === 0) return undefined;
@@ -60,7 +56,6 @@ export class InputQueue {
     return taken;
   }
 
-  /** Everything that is left, for whoever reads on. */
   drain(): Buffer {
     const rest = this.#chunks.slice(this.#head);
     if (rest[0] !== undefined) rest[0] = rest[0].subarray(this.#offset);

@@ -1,15 +1,15 @@
-/** One piece of work again and again, never twice at a time, whatever happens in it. */
+/** Runs a task periodically, never twice at a time. Errors are logged, and do not stop it. */
 import type { Cancel, Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 import { messageOf } from '../problem.ts';
 
 export interface PeriodicTask {
-  /** Runs at once; when a run is under way, another one follows it. */
+  /** Runs the task now, or right after the run in progress. */
   nudge(): void;
   stop(): void;
 }
 
-/** From one start to the next `intervalMs` pass; a run that takes longer is followed at once. Starts immediately. */
+/** Starts at once, and then `intervalMs` after each start. A run that takes longer is followed at once. */
 export function runPeriodically(
   options: { clock: Clock; logger: Logger; name: string; intervalMs: number },
   work: () => Promise<void>,
@@ -29,13 +29,13 @@ export function runPeriodically(
       await work();
       lastError = '';
     } catch (error) {
-      // The same failure several times a second says nothing new.
+      // Log a repeated error only once.
       if (messageOf(error) !== lastError) logger.error({ work: name, error: messageOf(error) }, 'periodic work failed');
       lastError = messageOf(error);
     }
     isRunning = false;
     if (isStopped) return;
-    // After a failure, too, there is a pause: work that fails at once must not spin.
+    // The pause applies after a failure too, so that work that fails at once does not spin.
     const restMs = intervalMs - (clock.monotonicMs() - startMs);
     cancel = clock.after(isNudged ? 0 : Math.max(0, restMs), () => void run());
   };

@@ -1,7 +1,7 @@
-/** Waiting for what nobody announces, such as another host's state: by looking again, within a bound. */
+/** Polls for a condition that has no notification, such as another host's state. */
 import { type Clock, sleep } from '../clock.ts';
 
-/** False when it is not so within `limitMs`. */
+/** Returns false if the condition does not hold within `limitMs`. */
 export async function pollUntil(
   clock: Clock,
   { limitMs, pauseMs }: { readonly limitMs: number; readonly pauseMs: number },

@@ -1,7 +1,4 @@
-/**
- * "Something may have changed, look again." A loop that waits on a signal sees every raise that came since it last
- * looked, but never more than once: many raises in one turn wake it once.
- */
+/** Wakes a loop when something may have changed. No raise is lost, and several before a wait count as one. */
 export class Signal {
   #raised = false;
   #wake: (() => void) | undefined;

@@ -1,6 +1,6 @@
 /**
- * Work that need not be done as often as it is wanted: at once after a quiet time, and otherwise once for all who have
- * wanted it during a pause. The last wish is never lost.
+ * Limits how often work runs. The first request after a quiet period runs it at once. Requests during the pause share
+ * one run at its end, so the last request is never lost.
  */
 import type { Cancel, Clock } from '../clock.ts';
 
@@ -24,7 +24,7 @@ export class Throttle {
     else this.#cancel = this.#clock.after(leftMs, () => this.#do());
   }
 
-  /** What waits is not done. */
+  /** Cancels a pending run. */
   stop(): void {
     this.#cancel?.();
     this.#cancel = undefined;

@@ -1,6 +1,6 @@
 /**
- * When each of very many things is due. Asking costs nothing while nothing is, which is most of the time. A binary
- * heap; what gets another time leaves its former place behind, which is passed over when it comes up.
+ * The due times of many items, in a binary heap, so that polling is cheap while nothing is due. A rescheduled or
+ * deleted item leaves a stale entry, which is skipped when it reaches the top.
  */
 interface Entry {
   readonly id: number;
@@ -9,14 +9,14 @@ interface Entry {
 
 export class TimerQueue {
   readonly #heap: Entry[] = [];
-  /** By id: the entry that counts. */
+  /** The current entry of each id. */
   readonly #entries = new Map<number, Entry>();
 
   get size(): number {
     return this.#entries.size;
   }
 
-  /** Another time for what has one. */
+  /** Replaces the item's due time, if it has one. */
   set(id: number, atMs: number): void {
     const entry = { id, atMs };
     this.#entries.set(id, entry);
@@ -27,7 +27,7 @@ export class TimerQueue {
     this.#entries.delete(id);
   }
 
-  /** Takes out all whose time has come, the earliest first. */
+  /** Removes and yields all items that are due, earliest first. */
   *due(nowMs: number): Generator<number> {
     for (let first = this.#heap[0]; first !== undefined && first.atMs <= nowMs; first = this.#heap[0]) {
       this.#removeFirst();

@@ -1,16 +1,15 @@
 /**
- * Work on a large message, in steps. The thread that has it serves everybody else as well: after each step they have
- * their turn, however large the message is.
+ * Divides long work into steps and yields to the event loop between them, because the thread serves other clients too.
  */
 import { MIB } from '../units.ts';
 
-/** A step over so many bytes takes about a millisecond. */
+/** A step over this many bytes takes about a millisecond. */
 export const BYTES_PER_TURN = MIB;
 
-/** Lets everybody else have a turn. */
+/** Yields to the event loop. */
 export type YieldTurn = () => Promise<void>;
 
-/** Work that stops where others may have a turn, and gives its result at the end. */
+/** Work that yields wherever it may be paused, and returns its result. */
 export type Steps<T> = Generator<undefined, T>;
 
 export async function runInTurns<T>(steps: Steps<T>, yieldTurn: YieldTurn): Promise<T> {
@@ -20,10 +19,10 @@ export async function runInTurns<T>(steps: Steps<T>, yieldTurn: YieldTurn): Prom
   }
 }
 
-/** A step over so many numbers of an array takes well under a millisecond. */
+/** A step over this many array elements takes well under a millisecond. */
 const ITEMS_PER_STEP = 4_096;
 
-/** A loop from 0 to `count` in steps: `work` is given one range after the other, without its end. */
+/** Loops from 0 to `count` in steps, calling `work` with successive half-open ranges. */
 export function* stepThrough(
   count: number,
   work: (from: number, to: number) => void,
@@ -35,16 +34,16 @@ export function* stepThrough(
   }
 }
 
-/** For what is short, or for a thread that serves nobody else. */
+/** Runs without pauses: for short work, or on a thread that serves no clients. */
 export function runToEnd<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 
-/** Of a process: how long others waited for one turn's end. */
+/** A process's event-loop delays. */
 export interface TurnTimes {
   readonly longestMs: number;
-  /** All but one in a thousand took at most so long. */
+  /** The 99.9th percentile. */
   readonly most999Ms: number;
-  /** The most that one turn has run on a processor. An earlier version does not tell it. */
+  /** The most CPU time that one turn has used. Earlier versions do not report it. */
   readonly mostProcessorMs?: number;
 }

@@ -1,4 +1,4 @@
-/** IP addresses and networks that somebody has listed: `192.0.2.7`, `10.0.0.0/8`, `2001:db8::/32`. */
+/** A configured list of IP addresses and networks: `192.0.2.7`, `10.0.0.0/8`, `2001:db8::/32`. */
 import { BlockList, isIP } from 'node:net';
 
 const NETWORK = /^([^/]+)(?:\/(\d{1,3}))?$/;
@@ -11,7 +11,7 @@ export function isAddressOrNetwork(text: string): boolean {
 export class AddressSet {
   readonly #list = new BlockList();
 
-  /** What is neither an address nor a network is left out. */
+  /** Invalid entries are ignored. */
   constructor(entries: readonly string[]) {
     for (const entry of entries) {
       const network = read(entry);
@@ -25,7 +25,7 @@ export class AddressSet {
   }
 }
 
-/** IPv4 as such, also from a socket that takes both, and without the name of a network card. */
+/** Strips the prefix of an IPv4-mapped address, and the zone of an IPv6 address. */
 export function plainAddress(address: string): string {
   return address.replace(MAPPED, '').replace(/%.*$/, '');
 }
@@ -42,10 +42,10 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 4 ? 'ipv4' : 'ipv6';
 }
 
-/** Where its PTR record stands: RFC 1035 3.5, RFC 3596 2.5. */
+/** The name of the address's PTR record (RFC 1035 3.5, RFC 3596 2.5). */
 export function reverseName(address: string): string {
   if (isIP(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
-  // A URL has it in hexadecimal groups alone.
+  // URL normalises the address to hexadecimal groups.
   const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
   const [head = '', tail = ''] = halves.map((half) => half.replace(/:?(\w+)/g, (_, group) => group.padStart(4, '0')));
   return `${(head.padEnd(32 - tail.length, '0') + tail).split('').reverse().join('.')}.ip6.arpa`;

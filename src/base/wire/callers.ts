@@ -1,31 +1,27 @@
 /**
- * Who may call what of another host. A certificate says who calls; that alone opens nothing. Each service names the
- * roles that need it, and `decideCall` answers for all of them, from facts: whoever keeps the list of hosts elsewhere
- * changes the facts, not the rule.
+ * Authorises calls between hosts. A certificate only identifies the caller. Each service names the roles that need it,
+ * and `decideCall` applies that one rule to a list of members, wherever the list is stored.
  *
- * Least of all, because a machine that takes mail in from everywhere is the first to be broken into, and a machine that
- * was evicted is often one that somebody has lost.
+ * The rule is least privilege: a host that accepts mail from the internet is the first to be compromised, and an
+ * evicted machine has often been lost.
  */
 import { Problem } from '../problem.ts';
 
-/** Those of hosts, as in the configuration, and people with the administrator's certificate. */
+/** The host roles of the configuration, and users with the administrator's certificate. */
 export type CallerRole = 'mailbox' | 'hub' | 'access' | 'witness' | 'administrator';
 
-/** Hosts on which administrators' commands are carried out. A host that runs nothing but its vote is none of them. */
+/** The hosts that execute administrators' commands. A host that only votes does not. */
 export const commandHosts: readonly CallerRole[] = ['mailbox', 'hub', 'access'];
 
-/** Somebody who belongs to the cluster. */
 export interface Member {
   readonly name: string;
   readonly roles: readonly CallerRole[];
-  /**
-   * That of its present certificate, where earlier ones of this name count no more: SHA-256 of the public key, in hex.
-   */
+  /** The SHA-256 of its current public key, in hex, if earlier certificates with this name are no longer valid. */
   readonly key?: string;
 }
 
 export interface Call {
-  /** As the certificate proves it. */
+  /** The name in the caller's certificate. */
   readonly caller: string;
   readonly service: string;
   /** The roles that need the service; one of them is enough. */
@@ -34,23 +30,23 @@ export interface Call {
 
 export type CallDecision = 'allowed' | 'stranger' | 'other-role';
 
-/** The member of this name; with `key` only when the certificate is his own. */
+/** The member with this name. If `key` is given, it must match the member's key, if that has one. */
 export function memberCalled<M extends Member>(members: readonly M[], name: string, key?: string): M | undefined {
   const member = members.find((each) => each.name === name);
   return key === undefined || member?.key === undefined || member.key === key ? member : undefined;
 }
 
-/** `members`: everybody who belongs now. Who was evicted is none of them. */
+/** `members` lists the current members, without evicted hosts. */
 export function decideCall({ caller, roles }: Call, members: readonly Member[]): CallDecision {
   const member = memberCalled(members, caller);
   if (member === undefined) return 'stranger';
   return member.roles.some((role) => roles.includes(role)) ? 'allowed' : 'other-role';
 }
 
-/** Problem('NotAllowed') to refuse with, or undefined: it may. */
+/** Returns Problem('NotAllowed'), or undefined if the call is allowed. */
 export type Gate = (call: Call) => Problem | undefined;
 
-/** `members` is asked at each call: hosts come and go. */
+/** `members` is read on each call, because hosts join and leave. */
 export function gateOf(members: () => readonly Member[]): Gate {
   return (call) => {
     const present = members();

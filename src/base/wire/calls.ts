@@ -1,7 +1,7 @@
 /**
- * Calls between two processes of one host, which are of one version and trust each other: a table of functions at one
- * end is the whole protocol, and the other end takes its types from it. Bodies are JSON: these are a few messages a
- * second, and people read them in traces. Between hosts, method.ts is used.
+ * Calls between two processes of one host, which run the same version and trust each other. One end's table of
+ * functions is the whole protocol, and the other end derives its types from it. Bodies are JSON, because there are only
+ * a few per second and they should be readable in traces. Calls between hosts use method.ts.
  */
 import type { Rpc, RpcHandler } from './rpc.ts';
 
@@ -11,18 +11,18 @@ function json(value: unknown): Buffer {
   return Buffer.from(JSON.stringify(value ?? null));
 }
 
-/** JSON would make null of an optional argument that is left out. */
+/** Drops trailing undefined arguments, which JSON would turn into null. */
 function jsonOfArguments(args: readonly unknown[]): Buffer {
   return json(args.slice(0, args.findLastIndex((each) => each !== undefined) + 1));
 }
 
-/** For an Rpc. */
+/** The table as notice handlers for an Rpc. */
 export function noticesFor<C extends Calls<C>>(calls: C): Record<string, (body: Buffer) => unknown> {
   const entries = Object.entries(calls as object) as [string, (...args: unknown[]) => unknown][];
   return Object.fromEntries(entries.map(([name, call]) => [name, (body) => call(...JSON.parse(body.toString()))]));
 }
 
-/** For an Rpc. `beforeAnswer`: called when one has been carried out. */
+/** The table as request handlers for an Rpc. `beforeAnswer` runs after each successful call. */
 export function handlersFor<C extends Calls<C>>(calls: C, beforeAnswer?: () => void): Record<string, RpcHandler> {
   const handlerOf = (call: (body: Buffer) => unknown) => async (body: Buffer) => {
     const result = await call(body);

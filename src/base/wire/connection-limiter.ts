@@ -1,10 +1,10 @@
-/** Whether a front end takes one more client: bounded in sum, and for each address that is not trusted. */
+/** Limits a front end's connections: in total, and for each address that is not trusted. */
 import { AddressSet } from './address-set.ts';
 
 export interface ConnectionLimits {
   readonly maxConnections: number;
   readonly maxConnectionsPerAddress: number;
-  /** Addresses and networks for which only the sum counts. */
+  /** Addresses and networks to which only the total applies. */
   readonly trustedAddresses: readonly string[];
 }
 
@@ -12,7 +12,7 @@ export class ConnectionLimiter {
   readonly #limits: () => ConnectionLimits;
   #trusted: { readonly entries: readonly string[]; readonly addresses: AddressSet } | undefined;
 
-  /** `limits`: asked at each connection. */
+  /** `limits` is read for each new connection. */
   constructor(limits: () => ConnectionLimits) {
     this.#limits = limits;
   }
@@ -21,7 +21,7 @@ export class ConnectionLimiter {
     return this.#limits().maxConnections;
   }
 
-  /** `present`: clients of this address that are there already. */
+  /** `present` is the number of open connections from this address. */
   hasRoomFrom(remoteAddress: string, present: number): boolean {
     const { maxConnectionsPerAddress, trustedAddresses: entries } = this.#limits();
     if (present < maxConnectionsPerAddress) return true;

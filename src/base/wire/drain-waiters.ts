@@ -1,4 +1,4 @@
-/** Those who wait until less is left to send, each below a bound of its own. */
+/** Callers that wait until a channel's unsent bytes fall below their own threshold. */
 import { networkLimits } from './network.ts';
 
 export class DrainWaiters {
@@ -11,7 +11,7 @@ export class DrainWaiters {
     });
   }
 
-  /** 0 when nothing will be sent any more. */
+  /** Pass 0 if nothing more will be sent. */
   release(unsentBytes: number, run: (wake: () => void) => void = (wake) => wake()): void {
     if (this.#waiting.length === 0) return;
     const waiting = this.#waiting;

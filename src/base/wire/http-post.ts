@@ -1,14 +1,14 @@
-/** One HTTP request to a neighbour of the cluster, with a message as its body. The port is for hubs and copies. */
+/** The port through which hubs and copies POST a message to a service next to the cluster, such as the spam filter. */
 import type { Pieces } from '../pieces.ts';
 
 export interface PostRequest {
   /** Scheme, host and port. */
   readonly url: string;
   readonly path: string;
-  /** Values go as UTF-8, with blanks in place of control characters. */
+  /** Values are sent as UTF-8, with control characters replaced by spaces. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Pieces;
-  /** For all of it. */
+  /** For the whole request and response. */
   readonly timeoutMs: number;
   readonly maxAnswerBytes: number;
 }
@@ -18,5 +18,5 @@ export interface PostResponse {
   readonly text: string;
 }
 
-/** Follows no redirection. Rejects, with the reason in words, when no whole answer comes within the bounds. */
+/** Follows no redirects. Rejects with a readable reason if no complete response arrives within the limits. */
 export type HttpPost = (request: PostRequest) => Promise<PostResponse>;

@@ -1,16 +1,16 @@
 /**
- * Many channels in one. Thousands of sessions between two hosts would each need a handshake, a socket and signs of
- * life; as lanes of one channel they need a few bytes. Lanes take turns, so that a long answer on one of them holds the
- * others up by a few frames, and each has a window of its own, so that one whose receiver is slow holds up nobody.
- * A short frame of a quiet lane does not stand in line: somebody waits for it, and it costs the others nothing.
+ * Multiplexes many channels (lanes) over one (the carrier), so that thousands of sessions between two hosts share one
+ * handshake, socket and heartbeat. Lanes send in round-robin order, so a long response delays the others by only a few
+ * frames. Each lane has its own flow-control window, so a slow receiver blocks no other lane. A short frame on a quiet
+ * lane skips the queue: a client is waiting for it, and it costs the others nothing.
  *
  *     lane.send ──► queue of the lane ──(its window, its turn)──► carrier ══► queue of the other end ──► its handler
  *
- * The system would take megabytes of the carrier into its buffers, where a short frame passes nobody. So all lanes
- * together have a window too. A `receipt` opens it for what has arrived, whether its lane takes it or not.
+ * The kernel would buffer megabytes of the carrier, where a short frame cannot overtake. So all lanes also share one
+ * window. A `receipt` reopens it for bytes that have arrived, whether or not their lane has consumed them.
  *
- * A frame of the carrier: kind u8 · lane u32 · for `data` the frame, for `close` why, else how many bytes u32.
- * The side that opened the carrier opens lanes, and numbers them.
+ * Carrier frame: kind u8 · lane u32 · the frame for `data`, the reason for `close`, otherwise a byte count u32. The
+ * side that opened the carrier opens and numbers the lanes.
  */
 
 import { hold } from '../discard.ts';
@@ -22,19 +22,19 @@ const HEAD_BYTES = 5;
 const KIND = { open: 0, data: 1, close: 2, credit: 3, receipt: 4 } as const;
 
 export const laneLimits = {
-  /** Under way on one lane, until its receiver has taken some of it. */
+  /** The most that one lane may have sent and not yet consumed by its receiver. */
   windowBytes: 256 * KIB,
-  /** The same towards the side that opened it. With less, a long answer stands still for a sixth of its time. */
+  /** The window towards the side that opened the lane. With less, a long response stalls a sixth of the time. */
   answerWindowBytes: 768 * KIB,
-  /** So much is taken before the sender is told. */
+  /** The receiver sends a credit after consuming this much. */
   creditBytes: 64 * KIB,
-  /** Of one lane, above which `drained` waits. */
+  /** `drained` waits while a lane has more than this queued. */
   highWaterBytes: 256 * KIB,
-  /** More than this does not wait in the carrier: there nobody takes turns any more. */
+  /** The most that is queued in the carrier, where lanes are no longer scheduled fairly. */
   carrierBytes: 512 * KIB,
-  /** On their way in the carrier: so many windows of one lane. */
+  /** The shared window, as a multiple of one lane's window. */
   carrierWindows: 2,
-  /** So much arrives before the sender is told. */
+  /** The receiver sends a receipt after this much has arrived. */
   receiptBytes: 128 * KIB,
   shortFrameBytes: 4 * KIB,
   maxReasonBytes: 1_024,
@@ -42,7 +42,7 @@ export const laneLimits = {
 
 export interface LanesOptions {
   readonly carrier: Channel;
-  /** Absent where this side opens them. */
+  /** Absent on the side that opens lanes. */
   readonly accept?: (lane: Channel) => void;
   readonly onClose?: (reason: string) => void;
 }
@@ -51,15 +51,15 @@ export class Lanes {
   readonly #carrier: Channel;
   readonly #accept: LanesOptions['accept'];
   readonly #lanes = new Map<number, Lane>();
-  /** Those that have something to send and may, in turn. */
+  /** The lanes that have data and an open window, in round-robin order. */
   readonly #ready = new Set<Lane>();
   readonly #windowBytes: number;
   #lastNumber = 0;
-  /** Of all lanes: sent, and not known to have arrived. */
+  /** The bytes of all lanes that have been sent and have no receipt yet. */
   #inCarrierBytes = 0;
-  /** An earlier version gives none, and then the carrier has no window. */
+  /** Earlier versions send no receipts. The shared window then does not apply. */
   #getsReceipts = false;
-  /** Since the last receipt. Undefined: none was given yet. */
+  /** Counted since the last receipt. Undefined until the first one. */
   #arrivedBytes: number | undefined;
   #isWaiting = false;
   #closed: string | undefined;
@@ -121,7 +121,7 @@ export class Lanes {
     for (const lane of this.#ready) {
       if (this.#getsReceipts && this.#inCarrierBytes >= laneLimits.carrierWindows * this.#windowBytes) return;
       if (this.#carrier.unsentBytes >= laneLimits.carrierBytes) return this.#pumpLater();
-      // Whoever has more comes again behind the others.
+      // A lane with more data goes to the back of the queue.
       this.#ready.delete(lane);
       if (lane.sendOne()) this.#ready.add(lane);
     }
@@ -135,7 +135,7 @@ export class Lanes {
     });
   }
 
-  /** Of a lane that has ended meanwhile nothing is wanted. */
+  /** Frames for a lane that has closed meanwhile are dropped. */
   #onFrame(frame: Buffer): void {
     const kind = frame[0];
     const number = frame.length < HEAD_BYTES ? 0 : frame.readUInt32LE(1);
@@ -150,7 +150,7 @@ export class Lanes {
     this.#carrier.giveBack?.(frame);
   }
 
-  /** The first receipt is given at once: by it the other side knows that there will be more. */
+  /** The first receipt is sent at once, so that the other side knows that receipts are supported. */
   #onArrived(bytes: number): void {
     const isFirst = this.#arrivedBytes === undefined;
     this.#arrivedBytes = (this.#arrivedBytes ?? 0) + bytes;
@@ -171,7 +171,7 @@ interface LaneParts {
   readonly windowBytes: number;
   readonly sent: (bytes: number) => void;
   readonly ready: () => void;
-  /** All that was sent has left, and nobody listens any more. */
+  /** Called when the lane is closed and has nothing left to send or deliver. */
   readonly finished: (reason: string) => void;
 }
 
@@ -186,19 +186,19 @@ class Lane implements Channel {
     readonly taken: (() => void) | undefined;
   }[] = [];
   #outgoingBytes = 0;
-  /** Sent, and not known to be taken. */
+  /** Sent and not yet credited. */
   #underWayBytes = 0;
   /** Received while the handler was paused. */
   readonly #incoming: Buffer[] = [];
   #isPaused = false;
-  /** Since the sender was told. */
+  /** Consumed since the last credit. */
   #takenBytes = 0;
   #onFrame: ((frame: Buffer) => void) | undefined;
   #onClose: ((reason: string) => void) | undefined;
   readonly #waiting = new DrainWaiters();
-  /** Nothing more goes to the handlers. */
+  /** The close reason. Once it is set, the frame handler is no longer called. */
   #over: string | undefined;
-  /** The other side has closed, behind what it had sent. */
+  /** The other side's close reason, which takes effect after its earlier frames. */
   #lastReason: string | undefined;
 
   constructor(number: number, parts: LaneParts) {
@@ -222,7 +222,7 @@ class Lane implements Channel {
     else if (this.#underWayBytes < this.#parts.windowBytes) this.#parts.ready();
   }
 
-  /** True when there is more to send. */
+  /** Returns true if more can be sent now. */
   sendOne(): boolean {
     if (this.#underWayBytes >= this.#parts.windowBytes) return false;
     const next = this.#outgoing.shift();
@@ -275,7 +275,7 @@ class Lane implements Channel {
     else this.giveBack(frame);
   }
 
-  /** With the head that it came behind: a carrier frees only what is all of its memory. */
+  /** Includes the frame's header, because the carrier frees only a view that spans its whole buffer. */
   giveBack({ buffer, byteOffset, length }: Uint8Array): void {
     this.#parts.carrier.giveBack?.(new Uint8Array(buffer, byteOffset - HEAD_BYTES, HEAD_BYTES + length));
   }
@@ -291,7 +291,7 @@ class Lane implements Channel {
   close(reason: string): void {
     if (this.#over !== undefined) return;
     this.over(reason);
-    // What was sent before still leaves.
+    // Queued frames are still sent.
     if (this.#outgoing.length === 0) this.#parts.finished(reason);
   }
 
@@ -300,7 +300,7 @@ class Lane implements Channel {
     if (this.#incoming.length === 0) this.#parts.finished(reason);
   }
 
-  /** The handler hears of it once. */
+  /** Calls the close handler once. */
   over(reason: string): void {
     if (this.#over !== undefined) return;
     this.#over = reason;

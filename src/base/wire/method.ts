@@ -1,9 +1,9 @@
 /**
- * A method between processes as one value: its name, what question and answer are, who may call it, and how long that
- * may take. Whoever asks and whoever answers take types and checks from it, so the two ends cannot drift apart.
+ * Declares an RPC method as one value: its name, request and response schemas, allowed callers and timeout. Both ends
+ * derive their types and validation from it, so they cannot drift apart.
  *
- * Hosts may run different versions, so what comes from the other end is checked like any input. The schemas are
- * valibot's and not zod's: the process of a copy holds 12 MB less.
+ * Hosts may run different versions, so everything from the other end is validated. The schemas use valibot and not zod,
+ * which saves 12 MB in each copy's process.
  */
 
 import * as v from 'valibot';
@@ -31,14 +31,14 @@ export interface Method<Q = unknown, A = unknown> {
 }
 
 type Frozen<T> = T extends Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
-/** What a schema lets through. */
+/** The read-only type that a schema validates. */
 export type Checked<S extends v.GenericSchema> = Frozen<v.InferOutput<S>>;
 export type RequestOf<M> = M extends { readonly question: Codec<infer Q> } ? Q : never;
 export type ResponseOf<M> = M extends { readonly answer: Codec<infer A> } ? A : never;
 
-/** In the place of a schema: a body that is no JSON, and that its two ends write and read themselves. */
+/** Use this instead of a schema for a binary body that both ends encode themselves. */
 export const BYTES = v.instance(Buffer) as v.GenericSchema<Buffer>;
-/** Whatever the other end has to add is left unread. */
+/** An empty body. Anything that the other end sends is ignored. */
 export const NOTHING = v.pipe(
   v.unknown(),
   v.transform((): void => undefined),
@@ -80,12 +80,12 @@ export function decodeBody<T>(schema: v.GenericSchema<unknown, T>, body: Uint8Ar
   throw new Problem('Malformed', `Cannot read a body: ${field} is invalid`);
 }
 
-/** An Rpc, or what leads to one. */
+/** An Rpc, or a wrapper around one. */
 export interface Peer {
   ask(method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer>;
 }
 
-/** The other end's Problem, those of Rpc, or Problem('AnswerInvalid'). */
+/** Rejects with the other end's Problem, one of Rpc's, or Problem('AnswerInvalid'). */
 export async function call<Q, A>(
   peer: Peer,
   method: Method<Q, A>,
@@ -108,7 +108,7 @@ export async function call<Q, A>(
   }
 }
 
-/** A method with what carries it out. `P`: what that is given beside the question. */
+/** A method with its implementation, which gets the request and the dependencies `P`. */
 export interface MethodHandler<P> {
   readonly method: Method;
   carryOut(this: void, request: unknown, parts: P): unknown;
@@ -121,7 +121,7 @@ export function handler<Q, A, P>(
   return { method, carryOut };
 }
 
-/** For an Rpc. Each question is answered only to those whose role needs it. */
+/** Builds an Rpc's handlers. Each one first checks that the caller's role may use the method. */
 export function handlersOf<P>(
   handlers: readonly MethodHandler<P>[],
   gate: Gate,

@@ -1,39 +1,38 @@
 /**
- * The network as the core sees it: ordered, reliable channels of whole frames between named endpoints, until they
- * close. In production a channel is a mutual-TLS connection whose certificate proved the name of the other host; in a
- * simulation it is a queue with faults. Nothing is known about delivery beyond "closed": whoever needs an answer asks
- * for one (base/wire/rpc.ts).
+ * The network as the core sees it: ordered, reliable channels of whole frames between named endpoints. In production a
+ * channel is a mutual-TLS connection, whose certificate proves the other host's name. In the simulator it is a queue
+ * with faults. Channels do not acknowledge delivery: a caller that needs a response uses rpc.ts.
  */
 import { MIB } from '../units.ts';
 
 /** `host/service`, for instance `mbx01-node1/cluster` or `mbx01-node1/copy/First Storage Group`. */
 export type EndpointName = string;
 
-/** In parts that stand behind each other a large one need not be copied to be sent. */
+/** A frame may be given in parts, so that a large one need not be copied. */
 export type Frame = Uint8Array | readonly Uint8Array[];
 
 export interface Channel {
   /** Name of the host at the other end, as its certificate proves it. */
   readonly remoteHost: string;
-  /** Of that certificate: SHA-256 of the public key, in hex. */
+  /** The SHA-256 of that certificate's public key, in hex. */
   readonly remoteKey?: string;
   readonly remoteAddress?: string | undefined;
   /**
-   * Queues one frame, at most `maxFrameBytes` long, whose bytes do not change any more. After the close it does
-   * nothing. `taken`: they may change again. It is not called by every kind of channel, nor always after the close.
-   * They may be discarded at any time: a channel copies them, or holds them (discard.ts).
+   * Queues one frame of at most `maxFrameBytes`, or does nothing after the close. The bytes must not change until
+   * `taken` is called, which some channels never do, and which may not happen after the close. The caller may discard
+   * the bytes at any time: a channel copies or holds them (discard.ts).
    */
   send(frame: Frame, taken?: () => void): void;
   /** Bytes queued and not yet handed to the network: the measure for back-pressure. */
   readonly unsentBytes: number;
-  /** Resolves when `unsentBytes` is below this (highWaterBytes, if nothing is said), or the channel has closed. */
+  /** Resolves when `unsentBytes` is below this (highWaterBytes by default), or the channel has closed. */
   drained(belowBytes?: number): Promise<void>;
-  /** Takes no further frames from the network until `resume`, where the network can do that: the sender then waits. */
+  /** Stops reading until `resume`, if the network supports that. The sender then waits. */
   pause?(): void;
   resume?(): void;
-  /** One handler each, set synchronously by whoever gets the channel; frames arrive in order, never after the close. */
+  /** Set both handlers synchronously on getting the channel. Frames arrive in order, and never after the close. */
   onFrame(handler: (frame: Buffer) => void): void;
-  /** Nobody looks at this one any more, and its bytes are gone. A must where frames are lent (ConnectOptions). */
+  /** Releases a received frame, whose bytes become invalid. Required with `lendsFrames`. */
   giveBack?(frame: Uint8Array): void;
   onClose(handler: (reason: string) => void): void;
   /** Flushes what was sent, then closes. The close handler is called on both sides. */
@@ -43,23 +42,20 @@ export interface Channel {
 export interface ConnectOptions {
   /** Over this cluster network only; otherwise the best that is up. */
   readonly network?: string;
-  /** Also where the other end shows another key than it is known by: somebody is about to look at it. */
+  /** Connects even if the other end presents an unexpected key, which the caller then inspects. */
   readonly anyKey?: boolean;
-  /**
-   * Frames may lie in memory that is used again: whoever takes them gives each one back, once and in the end. The way
-   * to the other end decides whether they do.
-   */
+  /** Allows frames in reused memory, if the transport supports that. The receiver must give each back exactly once. */
   readonly lendsFrames?: boolean;
 }
 
 export interface Network {
   /** Problem('Unreachable') when there is no connection within `timeoutMs`. */
   connect(endpoint: EndpointName, timeoutMs: number, options?: ConnectOptions): Promise<Channel>;
-  /** Accepts channels for one endpoint of this host; returns the undo. */
+  /** Accepts channels for one endpoint of this host, until the returned function is called. */
   listen(endpoint: EndpointName, accept: (channel: Channel) => void): () => void;
 }
 
-/** What connects over one cluster network and no other; null: over the best one. */
+/** Restricts connections to one cluster network. With null, the best one is used. */
 export function overNetwork(network: Network, name: string | null): Network {
   if (name === null) return network;
   return {

@@ -1,14 +1,14 @@
 /**
- * Long messages that come at once share one turn. Node reads up to 2 MiB from each socket before it goes on. With 64
- * quick senders that makes long turns, and a short message needs several. So a connection is read on only while the
- * turn has room. Otherwise it stands in line, and TCP makes its sender wait.
+ * Limits how much is read from sockets in one event-loop turn. Node reads up to 2 MiB from each socket per turn. With
+ * 64 fast senders the turns get long, and a short message needs several of them. So a connection keeps reading only
+ * while the turn has budget left. Otherwise it is queued, and TCP slows its sender down.
  */
 import type { Clock } from '../clock.ts';
 
-/** To take a byte from a socket, look at it and put it away is several times the work of copying it. */
+/** Reading, scanning and storing a byte costs several times as much as copying it. */
 export const READ_BYTES_A_TURN = 256 * 1024;
 
-/** One for all connections of a process, since they have one thread. */
+/** Shared by all connections of a process, since they share one thread. */
 export class ReadScheduler {
   readonly #clock: Pick<Clock, 'after'>;
   /** At most one for each connection. */
@@ -20,7 +20,7 @@ export class ReadScheduler {
     this.#clock = clock;
   }
 
-  /** A connection has made the work of `bytes`, and is likely to make as much with its next chunk. */
+  /** Charges `bytes` of work, and calls `readOn` when a turn has budget for another chunk of that size. */
   spend(bytes: number, readOn: () => void): void {
     this.#spentBytes += bytes;
     this.#plan();

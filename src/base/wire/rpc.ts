@@ -1,8 +1,8 @@
 /**
- * Questions and answers over a channel. Each side may ask; every question ends: by an answer, by a Problem that the
- * other side named, by a timeout, or by the close of the channel. Notices are questions that nobody answers.
+ * Requests and responses over a channel, in both directions. Every request ends with a response, a Problem from the
+ * other side, a timeout, or the close of the channel. A notice is a request without a response.
  *
- * Frame: kind u8 · id u32 · for questions and notices the method (length u8, ASCII) · body.
+ * Frame: kind u8 · id u32 · for requests and notices the method (length u8, ASCII) · body.
  */
 import { assert } from '../assert.ts';
 import { ByteReader, ByteWriter } from '../bytes.ts';
@@ -16,21 +16,20 @@ const KIND_PROBLEM = 3;
 const KIND_NOTICE = 4;
 const RESPONSE_HEAD_BYTES = 5;
 
-/** Questions that one side may have open on one channel. */
 const MAX_OPEN_REQUESTS = 10_000;
 
 export type RpcHandler = (body: Buffer, remoteHost: string) => Promise<Uint8Array> | Uint8Array;
 
 export interface RpcOptions {
   readonly clock: Clock;
-  /** As errors call the other side. Absent: by its host. */
+  /** The other side's name in error messages; its host name by default. */
   readonly peer?: string;
   readonly handlers?: Readonly<Record<string, RpcHandler>>;
-  /** Methods whose handlers keep nothing of the question once they have answered. */
+  /** Methods whose request buffer can be released once the handler has returned. */
   readonly keepNothing?: readonly string[];
   readonly notices?: Readonly<Record<string, (body: Buffer) => void>>;
   readonly onClose?: (reason: string) => void;
-  /** An exception that is not a Problem: ours. It is reported here; the caller gets a fixed text. */
+  /** Reports an exception that is not a Problem, which is a bug. The caller gets Problem('Internal'). */
   readonly onInternalError?: (method: string, error: unknown) => void;
 }
 
@@ -38,7 +37,7 @@ interface OpenRequest {
   readonly method: string;
   readonly answer: PromiseWithResolvers<Buffer>;
   readonly cancelTimeout: Cancel;
-  /** Bytes that had been sent when it was. */
+  /** The channel's total of sent bytes, up to and including this request. */
   readonly sentBytes: number;
 }
 
@@ -62,7 +61,7 @@ export class Rpc {
     return this.#closed !== undefined;
   }
 
-  /** Sent, and no later question was answered yet: a slow line may still be carrying it. */
+  /** The bytes sent after the latest request that got a response. A slow link may still be carrying them. */
   get bytesOnTheWay(): number {
     return this.#sentBytes - this.#arrivedBytes;
   }
@@ -85,7 +84,7 @@ export class Rpc {
     return answer.promise;
   }
 
-  /** Of an answer that nobody looks at any more. */
+  /** Releases the buffer of a response that is no longer used. */
   giveBack({ buffer, byteOffset, length }: Buffer): void {
     this.channel.giveBack?.(new Uint8Array(buffer, byteOffset - RESPONSE_HEAD_BYTES, RESPONSE_HEAD_BYTES + length));
   }
@@ -154,7 +153,7 @@ export class Rpc {
     return this.#cannotAsk('ChannelClosed', method, `the connection is closed (${reason})`);
   }
 
-  /** What is to be done depends on who hears of it, and is added there. */
+  /** The message has no next step, because that depends on the caller, which adds it. */
   #cannotAsk(code: string, method: string, state: string): Problem {
     const peer = this.#options.peer ?? this.channel.remoteHost;
     return temporaryProblem(code, `Cannot ask ${peer} for ${method}: ${state}`);

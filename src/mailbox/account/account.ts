@@ -1,14 +1,14 @@
 /**
- * One person's view of the mail in a storage group, whichever protocol he speaks. A protocol finds folders here and
- * changes nothing but through here, so three rules stand in one place:
+ * One user's view of the mail in a storage group, for any protocol. Protocols find folders and make all changes through
+ * it, so three rules are enforced in one place:
  *
- *   rights       everything in one's own folders, elsewhere what was given (RFC 4314). They are looked up at each step,
- *                so one that is taken away is gone at once
- *   commit rule  nothing is told before `settled`
- *   turns        long work goes by `slice`, in which people take turns
+ *   rights       all rights in the user's own folders, and the granted ones elsewhere (RFC 4314). They are checked at
+ *                each step, so a revocation takes effect at once
+ *   commit rule  no response is sent before `settled` resolves
+ *   fairness     long work yields through `slice`, so that users take turns
  *
- * There is one for each session. Beside it stand the folder that is open (folder-view.ts), the list of folders
- * (folder-list.ts), search (folder-search.ts), and sorting and threading (folder-order.ts).
+ * Each session has its own. The open folder (folder-view.ts), the folder list (folder-list.ts), search
+ * (folder-search.ts), and sorting and threading (folder-order.ts) build on it.
  */
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
@@ -44,7 +44,7 @@ import { AccountScripts } from './scripts.ts';
 import type { SessionScheduler } from './session-scheduler.ts';
 import { TimeSlice } from './time-slice.ts';
 
-/** The questions to the store that go by the ids of what an account has found. They change nothing. */
+/** The read-only part of the store. Callers pass only ids that they got through an account. */
 export type MailQueries = Pick<
   MailStore,
   | 'mailboxById'
@@ -71,7 +71,7 @@ export type MailQueries = Pick<
   readonly imported: Pick<MailStore['imported'], 'rows'>;
 };
 
-/** Hears of each copy and move. It waits for nothing, and never throws. */
+/** Notified of each copy and move. It must not block or throw. */
 export interface FilingListener {
   onFiled(store: MailStore, sourceId: number, target: Folder, result: CopyResult): void;
 }
@@ -79,30 +79,30 @@ export interface FilingListener {
 export interface AccountOptions {
   readonly store: MailStore;
   readonly mailboxId: number;
-  /** Somebody else has opened it, who has full access: what others have shared with its owner is not for him. */
+  /** A delegate has opened the mailbox. Folders that others have shared with its owner are then hidden. */
   readonly isDelegate?: boolean | undefined;
   readonly clock: Clock;
-  /** One each for all accounts of the process. */
+  /** `turns` and `searchReader` are shared by all accounts of the process. */
   readonly turns: SessionScheduler;
   readonly searchReader: SearchReader;
   readonly teacher?: FilingListener | undefined;
-  /** As they are now. Absent: there are none. */
+  /** Returns the current domain administrators. Absent if there are none. */
   readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
 }
 
-/** Private values belong to whoever is logged in, shared ones to the folder (RFC 5464 3.2). */
+/** Private values belong to the logged-in user, and shared ones to the folder (RFC 5464 3.2). */
 export type AnnotationScope = 'private' | 'shared';
 
 export interface ScopedAnnotations {
   readonly scope: AnnotationScope;
-  /** null takes one away. */
+  /** A null value removes the annotation. */
   readonly values: readonly { readonly name: string; readonly value: Buffer | null }[];
 }
 
 type FolderRef = Pick<Folder, 'id' | 'mailboxId'>;
 type Filing = { source: FolderRef; uids: UidSet; target: Folder; once: IdempotencyKey | undefined };
 
-/** Whatever needs a right fails with Problem('NotPermitted'); changes also as MailStore has it. */
+/** A missing right throws Problem('NotPermitted'). Changes also throw MailStore's Problems. */
 export class Account {
   readonly mailboxId: number;
   readonly store: MailQueries;
@@ -113,7 +113,7 @@ export class Account {
   readonly #teacher: FilingListener | undefined;
   readonly #isDelegate: boolean;
   readonly #domainAdministrators: AccountOptions['domainAdministrators'];
-  /** What is told may depend on folders of other mailboxes. */
+  /** Whether responses may depend on folders of other mailboxes. */
   #hasSeenOthers = false;
 
   constructor(options: AccountOptions) {
@@ -129,7 +129,7 @@ export class Account {
     this.#domainAdministrators = options.domainAdministrators;
   }
 
-  /** Before any byte leaves that depends on what was read or changed. Problem('NotActive'): then none may. */
+  /** Await this before sending anything that depends on a read or change. After Problem('NotActive'), send nothing. */
   settled(): Promise<void> {
     return this.#store.settled(this.#hasSeenOthers ? undefined : this.mailboxId);
   }
@@ -143,7 +143,7 @@ export class Account {
     return this.#store.settings.rightsOf(folder.id, this.mailboxId, !this.#isSeparatedFrom(folder.mailboxId));
   }
 
-  /** That mailbox is another customer's. */
+  /** Whether that mailbox belongs to another customer. */
   #isSeparatedFrom(mailboxId: number): boolean {
     const administrators = this.#domainAdministrators?.() ?? {};
     if (Object.keys(administrators).length === 0) return false;
@@ -159,7 +159,7 @@ export class Account {
     return settableFlags(this.rightsIn(folder));
   }
 
-  /** The mailbox that rights can be given to under this address. Another customer's: only where it has some already. */
+  /** The grantee with this address. Another customer's mailbox is found only if it already has rights here. */
   granteeId(folder: FolderRef, address: string): number | undefined {
     const id = this.#store.mailboxByAddress(address)?.id;
     if (id === undefined || this.#store.recipients.isGroup(id)) return undefined;
@@ -183,7 +183,7 @@ export class Account {
 
   // ── folders ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Those of others that may be listed, then one's own. */
+  /** The shared folders that the user may list, followed by the user's own. */
   folders(): readonly Folder[] {
     const shared = this.#isDelegate ? [] : this.#store.settings.sharedFolders(this.mailboxId);
     if (shared.length > 0) this.#hasSeenOthers = true;
@@ -197,7 +197,7 @@ export class Account {
     return nameOfFolder(this.#store, this.mailboxId, folder);
   }
 
-  /** Undefined also to whom may not list it: it looks as if it were not there (RFC 4314 4). */
+  /** Also returns undefined if the user may not list the folder, to hide that it exists (RFC 4314 4). */
   findFolder(name: string, needed: string): Folder | undefined {
     const place = placeOfName(this.#store, this.mailboxId, name);
     const folder = place && this.#store.folderByName(place.mailboxId, place.name);
@@ -208,8 +208,8 @@ export class Account {
   }
 
   /**
-   * Where a folder of that name would come into being. In another mailbox the right to create is asked of the folder
-   * above it that is there; at the top it takes full access. Problem('FolderNameInvalid' | 'FolderNameReserved')
+   * Where a folder of this name would be created. In another mailbox, that requires the create right on the nearest
+   * existing parent, or full access at the top level. Problem('FolderNameInvalid' | 'FolderNameReserved')
    */
   newFolderPlace(name: string): FolderPlace {
     const place = placeOfName(this.#store, this.mailboxId, name);
@@ -235,14 +235,14 @@ export class Account {
     return !this.#isDelegate && this.#store.recipients.access.isDelegate(mailboxId, guid);
   }
 
-  /** What a folder is used for is its owner's affair. */
+  /** Only the owner may assign a special use. */
   async createFolder(name: string, once?: IdempotencyKey, use?: SpecialUse): Promise<Folder> {
     const place = this.newFolderPlace(name);
     if (use !== undefined && place.mailboxId !== this.mailboxId) throw notPermitted();
     return await this.#store.createFolder(place.mailboxId, place.name, once, use);
   }
 
-  /** In one's own mailbox `from` may be a name without a folder, which takes those below it along. */
+  /** In the user's own mailbox, `from` need not exist itself: the folders below that name are renamed. */
   async renameFolder(from: string, to: string, once?: IdempotencyKey): Promise<void> {
     const named = placeOfName(this.#store, this.mailboxId, from);
     const source = named?.mailboxId === this.mailboxId ? named : this.findFolder(from, 'x');
@@ -253,7 +253,7 @@ export class Account {
         'FolderOfOtherMailbox',
         'Cannot rename the folder: it cannot change mailboxes. Move its messages.',
       );
-    // What is in another one's INBOX is not moved away by renaming it.
+    // Renaming INBOX moves its messages away, which only the owner may do.
     if (source.name === INBOX && source.mailboxId !== this.mailboxId) throw notPermitted();
     await this.#store.renameFolder(source.mailboxId, source.name, place.name, once);
   }
@@ -263,12 +263,12 @@ export class Account {
     await this.#store.deleteFolder(folder.mailboxId, folder.name, once);
   }
 
-  /** Also names whose folder is gone. */
+  /** Includes names whose folder no longer exists. */
   subscriptions(): readonly string[] {
     return [...new Set(this.#store.subscriptions(this.mailboxId).map((name) => this.#currentName(name)))];
   }
 
-  /** A subscription holds the address that the folder's owner had then, which is an alias after a rename. */
+  /** A subscription stores the owner's address at that time, which is an alias after the mailbox is renamed. */
   #currentName(name: string): string {
     const place = isOthers(name) ? placeOfName(this.#store, this.mailboxId, name) : undefined;
     const folder = place && this.#store.folderByName(place.mailboxId, place.name);
@@ -287,12 +287,12 @@ export class Account {
     for (const each of new Set([normal, ...former])) await this.#store.setSubscribed(this.mailboxId, each, false);
   }
 
-  /** Without a folder: of the mailbox as a whole. */
+  /** Without a folder, returns the annotations of the mailbox as a whole. */
   annotations(folder: FolderRef | undefined, scope: AnnotationScope): readonly Annotation[] {
     return this.#store.settings.annotations(this.#annotationPlace(folder, scope, 'l'));
   }
 
-  /** All of them or none. Shared values are everybody's, so they need the right to write (RFC 5464 3.3). */
+  /** The change is atomic. Shared values require the write right (RFC 5464 3.3). */
   async setAnnotations(folder: FolderRef | undefined, changes: readonly ScopedAnnotations[]): Promise<void> {
     const placed = changes.map(({ scope, values }) => ({
       place: this.#annotationPlace(folder, scope, scope === 'shared' ? 'lw' : 'lr'),
@@ -309,7 +309,7 @@ export class Account {
 
   // ── messages ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Flags that may not be set are left out (RFC 4314 4), here and in all that follows. */
+  /** This method and the following ones drop the flags that the user may not set (RFC 4314 4). */
   async append(
     folder: FolderRef,
     messages: readonly NewMessage[],

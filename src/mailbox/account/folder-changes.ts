@@ -1,19 +1,19 @@
 /**
- * What has changed in a folder since a MODSEQ, and the view that a client had then.
+ * Finds a folder's changes since a MODSEQ, and rebuilds the view that a client had at that point.
  *
- * That view is found again from what is there and what was removed since (store/messages/folder-changes.ts). Count and
- * sum of the UIDs say whether it is the same: a removal is remembered as a range, which may have had gaps before.
+ * The view is rebuilt from the current messages and those removed since (store/messages/folder-changes.ts). The count
+ * and sum of its UIDs verify it, because removals are stored as ranges, which may have contained gaps.
  */
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
 import { sumOf } from '../../store/messages/uid-list.ts';
 import type { MailQueries } from './account.ts';
 import { accountLimits } from './limits.ts';
 
-/** The few numbers by which another process finds a view again. */
+/** The values from which another process rebuilds a view. */
 export interface ViewMark {
   readonly id: number;
   readonly uidValidity: number;
-  /** Up to here the client was told of every removal and every change. */
+  /** All changes up to this MODSEQ have been reported to the client. */
   readonly modseq: number;
   readonly lastUid: number;
   readonly count: number;
@@ -21,19 +21,18 @@ export interface ViewMark {
 }
 
 export interface KnownView {
-  /** Up to here the client was told of everything. */
   readonly modseq: number;
-  /** What the client knows, ascending. */
+  /** The UIDs that the client knows, ascending. */
   readonly uids: readonly number[];
   readonly gone: readonly number[];
   readonly added: readonly number[];
-  /** UIDs with their MODSEQ. */
+  /** Maps UID to MODSEQ. */
   readonly flagged: ReadonlyMap<number, number>;
 }
 
 /**
- * A folder that has kept the UIDVALIDITY of another server meets clients with that server's MODSEQs. Everything has
- * changed since one that is lower than ours, and the same must hold for one that is higher.
+ * An imported folder that kept its UIDVALIDITY gets clients with the old server's MODSEQs. A lower one already reports
+ * everything as changed. A higher one is mapped to 0 to do the same.
  */
 export function ownModseq(store: MailQueries, folderId: number, modseq: number): number {
   const folder = store.folderById(folderId);
@@ -41,7 +40,7 @@ export function ownModseq(store: MailQueries, folderId: number, modseq: number):
   return isForeign ? 0 : modseq;
 }
 
-/** The messages that came or changed, ascending, in pages. Each is read when it is asked for. */
+/** Yields the new or changed messages in ascending pages, which are read lazily. */
 export function* changedPages(
   store: MailQueries,
   folderId: number,
@@ -55,7 +54,7 @@ export function* changedPages(
   }
 }
 
-/** Undefined when it cannot be known any more. */
+/** Returns undefined if the view can no longer be rebuilt. */
 export function viewAt(store: MailQueries, folder: Folder, mark: ViewMark): KnownView | undefined {
   if (folder.uidValidity !== mark.uidValidity) return undefined;
   const removed = store.changes.removed(folder.id, mark.modseq);

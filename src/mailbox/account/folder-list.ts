@@ -1,7 +1,6 @@
 /**
- * The tree of an account's folders: names, attributes, who has children, who is
- * subscribed. Those of others that may be listed come under their names here. Computed once per command,
- * in time linear in the number of folders.
+ * The tree of an account's folders with names, attributes, children and subscriptions, including the shared folders
+ * that the user may list. It is computed once per command, in linear time.
  */
 import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Folder } from '../../store/mail-store.ts';

@@ -1,9 +1,8 @@
 /**
- * Messages of a folder in the order of their keys, or as threads. A message's key is read when it is first needed, and
- * kept for all sessions (store/messages/sort-key-cache.ts). Everything goes in steps, so nobody waits for another's
- * sort.
+ * Sorts or threads a folder's messages. Sort keys are read lazily and cached for all sessions
+ * (store/messages/sort-key-cache.ts). The work runs in steps, so that it does not block other users.
  *
- * `uids` ascend and are in the view; results name their places. Problem('BodyDamaged')
+ * `uids` are ascending and in the view. Results are indexes into them. Problem('BodyDamaged')
  */
 import type { Steps } from '../../base/async/turns.ts';
 import { decodeEnvelope } from '../../mail/message/structure-codec.ts';

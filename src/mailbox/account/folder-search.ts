@@ -1,6 +1,6 @@
 /**
- * Which messages of a folder match. One after the other is held against the criteria; what is in its bytes is read only
- * when a criterion asks for it and the content index cannot tell.
+ * Searches a folder by testing each message against the criteria. A message's content is read only if a criterion needs
+ * it and the content index cannot decide.
  */
 import { flagTest, matches, needsContent, type SearchKey } from '../../mail/search/search.ts';
 import { NOT_THERE } from '../../store/messages/message-blocks.ts';

@@ -1,9 +1,8 @@
 /**
- * A folder as one session sees it: the messages that its client knows, and what has happened since. The view changes
- * only when the session takes the news in order to tell them, so the places of messages never jump under a client's
- * feet (RFC 3501 7.4.1, RFC 1939 5).
+ * One session's view of a folder: the messages that its client knows, and the updates since. The view changes only when
+ * the session takes updates to report them, so sequence numbers never shift unannounced (RFC 3501 7.4.1, RFC 1939 5).
  *
- *     store events ──► news: added · gone · flagged ──► take… ──► view
+ *     store events ──► updates: added · gone · flagged ──► take… ──► view
  */
 import type { Folder, FolderEvent, MessageRow } from '../../store/mail-store.ts';
 import { UidList } from '../../store/messages/uid-list.ts';
@@ -11,23 +10,22 @@ import type { Account } from './account.ts';
 import type { KnownView, ViewMark } from './folder-changes.ts';
 
 export class FolderView {
-  /** As it was when the view began. */
+  /** A snapshot from when the view was opened. */
   readonly folder: Folder;
   readonly #account: Account;
   readonly #uids: UidList;
   #added: number[] = [];
   readonly #gone = new Set<number>();
-  /** UID to the LSN of the change that is to be told. */
+  /** Maps a UID to the LSN of its unreported flag change. */
   readonly #flagged = new Map<number, number>();
   #deleted = false;
-  /** The MODSEQ before the first change that is not told completely. */
+  /** The MODSEQ before the first change that has not been fully reported. */
   #unreportedSince: number | undefined;
-  /** Of the last change. */
   #modseq: number;
   readonly #unlisten: () => void;
   #onChange: (() => void) | undefined;
 
-  /** `known`: of a session that goes on in another process. Absent: the client is told everything now. */
+  /** `known` is the view of a resumed session. Without it, the view starts at the folder's current state. */
   constructor(account: Account, folder: Folder, known?: KnownView) {
     this.folder = folder;
     this.#account = account;
@@ -44,7 +42,7 @@ export class FolderView {
     if (this.hasUpdates) this.#unreportedSince = toldModseq;
   }
 
-  /** Undefined once the folder is gone. It is asked behind every answer, so it looks nothing up. */
+  /** Undefined once the folder is deleted. It is called after every response, so it does not query the store. */
   mark(): ViewMark | undefined {
     if (this.#deleted) return undefined;
     const { all, length: count, total: uidTotal } = this.#uids;
@@ -52,7 +50,6 @@ export class FolderView {
     return { id, uidValidity, modseq: this.reportedModseq, lastUid: all.at(-1) ?? 0, count, uidTotal };
   }
 
-  /** Up to here the client was told of every removal and every change. */
   get reportedModseq(): number {
     return this.#unreportedSince ?? this.#modseq;
   }
@@ -67,7 +64,7 @@ export class FolderView {
     return this.#uids.all;
   }
 
-  /** The session cannot go on in it: the folder is gone, or may not be read any more. */
+  /** Whether the folder was deleted, or the user may no longer read it. */
   get isLost(): boolean {
     return this.#deleted || !this.#account.rightsIn(this.folder).includes('r');
   }
@@ -77,17 +74,16 @@ export class FolderView {
     return this.#uids.sequenceOf(uid);
   }
 
-  /** Expunged, and the client does not know yet. */
+  /** Whether the message is expunged and the client has not been notified yet. */
   isGone(uid: number): boolean {
     return this.#gone.has(uid);
   }
 
-  /** Called on every event, until the next call. */
+  /** The handler is called on every event, and replaces the previous one. */
   onChange(handler: (() => void) | undefined): void {
     this.#onChange = handler;
   }
 
-  /** That the client does not know of. */
   get hasRemovals(): boolean {
     return this.#gone.size > 0;
   }
@@ -96,7 +92,7 @@ export class FolderView {
     return this.#deleted || this.#added.length > 0 || this.#gone.size > 0 || this.#flagged.size > 0;
   }
 
-  /** The client has just been told, or has itself said, what this message's flags are. */
+  /** Drops a pending flag update, because the client has just received or set this row's flags. */
   flagsKnown(row: MessageRow): void {
     const lsn = this.#flagged.get(row.uid);
     if (lsn !== undefined && lsn <= row.modseq) this.#flagged.delete(row.uid);
@@ -106,7 +102,7 @@ export class FolderView {
     return this.#flagged.has(uid);
   }
 
-  /** With the sequence numbers that they had, ascending. */
+  /** Also returns their former sequence numbers, ascending. */
   takeGone(): { readonly uids: ReadonlySet<number>; readonly sequences: number[] } {
     const uids = new Set(this.#gone);
     this.#gone.clear();
@@ -127,7 +123,7 @@ export class FolderView {
     return uids;
   }
 
-  /** The client was told all that was taken. */
+  /** Call this after everything taken has been sent to the client. */
   markReported(): void {
     if (!this.hasUpdates) this.#unreportedSince = undefined;
   }
@@ -158,7 +154,7 @@ export class FolderView {
   #onExpunged(uids: readonly number[]): void {
     for (const uid of uids) if (this.sequenceOf(uid) !== undefined) this.#gone.add(uid);
     if (this.#added.length === 0) return;
-    // Came and went before the client was told of it.
+    // Forget messages that were added and expunged before the client was notified.
     const gone = new Set(uids);
     this.#added = this.#added.filter((uid) => !gone.has(uid));
   }

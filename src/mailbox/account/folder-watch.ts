@@ -1,14 +1,14 @@
 /**
- * Which of an account's folders have changed, for whoever keeps a client informed of more than the open one. It notes
- * where to look, and not what happened: however much that is, it takes no more room than the folders have.
+ * Tracks which of an account's folders have changed, for notifications beyond the open folder. It records only folder
+ * ids and no events, so its memory is bounded by the number of folders.
  */
 import type { Folder, FolderEvent } from '../../store/mail-store.ts';
 import type { Account } from './account.ts';
 
 export interface FolderUpdates {
-  /** Their messages have changed. */
+  /** The folders whose messages have changed. */
   readonly folderIds: ReadonlySet<number>;
-  /** Names, subscriptions, rights or metadata may have. */
+  /** Whether names, subscriptions, rights or metadata may have changed. */
   readonly isOutlineChanged: boolean;
 }
 
@@ -20,13 +20,13 @@ export class FolderWatch {
   #isOutlineChanged = false;
   #unreportedSinceLsn: number | undefined;
 
-  /** `onNews` is called in the middle of a change: it must do no more than plan a look. */
+  /** `onNews` is called in the middle of a change, so it may only schedule work. */
   constructor(account: Account, onNews: () => void) {
     this.#account = account;
     this.#onChange = onNews;
   }
 
-  /** In place of those before. */
+  /** Replaces the set of watched folders. */
   follow(folders: readonly Folder[]): void {
     this.leave();
     const { store, mailboxId } = this.#account;
@@ -41,7 +41,7 @@ export class FolderWatch {
     for (const unlisten of this.#unlisten.splice(0)) unlisten();
   }
 
-  /** The LSN before the first news that were not taken; undefined: there are none. */
+  /** The LSN before the first update that has not been taken, or undefined if there is none. */
   get unreportedSinceLsn(): number | undefined {
     return this.#unreportedSinceLsn;
   }

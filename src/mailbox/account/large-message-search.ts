@@ -1,7 +1,7 @@
 /**
- * A search that is much work for one message: a large one, or very many texts. To decode and fold a long text takes a
- * third of a second, and cannot be cut into turns. So a reader beside the serving thread does it, and this thread only
- * hands it the bytes. What a session asks of small messages needs none of this: it has its turns between them.
+ * Searches one message off the serving thread, if it is large or there are very many search texts. Decoding and
+ * case-folding a long text takes a third of a second and cannot be divided into steps, so this thread only passes the
+ * bytes to a reader. Small messages are searched in place, and the session yields between them.
  */
 import type { Pieces } from '../../base/pieces.ts';
 import { type ContentKey, contentKeys, matches, type SearchKey } from '../../mail/search/search.ts';
@@ -15,7 +15,7 @@ const MAX_SMALL_BYTES = 64 * 1024;
 const MAX_FEW_KEYS = 16;
 
 export interface ReaderRequest extends ContentQuery {
-  /** Who asks: people take turns. */
+  /** Identifies the user, because users take turns. */
   readonly mailboxId: number;
   readonly message: Pieces;
 }

@@ -1,4 +1,4 @@
-/** The bounds of the work that is done for one person on the thread that serves everybody. */
+/** Limits on the work that the shared serving thread does for one user. */
 export const accountLimits = {
   /** A synchronous stretch of work ends after this long, of all sessions together (session-scheduler.ts). */
   sliceMs: 2,

@@ -1,6 +1,4 @@
-/**
- * One message while a search holds it against its criteria: what costs more than its row is read when it is asked for.
- */
+/** One message during a search. Everything beyond its row is read lazily. */
 import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { decodeEnvelope } from '../../mail/message/structure-codec.ts';
 import { type DecodedField, decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';

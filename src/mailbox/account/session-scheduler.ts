@@ -1,31 +1,31 @@
 /**
- * Shares the serving thread among all sessions. With a slice of time for each, a hundred busy sessions would make a
- * turn of a hundred slices. So a turn of the event loop has two slices, however many sessions there are:
+ * Shares the serving thread among all sessions. With one time slice each, a hundred busy sessions would make an
+ * event-loop turn last a hundred slices. So a turn has two slices, however many sessions there are:
  *
- *   new work       one slice for all commands that have just come
- *   long work      one slice for those who found their slice over, and stand in line
+ *   new work       one slice for all commands that have just arrived
+ *   long work      one slice for the queued sessions whose previous slice ran out
  *
- * In the line people take turns, not sessions: who has a hundred keeps another one waiting for one slice.
+ * The queue rotates by mailbox: a user with a hundred sessions delays another user by only one slice.
  */
 
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 
-/** Of those who stand in line, so many may go on in one turn if each has little to do. */
+/** At most this many queued sessions continue in one turn, if each has little to do. */
 const MAX_LET_IN = 32;
 
 export interface SessionSchedulerOptions {
   readonly clock: Clock;
   readonly sliceMs: number;
-  /** Comes back after input, timers and what others have to do: setImmediate in production. */
+  /** Resolves after pending I/O and timers. Production uses setImmediate. */
   readonly yieldTurn: () => Promise<void>;
 }
 
 export class SessionScheduler {
-  /** For work that a person's sessions do one after the other. */
+  /** Serialises work among one user's sessions. */
   readonly alone = new KeyedSemaphore<string>(Number.POSITIVE_INFINITY);
   readonly #options: SessionSchedulerOptions;
-  /** By mailbox, the one that is next first. Each is told when its slice ends. */
+  /** The waiting sessions by mailbox, next mailbox first. Each callback gets the end of its slice. */
   readonly #queue = new Map<number, ((endMs: number) => void)[]>();
   #waiting = 0;
   #isAdmitting = false;
@@ -35,7 +35,7 @@ export class SessionScheduler {
     this.#options = options;
   }
 
-  /** When the slice ends that all new work of this turn shares. */
+  /** The end of the slice that all new work of this turn shares. */
   endOfNewWork(): number {
     if (this.#newWorkEndMs !== undefined) return this.#newWorkEndMs;
     const { clock, sliceMs } = this.#options;
@@ -46,7 +46,7 @@ export class SessionScheduler {
     return this.#newWorkEndMs;
   }
 
-  /** Resolves when a session of this mailbox may go on, with the end of its slice. */
+  /** Resolves with the end of its slice when a session of this mailbox may continue. */
   next(mailboxId: number): Promise<number> {
     const { promise, resolve } = Promise.withResolvers<number>();
     const own = this.#queue.get(mailboxId) ?? [];
@@ -57,7 +57,7 @@ export class SessionScheduler {
     return promise;
   }
 
-  /** Whoever is let in works until he waits for something. Only then comes the next of the same turn's places. */
+  /** An admitted session runs until it awaits something. Only then is the next one of the same turn admitted. */
   async #admit(): Promise<void> {
     const { clock, sliceMs, yieldTurn } = this.#options;
     this.#isAdmitting = true;

@@ -1,4 +1,4 @@
-/** One session's part in the turns of the thread that serves them all (session-scheduler.ts). */
+/** One session's share of the thread that serves all sessions (session-scheduler.ts). */
 
 import { runInTurns, type Steps } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -16,12 +16,12 @@ export class TimeSlice {
     this.#mailboxId = mailboxId;
   }
 
-  /** A new stretch of work begins. Others may have used up its time already. */
+  /** Starts new work. Other sessions may already have used up the slice that it shares. */
   begin(): void {
     this.#endMs = this.#turns.endOfNewWork();
   }
 
-  /** To be called between two small steps: lets the others have their turn when this one has lasted long enough. */
+  /** Call this between small steps of work. It yields to other sessions if the slice is over. */
   readonly step = async (): Promise<void> => {
     if (this.isOver()) this.#endMs = await this.#turns.next(this.#mailboxId);
   };
@@ -31,14 +31,14 @@ export class TimeSlice {
   }
 
   /**
-   * For work on a whole folder that takes memory, and leaves something for the next one: a person's sessions do it one
-   * after the other. Other people do not wait for them.
+   * For memory-heavy work on a whole folder whose result is cached. One user's sessions run it one at a time, and other
+   * users do not wait for them.
    */
   throughAlone<T>(folderId: number, steps: Steps<T>): Promise<T> {
     return this.#turns.alone.run(`${this.#mailboxId} ${folderId}`, () => this.through(steps));
   }
 
-  /** For hot loops, which then call `step` only when it is worth a promise. */
+  /** Lets hot loops avoid a promise until a `step` is due. */
   isOver(): boolean {
     return this.#clock.monotonicMs() >= this.#endMs;
   }

@@ -1,4 +1,4 @@
-/** Logins at a front end, as they are counted for monitoring and noted for the owners of the accounts. */
+/** Counts a front end's logins for monitoring, and records them for the owners of the accounts. */
 import type { Authenticator, LoginRequest, LoginResult, Logins } from '../../directory/login/authentication.ts';
 import type { LoginExchange, LoginStep } from '../../directory/login/scram-logins.ts';
 import type { RoleTraffic } from '../common/role-traffic.ts';
@@ -15,7 +15,7 @@ export interface LoginCounts {
 interface LoginOrigin {
   readonly from: string;
   readonly protocol: string;
-  /** Its name, where it was one. */
+  /** The passkey's name, if one was used. */
   readonly passkey?: string | undefined;
 }
 

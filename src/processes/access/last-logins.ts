@@ -1,6 +1,6 @@
 /**
- * The last logins of each account at this front end. A login changes nothing in a storage group: it would then wait
- * for a commit, and fail where none is possible. The list is saved every minute, and a crash loses what came since.
+ * The last logins of each account at this front end. They are not stored in a storage group, because a login would then
+ * wait for a commit, and fail when none is possible. The list is saved every minute, so a crash loses the latest.
  */
 
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 
 const SAVE_MS = 60_000;
-/** Of all accounts. Those that have been away longest are forgotten first. */
+/** For all accounts together. The least recently active accounts are evicted first. */
 const MAX_LOGINS = 100_000;
 
 interface LastLoginsOptions {
@@ -65,7 +65,7 @@ export class LastLogins {
     return this.#logins.get(guid) ?? [];
   }
 
-  /** The very last ones, in the order of `names`, which are GUIDs or addresses. */
+  /** The latest login for each of `names`, which are GUIDs or addresses. */
   of(names: readonly string[]): readonly (LastLogin | null)[] {
     return names.map((name) => this.#logins.get(this.#keys.get(canonicalAddress(name)) ?? name)?.[0] ?? null);
   }

@@ -1,4 +1,4 @@
-/** What the self-service page of an access process needs of its host and of the other hosts. */
+/** Builds the dependencies of the self-service page in an access process. */
 import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';

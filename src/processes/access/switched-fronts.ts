@@ -1,4 +1,4 @@
-/** The fronts of an access process that administrators turn on and off, on this host's ports and by its notes. */
+/** The POP3 and ManageSieve listeners, which administrators enable and disable through this host's settings files. */
 import type { FrontOptions } from '../../access/front/front.ts';
 import { SwitchedFront } from '../../access/front/switched-front.ts';
 import { manageSieveProtocol } from '../../access/managesieve/managesieve-protocol.ts';
@@ -18,11 +18,10 @@ interface SwitchedFrontsOptions extends Omit<FrontOptions, 'protocol' | 'listene
   readonly loginsBy: (protocol: string) => FrontOptions['verify'];
   readonly dataFolder: string;
   readonly clients: ClientPorts;
-  /** A port was opened or closed. */
   readonly onChange: () => void;
 }
 
-/** None listens before its `follow`. `openPorts`: all of this host that are to be open now. */
+/** A front listens only after its `follow`. `openPorts` returns all ports of this host that should be open now. */
 export function switchedFronts({ dataFolder, clients, loginsBy, ...shared }: SwitchedFrontsOptions) {
   const noted = (name: SwitchedProtocol) =>
     localSettings(hostFiles[name](dataFolder), defaultSwitchedSettings, shared.clock);

@@ -1,9 +1,9 @@
 /**
- * APPEND (RFC 3501 6.3.11), of several messages too (MULTIAPPEND, RFC 3502): one record, so all of them or none.
+ * APPEND (RFC 3501 6.3.11) and MULTIAPPEND (RFC 3502). One log record holds all messages, so the command is atomic.
  *
- * Whole archives come this way, from programs that stop for ever at the first message that is refused. So what an old
- * message has is taken, if need be in the form in which it can be sent (mail/message/repaired-content.ts); all others
- * are kept as they came.
+ * Migration tools upload whole archives, and stop for good at the first refusal. So malformed old messages are
+ * accepted, and repaired if they could not be sent otherwise (mail/message/repaired-content.ts). Others are stored
+ * unchanged.
  */
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
@@ -42,7 +42,7 @@ export function readMessage(args: ArgumentReader): GivenMessage {
   return { ...flags, dateMs, ...readContent(args) };
 }
 
-/** RFC 9755 has dropped the `UTF8 (...)` of RFC 6855 4, which means nothing. Clients still send it. */
+/** RFC 9755 dropped the `UTF8 (...)` wrapper of RFC 6855 4, which has no effect. Clients still send it. */
 function readContent(args: ArgumentReader): Pick<GivenMessage, 'content' | 'isBinary'> {
   if (!args.accepts('UTF8')) return args.literal();
   args.open();
@@ -51,7 +51,7 @@ function readContent(args: ArgumentReader): Pick<GivenMessage, 'content' | 'isBi
   return content;
 }
 
-/** A day that never was, which old servers tell of a message without a date, counts as none. */
+/** An impossible date, which old servers report for undated messages, counts as no date. */
 function readDate(args: ArgumentReader): number | undefined {
   const text = args.text().trim();
   const dateMs = parseInternalDate(text) ?? parseMessageDate(text);
@@ -68,7 +68,7 @@ export async function appendTo(
   replaced?: MessagePlace,
 ): Promise<Completion> {
   const folder = existingFolder(session, name, { needs: 'i', orElse: 'TRYCREATE' });
-  // RFC 3502 4: so a client calls the whole thing off.
+  // An empty literal is how a client cancels the command (RFC 3502 4).
   if (messages.some(({ content }) => Buffer.isBuffer(content) && content.length === 0))
     throw new CommandRefused(undefined, 'The message is empty');
   let contents: UploadedContents | undefined;
@@ -80,10 +80,10 @@ export async function appendTo(
       return orTryCreate(session.account.append(folder, fit, session.once, replaced));
     });
     session.selected?.recordOwnChange(folder, uids);
-    // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
+    // Without APPENDUID, the client searches for the message itself (RFC 4315 3).
     return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
   } catch (error) {
-    // NO would promise that the messages never appear, and the copy before may have had room for them.
+    // NO promises that the messages never appear, but the previous copy may have had the space to store them.
     if ((contents?.hasFailed ?? true) && isProblem(error)) refuseReplayed(session.once);
     throw error;
   }

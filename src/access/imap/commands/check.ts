@@ -1,4 +1,4 @@
-/** CHECK (RFC 3501 6.4.1): everything answered is in the log anyway, so there is nothing left to do. */
+/** CHECK (RFC 3501 6.4.1) does nothing, because every acknowledged change is already in the log. */
 import { defineCommand, nothing } from '../command.ts';
 
 export const check = defineCommand({ name: 'CHECK', needsSelected: true, parse: nothing, run: () => ({}) });

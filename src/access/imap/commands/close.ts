@@ -1,4 +1,4 @@
-/** CLOSE (RFC 3501 6.4.2): removes what is \Deleted, without telling, and leaves the folder. */
+/** CLOSE (RFC 3501 6.4.2) silently expunges \Deleted messages, and leaves the folder. */
 import { defineCommand, nothing } from '../command.ts';
 
 export const close = defineCommand({

@@ -1,4 +1,4 @@
-/** COMPRESS (RFC 4978). The front end does the work: it learns from the state at rest where to begin. */
+/** COMPRESS (RFC 4978). The front end compresses, starting where the resume state says so. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';

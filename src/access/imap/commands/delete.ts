@@ -1,4 +1,4 @@
-/** DELETE (RFC 3501 6.3.4). Who deletes the folder he is in leaves it first. */
+/** DELETE (RFC 3501 6.3.4). A session that deletes its selected folder also leaves it. */
 import { defineCommand } from '../command.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 

@@ -1,7 +1,4 @@
-/**
- * ENABLE (RFC 5161): what changes the answers of later commands. Names that mean nothing here are ignored. It belongs
- * before SELECT, but a server need not insist (3.1).
- */
+/** ENABLE (RFC 5161). Unknown names are ignored. It is accepted after SELECT too, which section 3.1 allows. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { enableCondstore } from '../syntax/modseq.ts';

@@ -1,4 +1,4 @@
-/** EXAMINE (RFC 3501 6.3.2): SELECT that changes nothing, \Recent and \Seen neither. */
+/** EXAMINE (RFC 3501 6.3.2): a read-only SELECT, which changes neither \Recent nor \Seen. */
 import { defineCommand } from '../command.ts';
 import { readSelectArguments } from '../resync.ts';
 import { selectFolder } from '../select-folder.ts';

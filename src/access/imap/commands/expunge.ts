@@ -1,4 +1,4 @@
-/** EXPUNGE (RFC 3501 6.4.3) and UID EXPUNGE (RFC 4315 2.1). The announcement before the OK tells what went. */
+/** EXPUNGE (RFC 3501 6.4.3) and UID EXPUNGE (RFC 4315 2.1). The updates before the OK report the removed messages. */
 import { UidSet } from '../../../mail/uid-set.ts';
 import { defineCommand, nothing } from '../command.ts';
 import { readMessageSet, resolveMessages } from '../message-set.ts';

@@ -1,6 +1,6 @@
 /**
- * FETCH and UID FETCH (RFC 3501 6.4.5). One message after the other; what is read without PEEK gets \Seen once its
- * bytes have been read, and the same response says so.
+ * FETCH and UID FETCH (RFC 3501 6.4.5), one message at a time. A message that is fetched without PEEK gets \Seen after
+ * its bytes have been read, and the same response reports that.
  */
 import { isProblem, messageOf } from '../../../base/problem.ts';
 import { FLAG_SEEN } from '../../../mail/flags.ts';
@@ -36,7 +36,7 @@ interface FetchArguments {
 /** RFC 7162 3.1.4, 3.2.6 */
 interface ChangedSince {
   readonly sinceModseq: number;
-  /** What was removed is told, too. */
+  /** Whether expunged messages are reported too. */
   readonly vanished: boolean;
 }
 
@@ -52,7 +52,7 @@ async function run(session: SessionContext, { set, items, changes }: FetchArgume
   return count.printed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages no longer exist' } : {};
 }
 
-/** A FETCH response for each of `uids`, which ascend. Returns how many had which outcome. */
+/** Sends a FETCH response for each of the ascending `uids`. Returns the count of each outcome. */
 export async function printMessages(
   session: SessionContext,
   uids: Uint32Array,
@@ -76,7 +76,7 @@ export async function printMessages(
       ? printBrief(session, selected, row, items)
       : await printOrSkip(session, selected, row, { items, marksSeen, opensGlobal });
     count[outcome]++;
-    // A look at the clock costs as much as a line.
+    // Reading the clock costs as much as printing a line.
     const isWatched = sections > 0 || session.out.isLarge || ++unwatched % LINES_PER_CLOCK_CHECK === 0;
     if (session.out.isLarge) await session.out.flush();
     if (isWatched && session.slice.isOver()) await session.slice.step();
@@ -96,7 +96,7 @@ function sendVanishedOfSet(
   sendVanished(session, selected, { wanted, sinceModseq });
 }
 
-/** Without reading the others. */
+/** Filters `uids` without reading the rows of unchanged messages. */
 async function changedOf(
   { store, slice }: SessionContext,
   { folder }: SelectedFolder,
@@ -119,7 +119,7 @@ const LINES_PER_CLOCK_CHECK = 32;
 
 type Outcome = 'printed' | 'gone' | 'damaged' | 'undecodable';
 
-/** Without a promise for each message: answers about whole folders are made of these. */
+/** The synchronous fast path, for responses about whole folders. */
 function printBrief(
   session: SessionContext,
   selected: SelectedFolder,
@@ -160,8 +160,8 @@ interface Printing {
 }
 
 /**
- * A message that is damaged, or was expunged while the client was slow, is left out: the others are worth having. Once
- * part of it has left, only the end of the connection is honest.
+ * Skips a message that is damaged or was expunged meanwhile, so that the client still gets the others. If part of it
+ * has already been sent, the connection must close.
  */
 async function printOrSkip(
   session: SessionContext,
@@ -219,7 +219,7 @@ async function printMessage(
     else printItem(session.out.buffer, selected, message, item.kind);
   }
   if (marksSeen) {
-    // RFC 7162 3.1, RFC 9051 7.5.2: a change is told with its UID.
+    // A flag change is reported with its UID (RFC 7162 3.1, RFC 9051 7.5.2).
     const { condstore, rev2 } = session.enabled;
     const uid = (condstore || rev2) && !items.some(({ kind }) => kind === 'uid') ? `UID ${row.uid} ` : '';
     session.out.text(separator + uid + (await markSeen(session, selected, row)));
@@ -264,7 +264,7 @@ function printItem(response: ResponseBuffer, selected: SelectedFolder, message: 
 async function markSeen(session: SessionContext, selected: SelectedFolder, row: MessageRow): Promise<string> {
   const change = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
   const [now = row] = await session.account.changeFlags(selected.folder, UidSet.of([row.uid]), change);
-  // Somebody gave it a new keyword meanwhile. FLAGS cannot come within this line: both follow behind the last message.
+  // Another session has added a keyword. FLAGS cannot be sent within this line, so both follow after the last message.
   if (selected.announcedFlags.lacks(now.keywords))
     return selected.printChanged({ ...row, flags: row.flags | FLAG_SEEN });
   selected.flagsKnown(now);
@@ -296,7 +296,7 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const items = readFetchItems(args, limits.fetchItems);
       const changes = readChangedSince(args);
       const lacks = (kind: FetchItem['kind']): boolean => !items.some((item) => item.kind === kind);
-      // RFC 3501 6.4.8: UID FETCH always tells the UID. RFC 7162 3.1.4.1: CHANGEDSINCE always tells the MODSEQ.
+      // UID FETCH always returns the UID (RFC 3501 6.4.8), and CHANGEDSINCE the MODSEQ (RFC 7162 3.1.4.1).
       const uid = numbering === 'uid' && lacks('uid') ? [{ kind: 'uid' } as const] : [];
       const modseq = changes !== undefined && lacks('modseq') ? [{ kind: 'modseq' } as const] : [];
       return { set, items: [...uid, ...items, ...modseq], changes };

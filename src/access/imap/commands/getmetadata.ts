@@ -1,4 +1,4 @@
-/** GETMETADATA (RFC 5464 4.2), with MAXSIZE and DEPTH. Entries that are not there are not told. */
+/** GETMETADATA (RFC 5464 4.2), with MAXSIZE and DEPTH. Entries that do not exist are omitted. */
 import type { Annotation } from '../../../store/mailbox-state.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand } from '../command.ts';

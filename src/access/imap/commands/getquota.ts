@@ -1,4 +1,4 @@
-/** GETQUOTA (RFC 9208 4.1.2), of one's own mailbox. Limits are set by administrators, so there is no SETQUOTA. */
+/** GETQUOTA (RFC 9208 4.1.2) for the user's own mailbox. Administrators set the limits, so there is no SETQUOTA. */
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { printQuota, quotaRootOf } from '../syntax/quota-lines.ts';

@@ -1,4 +1,4 @@
-/** GETQUOTAROOT (RFC 9208 4.1.3): which limits hold in a folder, and how near they are. */
+/** GETQUOTAROOT (RFC 9208 4.1.3): the limits that apply to a folder, and their usage. */
 import { defineCommand } from '../command.ts';
 import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
 import { printQuota, quotaRootOf } from '../syntax/quota-lines.ts';

@@ -1,4 +1,4 @@
-/** IDLE (RFC 2177). What has happened up to now is told before the `+`; session.ts does the rest. */
+/** IDLE (RFC 2177). Pending updates are sent before the `+`, and session.ts handles the idle state. */
 import { defineCommand, nothing } from '../command.ts';
 
 export const idle = defineCommand({ name: 'IDLE', parse: nothing, run: () => ({ next: 'idle' }) });

@@ -1,4 +1,4 @@
-/** NOOP (RFC 3501 6.1.2): the client asks what is new; the announcement before its OK is the answer. */
+/** NOOP (RFC 3501 6.1.2). Clients use it to poll: pending updates are sent before its OK. */
 import { defineCommand, nothing } from '../command.ts';
 
 export const noop = defineCommand({ name: 'NOOP', parse: nothing, run: () => ({}) });

@@ -1,4 +1,4 @@
-/** NOTIFY (RFC 5465 3.1). The announcement before its OK tells what has gathered in the selected folder. */
+/** NOTIFY (RFC 5465 3.1). Pending updates of the selected folder are sent before its OK. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { readEventFilters } from '../notify/event-filters.ts';

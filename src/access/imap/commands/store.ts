@@ -1,6 +1,6 @@
 /**
- * STORE and UID STORE (RFC 3501 6.4.6). A long set is changed in parts, each a record of its own: the flags of one
- * message change at once, those of a whole folder need not.
+ * STORE and UID STORE (RFC 3501 6.4.6). A large set is changed in batches, with one log record each: the change is
+ * atomic for each message, but not for the set.
  */
 import { ALL_FLAGS } from '../../../mail/flags.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
@@ -81,7 +81,7 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
   return changed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages no longer exist' } : {};
 }
 
-/** They changed since the client looked, and are there. */
+/** The messages that still exist, but failed the UNCHANGEDSINCE test. */
 function leftAlone(
   { store }: SessionContext,
   { folder }: SelectedFolder,
@@ -92,7 +92,7 @@ function leftAlone(
   return asked.filter((uid) => !done.has(uid) && store.message(folder.id, uid) !== undefined);
 }
 
-/** RFC 4314 4: what may not be changed is left as it is; when that is everything, the command is refused. */
+/** Flags that the user may not change are skipped. If that is all of them, the command fails (RFC 4314 4). */
 function demandSettable(only: FlagMask, { operation, flags, keywords }: FlagChange): void {
   const names = operation === 'replace' && flags === 0 && keywords.length === 0 ? ALL_FLAGS : flags;
   if ((names & only.flags) !== 0 || (keywords.length > 0 && only.keywords)) return;
@@ -100,7 +100,7 @@ function demandSettable(only: FlagMask, { operation, flags, keywords }: FlagChan
   throw notPermitted();
 }
 
-/** What others had changed before is still to be told; our own change is not. */
+/** Suppresses the update for this change, unless another session's change to the message is still unreported. */
 function noteSilently(selected: SelectedFolder, rows: readonly MessageRow[], told: ReadonlySet<number>): void {
   for (const row of rows) if (!told.has(row.uid)) selected.flagsKnown(row);
 }
@@ -115,7 +115,7 @@ function printRows(
     const sequence = selected.sequenceOf(row.uid);
     if (sequence === undefined) continue;
     const uid = numbering === 'uid' || session.enabled.condstore ? `UID ${row.uid} ` : '';
-    // Who asked for silence still hears the MODSEQ that his own change has made (RFC 7162 3.1.3).
+    // With .SILENT, the client still gets the MODSEQ of its own change (RFC 7162 3.1.3).
     session.out.text(`* ${sequence} FETCH (${uid}${silent ? printModseq(row) : selected.printChanged(row)})\r\n`);
     selected.flagsKnown(row);
   }

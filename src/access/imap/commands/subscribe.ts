@@ -1,5 +1,5 @@
 /**
- * SUBSCRIBE (RFC 3501 6.3.6). A folder that is not there can be refused, and is: the name would be a mistake mostly.
+ * SUBSCRIBE (RFC 3501 6.3.6). It refuses a missing folder, as the RFC allows, because the name is usually a mistake.
  */
 import { defineCommand } from '../command.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';

@@ -1,4 +1,4 @@
-/** UNSUBSCRIBE (RFC 3501 6.3.7): also from a folder that is gone. */
+/** UNSUBSCRIBE (RFC 3501 6.3.7). It also works for a folder that no longer exists. */
 import { defineCommand } from '../command.ts';
 import { readFolderName } from '../syntax/folder-name.ts';
 

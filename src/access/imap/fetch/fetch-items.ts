@@ -1,4 +1,4 @@
-/** What FETCH can be asked for (RFC 3501 6.4.5, RFC 3516 4.2), read into values. */
+/** Parses the items of FETCH (RFC 3501 6.4.5, RFC 3516 4.2). */
 import { MAX_PART_DEPTH } from '../../../mail/limits.ts';
 import { FieldNames } from '../../../mail/message/field-names.ts';
 import type { SectionText } from '../../../mail/message/section.ts';

@@ -1,6 +1,6 @@
 /**
- * The bytes of a message, or of a section of it, as a literal (RFC 3501 6.4.5). They leave in pieces, each after the
- * client has taken the one before, so a big message never lies in memory whole for a slow client.
+ * Sends a message or a section as a literal (RFC 3501 6.4.5). Each piece is read after the client has accepted the
+ * previous one, so a slow client never holds a whole large message in memory.
  */
 
 import { runToEnd } from '../../../base/async/turns.ts';

@@ -1,4 +1,4 @@
-/** One message while FETCH answers for it: its structure is looked up once, however many parts are asked for. */
+/** One message during a FETCH. Its structure is looked up once, however many parts are requested. */
 import { asBuffer } from '../../../base/bytes.ts';
 import { hasGlobalPart, type MessageStructure, parseMessageInTurns } from '../../../mail/message/mime.ts';
 import type { ByteRange } from '../../../mail/message/section.ts';

@@ -1,9 +1,9 @@
 /**
- * ENVELOPE and BODYSTRUCTURE (RFC 3501 7.4.2) from the structure that was parsed when the message came. It is copied
- * from where it is kept into the answer, field by field, because mail programs ask for it of whole folders.
+ * Prints ENVELOPE and BODYSTRUCTURE (RFC 3501 7.4.2) from the structure that was parsed when the message arrived. The
+ * stored fields are copied straight into the response, because clients request them for whole folders.
  *
- * The structure was made within bounds that keep records small. An envelope that reached one of them (an invitation to
- * 1,500 people) is read again from the message, so that nobody is left out of a "reply to all".
+ * The stored structure has limits that keep records small. An envelope that reached one (an invitation to 1,500
+ * recipients) is parsed again from the message, so that "reply to all" misses no recipient.
  */
 import { assert } from '../../../base/assert.ts';
 import { MAX_ADDRESSES, MAX_PART_DEPTH } from '../../../mail/limits.ts';

@@ -1,15 +1,15 @@
 /**
- * BODYSTRUCTURE as it was told lately. Mail programs ask for it of a whole folder, and to print it takes the structure
- * out of the database, which costs several times as much as the rest of the answer. It never changes, so what was
- * printed stays here, the texts of neighbouring messages behind each other.
+ * Caches printed BODYSTRUCTURE texts. Clients request them for whole folders, and loading a structure from the database
+ * costs several times as much as the rest of the response. A structure never changes. The texts of neighbouring
+ * messages share a block.
  */
 import { MIB } from '../../../base/units.ts';
 import type { ResponseBuffer } from '../wire/response-buffer.ts';
 
 const IDS_A_BLOCK = 1_024;
-/** Those of 150,000 plain messages, or of 40,000 with attachments. */
+/** Enough for 150,000 plain messages, or 40,000 with attachments. */
 const MAX_BYTES = 16 * MIB;
-/** Of one message. */
+/** A longer text is not cached. */
 const LONGEST_BYTES = 1_024;
 const FIRST_ROOM_BYTES = 80 * IDS_A_BLOCK;
 
@@ -21,7 +21,7 @@ interface Block {
 }
 
 export class StructureCache {
-  /** The one that was begun first comes first. */
+  /** Oldest first. */
   readonly #blocks = new Map<number, Block>();
   #bytes = 0;
 
@@ -29,7 +29,7 @@ export class StructureCache {
     return (this.#blocks.get(Math.floor(bodyId / IDS_A_BLOCK))?.places[2 * (bodyId % IDS_A_BLOCK) + 1] ?? 0) > 0;
   }
 
-  /** False, and nothing printed, when it is not known. */
+  /** Returns false, and prints nothing, on a cache miss. */
   print(response: ResponseBuffer, bodyId: number): boolean {
     const block = this.#blocks.get(Math.floor(bodyId / IDS_A_BLOCK));
     if (block === undefined) return false;
@@ -40,7 +40,7 @@ export class StructureCache {
     return true;
   }
 
-  /** Of the body: what stands in `response` from `start` on. */
+  /** Caches the content of `response` from `start` on as this body's text. */
   keep(bodyId: number, response: ResponseBuffer, start: number): void {
     const length = response.length - start;
     if (length > LONGEST_BYTES) return;

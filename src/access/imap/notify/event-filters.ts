@@ -1,4 +1,4 @@
-/** What NOTIFY asks for (RFC 5465 8), read into values, and which events that is for a name. */
+/** Parses the arguments of NOTIFY (RFC 5465 8), and finds the events that they request for a folder. */
 import { normaliseMailboxName, parentNames } from '../../../mail/mailbox-name.ts';
 import { notifyLimits, type SessionLimits } from '../../limits.ts';
 import { CommandRefused } from '../errors.ts';
@@ -34,7 +34,7 @@ export interface SelectedFilter {
   /** Expunges wait for a command that allows them. */
   readonly isDelayed: boolean;
   readonly events: Events;
-  /** Of each new message. */
+  /** The items to fetch for each new message. */
   readonly items: readonly FetchItem[];
 }
 

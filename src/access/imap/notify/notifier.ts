@@ -1,9 +1,9 @@
 /**
- * NOTIFY (RFC 5465) for one session. It keeps what the client knows of the folders that are not selected, and tells
- * how they differ from that when the store says that they have changed. So no queue of events can overflow.
+ * NOTIFY (RFC 5465) for one session. It keeps what the client knows of the unselected folders, and sends the difference
+ * when the store reports a change, so there is no event queue that could overflow.
  *
- * Another copy goes on by the command itself, an LSN and a digest. Folders whose messages changed behind the LSN get a
- * STATUS. If the digest is another one, it is not known what to tell, and the client hears NOTIFICATIONOVERFLOW.
+ * Another copy resumes from the command's arguments, an LSN and a digest. Folders whose messages changed after the LSN
+ * get a STATUS. If the digest differs, the missed events are unknown, and the client gets NOTIFICATIONOVERFLOW.
  */
 import { FolderWatch } from '../../../mailbox/account/folder-watch.ts';
 import type { Folder } from '../../../store/mail-store.ts';
@@ -29,7 +29,7 @@ export class Notifier {
   #outline: Outline | undefined;
   /** The folders whose messages are watched, as the client knows them. */
   #known = new Map<number, Folder>();
-  /** Of the copy before, until the client was told what has happened since. */
+  /** The previous copy's state, until the client has been sent the events since. */
   #resumed: NotifyResumeState | undefined;
   #isLeft = false;
 
@@ -38,17 +38,17 @@ export class Notifier {
     this.#onChange = onNews;
   }
 
-  /** Undefined until the client has said NOTIFY. */
+  /** Undefined until the client has sent NOTIFY. */
   get filters(): EventFilters | undefined {
     return this.#filters;
   }
 
-  /** The client wants to be told between commands. */
+  /** Whether the client has requested events between commands. */
   get isOn(): boolean {
     return this.#filters !== undefined && this.#filters !== NO_FILTERS;
   }
 
-  /** A refusal leaves the wishes as they were. */
+  /** A failure leaves the filters unchanged. */
   async set(filters: EventFilters, said: ArgumentText): Promise<void> {
     if (said.text.length > notifyLimits.commandBytes) throw notificationOverflow();
     await this.sendEvents();
@@ -64,7 +64,7 @@ export class Notifier {
     }
   }
 
-  /** In place of `set`. Nothing is said until `tell`. */
+  /** Replaces `set` after a failover. Nothing is sent until `sendEvents`. */
   resume(state: NotifyResumeState): void {
     this.#arguments = state.said;
     this.#filters = readEventFilters(ArgumentReader.of(state.said), this.#session.limits);
@@ -77,13 +77,12 @@ export class Notifier {
     return { said: this.#arguments, lsn, digest: this.#outline?.digest ?? '' };
   }
 
-  /** The session has ended. */
   leave(): void {
     this.#isLeft = true;
     this.#watch?.leave();
   }
 
-  /** Between two lines of an answer, or between two answers. */
+  /** Call this only between two response lines. */
   async sendEvents(): Promise<void> {
     if (this.#resumed !== undefined) return this.#catchUp(this.#resumed);
     const [watch, before, filters] = [this.#watch, this.#outline, this.#filters];

@@ -1,4 +1,4 @@
-/** An account's folders at one moment, as far as NOTIFY tells of them. What differs between two of these is told. */
+/** A snapshot of what NOTIFY reports about an account's folders. Events are the differences between two snapshots. */
 import { crc32, sha256 } from '../../../base/checksum.ts';
 import { isOthers } from '../../../mail/mailbox-name.ts';
 import type { Account } from '../../../mailbox/account/account.ts';

@@ -1,23 +1,23 @@
 /**
- * `$`, the result of the last search that was saved (RFC 5182). It is kept as UIDs, so no expunge has to change it: it
- * is held against the view whenever it is used.
+ * `$`, the last saved search result (RFC 5182). It is stored as UIDs and matched against the view on each use, so an
+ * expunge need not update it.
  *
- * It is part of the state by which another copy goes on (resume-state.ts), which is told with every answer. So it is
- * short where it can be: neighbours in the folder are one range, since the UIDs between them never come back.
+ * It is part of the resume state (resume-state.ts), which accompanies every response. To keep it short, neighbours in
+ * the folder form one range: the UIDs between them are never reused.
  */
 import type { Steps } from '../../../base/async/turns.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { searchLimits } from '../../limits.ts';
 
 const UIDS_A_STEP = 4_096;
-/** Of a range with its comma. */
+/** The shortest range, with its comma. */
 const LEAST_RANGE_BYTES = 2;
 
 export class SavedResult {
   static readonly EMPTY = new SavedResult(new UidSet());
 
   readonly uids: UidSet;
-  /** '' when it is empty. Undefined: too long to be told, and nobody can go on with the session. */
+  /** Its text in the resume state, '' if it is empty. Undefined if it is too long: the session cannot be resumed. */
   readonly told: string | undefined;
 
   private constructor(uids: UidSet) {

@@ -1,6 +1,6 @@
 /**
- * A search and its answer, for SEARCH and for SORT, which differ in the order alone: as a plain list, or by the options
- * of RETURN (RFC 4731, RFC 5267 3), of which SAVE keeps the result for later commands (RFC 5182).
+ * Runs SEARCH or SORT, which differ only in the order, and prints the result: as a plain list, or according to RETURN
+ * (RFC 4731, RFC 5267 3), whose option SAVE keeps the result for later commands (RFC 5182).
  */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -21,7 +21,7 @@ import type { PendingKey } from './search-keys.ts';
 export type Returns = ReadonlySet<string>;
 
 export interface SearchRequest {
-  /** Of the plain answer. */
+  /** The name of the response without RETURN. */
   readonly name: 'SEARCH' | 'SORT';
   readonly numbering: Numbering;
   /** Undefined for the plain answer. */
@@ -34,7 +34,7 @@ export interface SearchRequest {
 interface Found {
   /** In the order of the answer. */
   readonly numbers: Uint32Array;
-  /** Of the messages that the answer is about, ascending. */
+  /** The UIDs that the response covers, ascending. */
   readonly returned: Uint32Array;
   /** The highest of theirs; 0 where none is told. */
   readonly modseq: number;

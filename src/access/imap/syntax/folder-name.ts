@@ -89,7 +89,7 @@ export async function orTryCreate<Result>(change: Promise<Result>): Promise<Resu
   }
 }
 
-/** Of a folder that is to come into being. A separator at the end only says that more will follow (RFC 3501 6.3.3). */
+/** The name for a new folder. A trailing separator only announces subfolders (RFC 3501 6.3.3). */
 export function newFolderName(name: string): string {
   if (name === UNDECODED) throw new CommandRefused('CANNOT', withAdvice('Invalid folder name', name));
   return name.endsWith('/') ? name.slice(0, -1) : name;

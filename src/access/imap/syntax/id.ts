@@ -1,4 +1,4 @@
-/** ID (RFC 2971), the same before and after a login. What clients say of themselves is read and forgotten. */
+/** ID (RFC 2971), the same before and after login. The client's fields are parsed and ignored. */
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { list, string, untagged } from '../wire/print.ts';
 import { ImapSyntaxError } from '../wire/token.ts';

@@ -1,6 +1,6 @@
 /**
- * Entries of METADATA (RFC 5464 3.2): names in any case that begin with /private or /shared. Private values belong to
- * whoever is logged in, shared ones to the folder or, for the name "", to the mailbox as a whole.
+ * METADATA entries (RFC 5464 3.2): case-insensitive names that start with /private or /shared. Private values belong to
+ * the logged-in user, and shared ones to the folder or, for the name "", to the whole mailbox.
  */
 import type { AnnotationScope } from '../../../mailbox/account/account.ts';
 import type { Folder } from '../../../store/mail-store.ts';
@@ -31,7 +31,7 @@ export function annotatedFolder(session: SessionContext, name: string): Folder |
   return name === '' ? undefined : existingFolder(session, name, { needs: 'l' });
 }
 
-/** Of the scopes that the entries name. */
+/** Reads only the scopes that the entries name. */
 export function annotationsAt(
   session: SessionContext,
   name: string,

@@ -1,6 +1,6 @@
 /**
- * MODSEQs (RFC 7162). A client that never heard of them gets the answers that it always got; once it uses one, every
- * change that it is told of says its UID and its MODSEQ, until it disconnects.
+ * MODSEQs (RFC 7162). They appear in responses only after the client has used one. From then on, every reported change
+ * includes its UID and MODSEQ, until the client disconnects.
  */
 import type { MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../session-context.ts';

@@ -1,7 +1,4 @@
-/**
- * Quotas as RFC 9208 says them: one root for each mailbox, named by its address;
- * a resource without a limit is not told.
- */
+/** Prints quotas (RFC 9208): one root per mailbox, named by its address. Resources without a limit are omitted. */
 import { UNLIMITED } from '../../../settings/setting.ts';
 import type { MailboxQuota } from '../../../store/mailbox-state.ts';
 import type { SessionContext } from '../session-context.ts';

@@ -1,7 +1,6 @@
 /**
- * Flags as a client names them. What cannot be set is ignored: \Recent, and names with a backslash
- * that another server knew (RFC 3501 6.3.1, PERMANENTFLAGS). A program that copies an archive
- * repeats them all, and would stop at a refusal.
+ * Parses flags. Those that cannot be set are ignored: \Recent, and another server's names with a backslash (RFC 3501
+ * 6.3.1, PERMANENTFLAGS). Migration tools send them all, and would stop at a refusal.
  */
 import { parseFlag } from '../../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../../mail/limits.ts';

@@ -1,7 +1,6 @@
 /**
- * A command's arguments, read from left to right. Between two of them stands a space; every reader here checks that, so
- * no command has to. Spaces that the grammar does not have (two for one, inside of parentheses) mean nothing and are
- * forgiven, because clients send them. What is wrong is thrown as a ImapSyntaxError.
+ * Reads a command's arguments from left to right, and checks that spaces separate them. Extra spaces (doubled, or
+ * inside parentheses) are tolerated, because clients send them. Errors are thrown as ImapSyntaxError.
  */
 import { quoted } from './print.ts';
 import { ImapSyntaxError, type PieceRange, type Token } from './token.ts';
@@ -12,7 +11,7 @@ const NUMBER = /^\d{1,10}$/;
 const NUMBER_64 = /^\d{1,19}$/;
 const MAX_NUMBER = 0xffff_ffff;
 
-/** A text as strict UTF-8, or as what `decode` reads strictly. */
+/** Decodes strictly, as UTF-8 by default. */
 export function decodeText(bytes: Uint8Array, decode: Decode = decodeUtf8): string {
   try {
     return decode(bytes);
@@ -27,7 +26,7 @@ function decodeUtf8(bytes: Uint8Array): string {
   return utf8.decode(bytes);
 }
 
-/** Arguments in one line, with a character for each byte. */
+/** Arguments serialised as one line, with one character per byte. */
 export interface ArgumentText {
   readonly text: string;
   readonly hasUtf8Names: boolean;
@@ -40,7 +39,7 @@ function spell(token: Token): string {
 }
 
 export class ArgumentReader {
-  /** Otherwise they are in modified UTF-7. */
+  /** If false, folder names are in modified UTF-7. */
   readonly hasUtf8Names: boolean;
   readonly #tokens: readonly Token[];
   #at = 0;
@@ -58,13 +57,13 @@ export class ArgumentReader {
     return new ArgumentReader(tokens, hasUtf8Names);
   }
 
-  /** All of them, for `of`. Not of a command that has a message. */
+  /** Serialises all arguments for `of`. It does not support commands that carry a message. */
   spelled(): ArgumentText {
     const text = this.#tokens.map((token) => (token.spaced ? ' ' : '') + spell(token)).join('');
     return { text, hasUtf8Names: this.hasUtf8Names };
   }
 
-  /** Texts are UTF-8 unless the command says something else; `decode` throws when the bytes are not in its charset. */
+  /** Replaces the default of UTF-8. `decode` must throw for bytes that are invalid in its charset. */
   readTextsBy(decode: Decode): void {
     this.#decode = decode;
   }
@@ -87,13 +86,12 @@ export class ArgumentReader {
     return this.#tokens[this.#at]?.kind;
   }
 
-  /** Upper-cased text of an atom that is the first one in the list that comes next. */
+  /** The first atom of the next list, in upper case. */
   peekInList(): string | undefined {
     const first = this.peekKind() === 'open' ? this.#tokens[this.#at + 1] : undefined;
     return first?.kind === 'atom' ? first.text.toUpperCase() : undefined;
   }
 
-  /** A quoted string comes next, not a literal. */
   peeksQuoted(): boolean {
     const token = this.#tokens[this.#at];
     return token?.kind === 'string' && token.form === 'quoted';
@@ -117,7 +115,7 @@ export class ArgumentReader {
     return true;
   }
 
-  /** The rest of a word behind `)`, without a space, as in `BODY[HEADER.FIELDS (To)]<0.10>`. */
+  /** Reads a word that follows `)` without a space, as in `BODY[HEADER.FIELDS (To)]<0.10>`. */
   attachedWord(): string {
     const token = this.#tokens[this.#at];
     if (token?.kind !== 'atom' || token.spaced) throw new ImapSyntaxError('A word is missing');
@@ -132,7 +130,7 @@ export class ArgumentReader {
     return token.bytes;
   }
 
-  /** An APPEND's message: a literal of either synchrony (RFC 3501 9, append), or a binary one (RFC 3516 4.4). */
+  /** An APPEND's message: a synchronising or non-synchronising literal (RFC 3501 9), or a binary one (RFC 3516 4.4). */
   literal(): { readonly content: Buffer | PieceRange; readonly isBinary: boolean } {
     const token = this.#tokens[this.#at];
     if (token === undefined || !('form' in token) || token.form === 'quoted')
@@ -177,7 +175,7 @@ export class ArgumentReader {
     return value;
   }
 
-  /** RFC 9051 9. Nothing here is as large as the safe integers. */
+  /** RFC 9051 9. The value is clamped to the safe integers, which no stored number exceeds. */
   number64(): number {
     const word = this.word();
     if (!NUMBER_64.test(word)) throw new ImapSyntaxError('A number is missing');
@@ -204,7 +202,7 @@ export class ArgumentReader {
     return items;
   }
 
-  /** For a command that is refused whatever else it says. */
+  /** For a command that is refused regardless of its remaining arguments. */
   skipAll(): void {
     this.#at = this.#tokens.length;
   }

@@ -1,11 +1,9 @@
 /**
- * Bytes in, commands out. The reader is fed whatever the network brought, cut anywhere, and asked for the next event;
- * it is asked again only when the one before has been dealt with, so what is still unread can be handed to somebody
- * else (a TLS layer, a session in another process) without loss.
+ * Turns input bytes, split anywhere, into commands. The caller takes one event at a time, so unread bytes can be handed
+ * over without loss, for example to TLS or to a session in another process.
  *
- * Its first duty is to stay in step (bad-input: literal desynchronisation). Whatever is wrong with a command, the bytes
- * of a non-synchronising literal that the client has already sent behind it are dropped exactly, or the connection
- * ends; they are never read as commands.
+ * The reader must never lose synchronisation. If a command is invalid, the bytes of its non-synchronising literals are
+ * discarded exactly, or the connection closes. They are never parsed as commands.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -20,9 +18,9 @@ export type ReaderEvent =
   | { readonly type: 'command'; readonly command: Command }
   /** The client waits for `+`: call acceptLiteral() before anything else. */
   | { readonly type: 'continuation'; readonly sizeBytes: number }
-  /** A message is on its way already, which may take much room: call acceptLiteral() when there is some. */
+  /** A message is already being sent: call acceptLiteral() when there is space for it. */
   | { readonly type: 'upload'; readonly sizeBytes: number }
-  /** Of a message that was accepted in pieces. The bytes are good until the next event. */
+  /** Part of a message that was accepted in pieces. The bytes are valid until the next event. */
   | { readonly type: 'piece'; readonly bytes: Buffer }
   | Refusal;
 
@@ -33,13 +31,13 @@ export interface Refusal {
   readonly status: 'BAD' | 'NO';
   readonly code: 'TOOBIG' | undefined;
   readonly text: string;
-  /** We are no longer in step: say BYE and close. */
+  /** Synchronisation is lost: the caller sends BYE and closes. */
   readonly fatal: boolean;
 }
 
 type State = 'line' | 'verdict' | 'literal' | 'pieces' | 'swallow' | 'dead';
 
-/** By command: its tokens before the first message can come. The last of them is the folder. */
+/** For each command, the number of tokens that precede the first message. The last of them is the folder. */
 const TOKENS_BEFORE_MESSAGE = new Map([
   ['APPEND', 3],
   ['REPLACE', 4],
@@ -57,7 +55,7 @@ export class CommandReader {
   #messageSumBytes = 0;
   #announced: LiteralAnnouncement | undefined;
   #literal = new GrowingBytes();
-  /** Of the command: what was given out in pieces, and where the message ends that comes now. */
+  /** The bytes of this command emitted as pieces so far, and the offset at which the current message ends. */
   #givenBytes = 0;
   #piecesEnd = 0;
   #swallowBytes = 0;
@@ -68,17 +66,15 @@ export class CommandReader {
     this.#sink = this.#newSink();
   }
 
-  /** Bytes that came and were not read yet. */
   get pendingBytes(): number {
     return this.#input.length;
   }
 
-  /** Nothing of a command was read. */
+  /** True if no part of a command has been parsed. Unread input may exist. */
   get isBetweenCommands(): boolean {
     return this.#state === 'line' && this.#sink.tokens.length === 0 && this.#refusal === undefined;
   }
 
-  /** Nothing of a command has come. */
   get isEmpty(): boolean {
     return this.isBetweenCommands && this.#input.length === 0;
   }
@@ -95,7 +91,7 @@ export class CommandReader {
     }
   }
 
-  /** The next line as it is, without its line end: an answer to a challenge, or IDLE's DONE. */
+  /** The next line, unparsed and without its line end: a SASL response, or IDLE's DONE. */
   nextRawLine(maxBytes: number): Buffer | 'tooLong' | undefined {
     assert(this.isBetweenCommands, 'A raw line is read between commands only');
     const line = this.#input.line(maxBytes);
@@ -103,7 +99,7 @@ export class CommandReader {
     return Buffer.from(withoutLineEnd(line));
   }
 
-  /** `inPieces`: if it is a message, it is given out as it comes, and not kept. */
+  /** With `inPieces`, a message is emitted as 'piece' events and not buffered. */
   acceptLiteral(inPieces = false): void {
     assert(this.#state === 'verdict' && this.#announced !== undefined, 'No literal waits for a verdict');
     this.#state = inPieces && this.#isMessage() ? 'pieces' : 'literal';
@@ -113,7 +109,7 @@ export class CommandReader {
     this.#sink.tokens.push({ kind: 'pieces', form, spaced, start: this.#givenBytes, end: this.#piecesEnd });
   }
 
-  /** Takes what has not been read, to be given to whoever reads on. Between commands only. */
+  /** Removes and returns the unread input. Allowed only between commands. */
   drain(): Buffer {
     assert(this.isBetweenCommands, 'The rest is taken between commands only');
     return this.#input.drain();
@@ -155,7 +151,7 @@ export class CommandReader {
     }
   }
 
-  /** Behind an error: goes on dropping as long as lines announce literals that are under way already. */
+  /** After an error, keeps discarding for as long as lines announce non-synchronising literals. */
   #skipLine(text: Buffer): ReaderEvent | undefined | 'again' {
     const literal = literalAtEnd(text)?.literal;
     if (literal === undefined || literal.synchronising) return this.#refuse();
@@ -197,7 +193,7 @@ export class CommandReader {
     return { ...this.#makeRefusal('BAD', 'Literal is too big'), code: 'TOOBIG' };
   }
 
-  /** Where APPEND is not to be said yet, its literals are like all others. */
+  /** Before login, APPEND's literals have the same limits as all others. */
   #isMessage(): boolean {
     const { tokens } = this.#sink;
     const [first = '', second] = tokens
@@ -214,7 +210,7 @@ export class CommandReader {
     const bytes = this.#literal.take();
     this.#state = 'line';
     this.#announced = undefined;
-    // Old archives hold messages with NUL; what becomes of it is APPEND's to decide.
+    // Old archives contain messages with NUL, so APPEND handles those itself.
     if (announced.form === 'literal' && !this.#isMessage() && bytes.includes(0)) {
       // The rest of the line is still to come; it is read and dropped with the command.
       this.#refusal = this.#makeRefusal('BAD', 'NUL in a literal');
@@ -233,7 +229,7 @@ export class CommandReader {
     return { type: 'piece', bytes };
   }
 
-  /** True when so much of a literal is here. */
+  /** Returns true once `sizeBytes` of the literal are buffered. */
   #gather(sizeBytes: number): boolean {
     while (this.#literal.length < sizeBytes) {
       const bytes = this.#input.some(sizeBytes - this.#literal.length);
@@ -304,14 +300,13 @@ export class CommandReader {
   }
 }
 
-/** A line ends in CR LF, and neither these two nor a NUL stand inside it. */
 function checkLine(line: Buffer): void {
   if (line.includes(0)) throw new ImapSyntaxError('NUL in a command');
   if (line.indexOf(0x0d) !== line.length - 2)
     throw new ImapSyntaxError('A line must end in CR LF and contain no other CR');
 }
 
-/** Wrong line ends too: a literal that is announced before one is under way all the same. */
+/** Also strips invalid line ends, because the client sends a literal that is announced before one anyway. */
 function withoutLineEnd(line: Buffer): Buffer {
   let end = line.length - 1;
   while (end > 0 && line[end - 1] === 0x0d) end--;

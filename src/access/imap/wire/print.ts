@@ -1,6 +1,6 @@
 /**
- * Values into the bytes of a response. Nothing here lets a CR, LF or NUL of the data become part of a line: what a
- * quoted string may not hold leaves as a literal, whose length says where it ends.
+ * Formats values for responses. A CR, LF or NUL in the data never becomes part of a line: whatever a quoted string
+ * cannot hold is sent as a literal.
  */
 import { assert } from '../../../base/assert.ts';
 import { rawTextLength } from '../../../mail/message/raw-text.ts';
@@ -12,7 +12,7 @@ const QUOTABLE = /^[\x20-\x7e]*$/;
 const ATOM = /^[\x21-\x7e]+$/;
 const NOT_IN_ATOM = /[(){ %*"\\\]]/;
 const UNESCAPED = /^[\x20\x21\x23-\x5b\x5d-\x7e]*$/;
-/** Longer strings leave as literals: some clients have short line buffers. */
+/** Longer strings are sent as literals, because some clients have short line buffers. */
 export const MAX_QUOTED_BYTES = 1_000;
 
 /** `"..."` where that is allowed, else a literal; in UTF-8, and raw bytes of a header as they came. */
@@ -24,7 +24,7 @@ export function string(text: string): string {
   return `{${rawTextLength(clean)}}${CRLF}${clean}`;
 }
 
-/** For a client it has no control characters, and is ASCII unless UTF-8 was enabled. */
+/** Text for a client must have no control characters, and be ASCII unless UTF-8 is enabled. */
 export function quoted(text: string): string {
   return `"${text.replace(/["\\]/g, '\\$&')}"`;
 }
@@ -41,7 +41,7 @@ export function list(items: readonly string[]): string {
   return `(${items.join(' ')})`;
 }
 
-/** `* OK [CODE] text` and its like. The text is ours, never data: an assertion says so. */
+/** Formats `* OK [CODE] text` and similar. The text must not be user data: `line` asserts that it is one line. */
 export function untagged(status: string, text: string, code?: string): string {
   return line(`* ${status} ${code === undefined ? '' : `[${code}] `}${text}`);
 }

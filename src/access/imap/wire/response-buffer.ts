@@ -1,6 +1,6 @@
 /**
- * Where answers are written down, as bytes: they may be about a hundred thousand messages, and a string for each would
- * cost more than everything that is looked up for it.
+ * Builds responses directly as bytes. A response may cover a hundred thousand messages, and a string for each would
+ * cost more than all the lookups.
  */
 
 import type { BufferPool } from '../../../base/buffer-pool.ts';
@@ -9,10 +9,10 @@ import { rawText, rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { MAX_QUOTED_BYTES, string } from './print.ts';
 
 const MIN_BYTES = 1_024;
-/** From here on a block that is used again is worth it. */
+/** From this size on, a pooled block is worthwhile. */
 const MIN_BLOCK_BYTES = 32 * 1_024;
 const NOTHING = Buffer.alloc(0);
-/** Of 32 bits, with the blank before it. */
+/** A 32-bit number with its leading space. */
 const MAX_NUMBER_BYTES = 11;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -20,30 +20,28 @@ const SPACE = 0x20;
 const TILDE = 0x7e;
 const [DIGIT_0, SMALL_A, SMALL_Z] = [0x30, 0x61, 0x7a];
 const CASE = 0x20;
-/** Up to here V8 divides whole numbers as such. */
+/** Up to this value, V8 uses integer division. */
 const MAX_SMALL = 0x3fff_ffff;
 
 export class ResponseBuffer {
   readonly #blocks: BufferPool | undefined;
   #bytes: Buffer = NOTHING;
-  /** They are one of `#blocks`, which whoever takes what was written gives back. */
+  /** Whether `#bytes` is a pooled block, which the caller of `take` must return. */
   #isBlock = false;
-  /** Behind what was taken. */
   #start = 0;
   #end = 0;
-  /** A little more than was written before it was taken: the next time it is probably as much. */
+  /** Slightly more than the last `take` returned, as an estimate for the next one. */
   #usualBytes = MIN_BYTES;
 
   constructor(blocks?: BufferPool) {
     this.#blocks = blocks;
   }
 
-  /** Of what was not taken yet. */
   get length(): number {
     return this.#end - this.#start;
   }
 
-  /** All that was written, which does not change any more. */
+  /** Returns what was written since the last call. Those bytes no longer change. */
   take(): Buffer {
     const taken = this.#bytes.subarray(this.#start, this.#end);
     this.#usualBytes = Math.ceil(taken.length / MIN_BYTES + 1) * MIN_BYTES;
@@ -59,12 +57,12 @@ export class ResponseBuffer {
     this.#end = 0;
   }
 
-  /** Unsays what stands behind the first `length` bytes. */
+  /** Truncates to `length` bytes. */
   cut(length: number): void {
     this.#end = this.#start + length;
   }
 
-  /** In which `bytes` more can be written behind `#end`. */
+  /** Returns a buffer with space for `bytes` more after `#end`. */
   #room(bytes: number): Buffer {
     if (this.#end + bytes <= this.#bytes.length) return this.#bytes;
     const written = this.#bytes.subarray(this.#start, this.#end);
@@ -96,14 +94,14 @@ export class ResponseBuffer {
     this.#end += bytes.length;
   }
 
-  /** The bytes of `source` from `start` to `end`, a few of them: a call of the system's costs more than they do. */
+  /** Appends a short range in a loop, which is cheaper than a native copy. */
   part(source: Uint8Array, start: number, end: number): void {
     const bytes = this.#room(end - start);
     for (let [from, at] = [start, this.#end]; from < end; from++, at++) bytes[at] = source[from] ?? 0;
     this.#end += end - start;
   }
 
-  /** What was written from `start` on, to the place `at` of `target`. */
+  /** Copies the content from `start` on into `target` at offset `at`. */
   copy(start: number, target: Uint8Array, at: number): void {
     target.set(this.#bytes.subarray(this.#start + start, this.#end), at);
   }
@@ -123,7 +121,7 @@ export class ResponseBuffer {
     }
   }
 
-  /** Each behind a blank: a search may find a hundred thousand. */
+  /** Writes each number after a space. A search may return a hundred thousand. */
   numbers(numbers: Uint32Array): void {
     const bytes = this.#room(numbers.length * MAX_NUMBER_BYTES);
     let end = this.#end;
@@ -142,21 +140,21 @@ export class ResponseBuffer {
     this.#end = end;
   }
 
-  /** What stands from `start` to `end`, once more. */
+  /** Appends a copy of the content from `start` to `end`. */
   again(start: number, end: number): void {
     const bytes = this.#room(end - start);
     bytes.copyWithin(this.#end, this.#start + start, this.#start + end);
     this.#end += end - start;
   }
 
-  /** As `string` of print.ts prints the text that these bytes of a header are, in capital letters if wanted. */
+  /** Like `string` in print.ts, for raw header bytes, optionally in upper case. */
   string(source: Uint8Array, start: number, end: number, isUpper = false): void {
     if (end - start <= MAX_QUOTED_BYTES && this.#quoted(source, start, end, isUpper)) return;
     const text = rawText(asBuffer(source), start, end);
     this.text(string(isUpper ? text.toUpperCase() : text));
   }
 
-  /** False when a quoted string may not hold it. */
+  /** Returns false if a quoted string cannot hold the bytes. */
   #quoted(source: Uint8Array, start: number, end: number, isUpper: boolean): boolean {
     const bytes = this.#room(2 * (end - start) + 2);
     let at = this.#end;

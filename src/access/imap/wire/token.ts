@@ -1,9 +1,8 @@
 /**
- * The words that a command line is cut into. They are flat: a list is its two parentheses, so no depth of nesting can
- * make anything recursive.
+ * The tokens of a command line. They are flat: a list is just its two parentheses, so nesting causes no recursion.
  *
- * An atom here is wider than RFC 3501's: it takes in every printable character that cannot start something else
- * (`\Seen`, `1:*`, `%`, `BODY[1.2]<0.10>`). Who reads the arguments knows which of these a place allows.
+ * An atom is broader than in RFC 3501: it includes every printable character that cannot start another token (`\Seen`,
+ * `1:*`, `%`, `BODY[1.2]<0.10>`). The argument parser checks what each position allows.
  */
 export type Token =
   | { readonly kind: 'atom'; readonly text: string; readonly spaced: boolean }
@@ -12,7 +11,7 @@ export type Token =
   | { readonly kind: 'open'; readonly spaced: boolean }
   | { readonly kind: 'close'; readonly spaced: boolean };
 
-/** A message that was given out in pieces: where it lies among all pieces of its command. */
+/** The position of a message within all the pieces that were emitted for its command. */
 export interface PieceRange {
   readonly start: number;
   readonly end: number;
@@ -36,7 +35,7 @@ export interface Command {
   readonly arguments: readonly Token[];
 }
 
-/** What the client said is not IMAP; becomes `BAD`. The text never holds the client's own bytes. */
+/** Invalid IMAP syntax, which becomes BAD. The message never contains the client's own bytes. */
 export class ImapSyntaxError extends Error {
   override name = 'ImapSyntaxError';
 }

@@ -1,7 +1,4 @@
-/**
- * One line of a command into tokens, in one pass. A line may end in the announcement of a literal; then the command
- * goes on behind the literal's bytes with another line.
- */
+/** Splits one command line into tokens in one pass. If it announces a literal, another line follows the literal. */
 import { ImapSyntaxError, type LiteralAnnouncement, type Token } from './token.ts';
 
 const SPACE = 0x20;
@@ -14,7 +11,7 @@ const CLOSING_BRACE = 0x7d;
 const TILDE = 0x7e;
 const TAG_AND_NAME = 2;
 
-/** Tokens of one command while its lines come in. */
+/** Collects the tokens of one command across its lines. */
 export interface TokenSink {
   readonly tokens: Token[];
   readonly maxTokens: number;
@@ -43,7 +40,7 @@ export function tokeniseLine(line: Buffer, sink: TokenSink): LiteralAnnouncement
   return undefined;
 }
 
-/** Clients that build lines of parts leave two spaces where a part is empty. Tag and name are told apart strictly. */
+/** Some clients send two spaces where an argument is empty. Only the space after the tag must be single. */
 function behindSpaces(line: Buffer, start: number, tokensBefore: number): number {
   let at = start + 1;
   while (tokensBefore >= TAG_AND_NAME && line[at] === SPACE) at++;
@@ -66,7 +63,7 @@ function cutToken(line: Buffer, at: number, spaced: boolean): Cut {
   return cutAtom(line, at, spaced);
 }
 
-/** Names in other alphabets belong in quotes. Some clients forget them; what they mean is plain. */
+/** Non-ASCII names must be quoted, but some clients omit the quotes, so such an atom counts as a string. */
 function cutAtom(line: Buffer, start: number, spaced: boolean): Cut {
   let end = start;
   let isAscii = true;
@@ -81,7 +78,7 @@ function isAtomByte(byte: number): boolean {
   return byte > SPACE && byte < 0x7f && byte !== OPEN && byte !== CLOSE && byte !== QUOTE && byte !== BRACE;
 }
 
-/** 8-bit bytes pass: clients send UTF-8 passwords and names in quotes. Who needs text decodes strictly. */
+/** 8-bit bytes are accepted, because clients quote UTF-8 passwords and names. Text is decoded strictly later. */
 function cutQuoted(line: Buffer, start: number, spaced: boolean): Cut {
   let end = start;
   let escapes = 0;
@@ -98,7 +95,7 @@ function cutQuoted(line: Buffer, start: number, spaced: boolean): Cut {
   return { token: { kind: 'string', form: 'quoted', bytes, spaced }, end: end + 1 };
 }
 
-/** Always a copy: the line's memory is used again. */
+/** Always copies, because the line's buffer is reused. */
 function withoutEscapes(quoted: Buffer, escapes: number): Buffer {
   if (escapes === 0) return Buffer.from(quoted);
   const bytes = Buffer.allocUnsafe(quoted.length - escapes);
@@ -116,7 +113,7 @@ function cutLiteral(line: Buffer, at: number, spaced: boolean): Cut {
   return { literal: { ...announced.literal, spaced }, end: line.length };
 }
 
-/** The literal that a line's last characters announce, whatever stands before them: errors must know it too. */
+/** Finds a literal's announcement at the end of a line, even if the rest of the line is invalid. */
 export function literalAtEnd(line: Buffer): { literal: LiteralAnnouncement; start: number } | undefined {
   if (line[line.length - 1] !== CLOSING_BRACE) return undefined;
   const brace = line.lastIndexOf(BRACE);
