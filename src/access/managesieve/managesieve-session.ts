@@ -117,11 +117,11 @@ function listLine({ name, isActive }: NamedScript): string {
 }
 
 /** The response that closes the connection. */
-function finalResponse(command: SieveCommand, { hasMoreToReplay: wasMoreSaid }: ResponseWriter): string | undefined {
+function finalResponse(command: SieveCommand, { hasMoreToReplay }: ResponseWriter): string | undefined {
   if (command.fault === 'outOfStep') return response('BYE', 'The command is too long');
   if (command.fault !== undefined) return undefined;
   if (shapeOf(command) === 'LOGOUT') return response('OK', 'Goodbye');
-  if (!wasMoreSaid || !CHANGES.has(command.name)) return undefined;
+  if (!hasMoreToReplay || !CHANGES.has(command.name)) return undefined;
   return response(
     'BYE',
     `The outcome of this ${command.name} is unknown. Check, and repeat it if necessary`,

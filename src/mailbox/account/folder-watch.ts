@@ -20,10 +20,10 @@ export class FolderWatch {
   #isOutlineChanged = false;
   #unreportedSinceLsn: number | undefined;
 
-  /** `onNews` is called in the middle of a change, so it may only schedule work. */
-  constructor(account: Account, onNews: () => void) {
+  /** `onChange` is called in the middle of a change, so it may only schedule work. */
+  constructor(account: Account, onChange: () => void) {
     this.#account = account;
-    this.#onChange = onNews;
+    this.#onChange = onChange;
   }
 
   /** Replaces the set of watched folders. */

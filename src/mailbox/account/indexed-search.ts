@@ -1,19 +1,18 @@
 /**
- * A search by the content index. Of each text among the criteria the index says which messages contain it,
- * and for which it cannot tell; only the latter are read. So the answer is exactly the one that reading every message
- * would give (RFC 3501 6.4.4: a substring, wherever it stands), and a search for a word reads nothing.
+ * Searches with the content index. For each search text, the index reports which messages contain it, and for which it
+ * cannot tell. Only the latter are read. The result equals that of reading every message (RFC 3501 6.4.4: a substring
+ * anywhere), and a search for one word reads nothing.
  *
- *   one word, or a part of one     the index knows
- *   several words, punctuation     the index names few candidates, which are read
- *   only punctuation; a field of   the index knows little or nothing: messages are read as without it
- *   HEADER that is rare
- *   what came in a moment ago      is read
+ *   one word, or part of one                 the index decides
+ *   several words, punctuation               the index names a few candidates, which are read
+ *   only punctuation, or a rare HEADER field the index barely helps: messages are read as without it
+ *   messages that have just arrived          are read
  *
- * Of a folder that is a small part of the storage group the index scans the texts (store/index/search-costs.ts). Then
- * it knows about several words and punctuation too.
+ * For a folder that is a small part of the storage group, the index scans its texts (store/index/search-costs.ts), and
+ * then also decides several words and punctuation.
  *
- * After an upgrade that changed what a search finds, the index is rebuilt, and the old one says where a text is
- * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.
+ * After an upgrade that changed what a search finds, the index is rebuilt, and the old one only says where a text is
+ * unlikely. Those messages are read too, unless there are so many that the user would have to wait.
  */
 import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
 import type { FolderMatches, TextMatches, TextQuery } from '../../store/index/content-index.ts';

@@ -48,7 +48,7 @@ class StructurePrinter {
     this.#isExtended = isExtended;
   }
 
-  /** Of the part that follows it, whose header begins at an offset from `origin`. */
+  /** Prints the envelope of the next part, whose header starts at an offset from `origin`. */
   envelope(origin: number, addedBytes: number): void {
     const begin = this.#out.length;
     this.#isCutShort = false;

@@ -33,9 +33,9 @@ export class Notifier {
   #resumed: NotifyResumeState | undefined;
   #isLeft = false;
 
-  constructor(session: SessionContext, onNews: () => void) {
+  constructor(session: SessionContext, onChange: () => void) {
     this.#session = session;
-    this.#onChange = onNews;
+    this.#onChange = onChange;
   }
 
   /** Undefined until the client has sent NOTIFY. */

@@ -14,7 +14,7 @@ import type { ArgumentReader } from '../wire/arguments.ts';
 import { ImapSyntaxError } from '../wire/token.ts';
 
 interface SearchScope {
-  /** Of the selected folder. */
+  /** The UIDs in the view of the selected folder. */
   readonly uids: Uint32Array;
   /** `$` */
   readonly saved: UidSet;

@@ -36,7 +36,7 @@ interface Found {
   readonly numbers: Uint32Array;
   /** The UIDs that the response covers, ascending. */
   readonly returned: Uint32Array;
-  /** The highest of theirs; 0 where none is told. */
+  /** Their highest MODSEQ, or 0 if none is reported. */
   readonly modseq: number;
 }
 

@@ -24,7 +24,7 @@ function withAdvice(text: string, name: string): string {
   return name === UNDECODED ? `${text}: write the name in modified UTF-7, where & is &-` : text;
 }
 
-/** Of a name that a folder may have. */
+/** `name` must be a valid folder name. */
 export function printFolderName({ enabled }: SessionContext, name: string): string {
   if (!enabled.utf8) return astring(encodeModifiedUtf7(name));
   return isAscii(name) ? astring(name) : quoted(name);
