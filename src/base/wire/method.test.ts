@@ -42,7 +42,7 @@ test('method: JSON, bytes and nothing go there and back, within its time or the 
 test('method: another role, a stranger, or a question that is not as declared: nothing is carried out', async () => {
   await assert.rejects(call(peerFor('node1'), double, { count: 1 }), { code: 'NotAllowed', message: /role hub/ });
   await assert.rejects(call(peerFor('nobody'), nudge, undefined), { code: 'NotAllowed' });
-  await assert.rejects(call(peerFor('hub1'), double, { count: -1 }), { code: 'Malformed', message: /count is not/ });
+  await assert.rejects(call(peerFor('hub1'), double, { count: -1 }), { code: 'Malformed', message: /count is invalid/ });
 });
 
 test('method: a host of another version: the problem says so, and what to do', async () => {

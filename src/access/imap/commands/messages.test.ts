@@ -36,7 +36,7 @@ test('append: what is wrong: TRYCREATE, TOOBIG before the plus, BAD, and nothing
     await client.say(`c APPEND INBOX {60000000}`, 'd NOOP'),
     'c NO [TOOBIG] Message is too big\nd OK NOOP completed\n',
   );
-  assert.match(await client.say(`e APPEND INBOX ${literal('x')} ${literal('')}`), /^e NO An empty/);
+  assert.match(await client.say(`e APPEND INBOX ${literal('x')} ${literal('')}`), /^e NO The message is empty/);
   for (const wrong of ['"quoted"', '"yesterday" {1+}\r\nx', '"" {1+}\r\nx', 'UTF8 ~{1+}\r\nx', '']) {
     assert.match(await client.say(`f APPEND INBOX ${wrong}`), /^f BAD/, wrong);
     await client.say('g NOOP');
