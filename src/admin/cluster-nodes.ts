@@ -108,7 +108,7 @@ export async function notifyHosts<Q>(
   if (silent.length > 0) {
     throw temporaryProblem(
       'HostsSilent',
-      `Cannot tell every host: ${silent.join(', ')} would miss the change. Start what is down, or evict a node that is lost with Remove-ClusterNode.`,
+      `Cannot notify every host: ${silent.join(', ')} would miss the change. Start the hosts that are down, or evict a node that is lost with Remove-ClusterNode.`,
     );
   }
   const isOwn = (host: string): number => (host === context.hostName ? 1 : 0);

@@ -113,8 +113,7 @@ export function hostNotFound(identity: string, names: readonly string[]): Proble
 export function copyHost({ identity, record }: StorageGroup, server: string | undefined, action: string): string {
   const host = server === undefined ? record.active : sameName(record.copies, server);
   if (host !== null && host !== undefined) return host;
-  const next =
-    server === undefined ? 'Say which copy with -Server.' : `Hosts with a copy: ${record.copies.join(', ')}.`;
+  const next = server === undefined ? 'Choose a copy with -Server.' : `Hosts with a copy: ${record.copies.join(', ')}.`;
   throw new Problem('CopyNotFound', `Cannot ${action} ${identity}: no such copy. ${next}`);
 }
 
@@ -148,5 +147,5 @@ export async function hostNamed(
   const hosts = (await context.hostReports()).map(({ host }) => host);
   const found = sameName(hosts, server);
   if (found !== undefined) return found;
-  throw new Problem('ServerNotFound', `Cannot ask ${server}: there is no such host. Hosts: ${hosts.join(', ')}.`);
+  throw new Problem('ServerNotFound', `Cannot query ${server}: there is no such host. Hosts: ${hosts.join(', ')}.`);
 }

@@ -13,6 +13,6 @@ export function isUnanswered(error: unknown): error is Problem {
 /** `mayHaveChanged`: the command changes something. */
 export function withNextStep(problem: Problem, mayHaveChanged: boolean): Problem {
   const again = mayHaveChanged ? 'check how far the command got, and run it again' : 'run the command again';
-  const message = `${problem.message.replace(/\.$/, '')}. Test-ReplicationHealth says what is down; then ${again}.`;
+  const message = `${problem.message.replace(/\.$/, '')}. Test-ReplicationHealth shows what is down; then ${again}.`;
   return new Problem(problem.code, message, { temporary: problem.temporary, cause: problem });
 }

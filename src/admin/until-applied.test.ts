@@ -34,7 +34,7 @@ for (const [down, up] of [
     await assert.rejects(give(cluster, down), { code: 'NotObeyed', message: /mbx01-node1 still serves.*Get-Cl/ });
     assert.ok(!cluster.group.mounted || cluster.server.stopped !== undefined);
     cluster.changeView(ACTIVE, { state: 'passive' });
-    await assert.rejects(give(cluster, up), { code: 'NotObeyed', message: /nobody serves mbx01\\First/ });
+    await assert.rejects(give(cluster, up), { code: 'NotObeyed', message: /no copy serves mbx01\\First/ });
   });
 }
 

@@ -104,7 +104,7 @@ function mounting(facts: ClusterFacts, group: StorageGroup): WaitState {
   const blocked = blockedReason(facts, group);
   const reason = offlineReason(facts, group) ?? (isStarting(facts, group) ? undefined : blocked);
   if (reason !== undefined) return { warning: `${group.identity} is not served: ${reason}` };
-  return { waitsFor: `nobody serves ${group.identity}${blocked === undefined ? '' : ` (${blocked})`}` };
+  return { waitsFor: `no copy serves ${group.identity}${blocked === undefined ? '' : ` (${blocked})`}` };
 }
 
 function offlineReason({ document }: ClusterFacts, { name, record }: StorageGroup): string | undefined {

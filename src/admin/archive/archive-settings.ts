@@ -45,7 +45,7 @@ export function settingParameters() {
         `a time from ${leastMs / DAY_MS}d to ${mostMs / DAY_MS}d is expected, such as 30d`,
       )
       .describe(
-        `How far back any second can be restored, such as 90d or 8w; a number is days. ${usualMs / DAY_MS}d unless set.`,
+        `How far back a point-in-time restore can go, such as 90d or 8w; a number is days. ${usualMs / DAY_MS}d unless set.`,
       )
       .optional(),
   };

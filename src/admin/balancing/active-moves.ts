@@ -71,7 +71,7 @@ export async function moveActiveCopies(
     } catch (error) {
       if (!isProblem(error)) throw error;
       if (attempt >= adminLimits.moveAttempts) return { rows, failure: error };
-      context.reportProgress(`A move has failed, and the rest is planned again. ${error.message}`);
+      context.reportProgress(`A move failed, so the remaining moves are planned again. ${error.message}`);
       await untilFailedOver(context);
     }
   }

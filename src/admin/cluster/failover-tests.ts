@@ -13,11 +13,11 @@ export const failoverTestColumns: readonly Column[] = [
   },
   { name: 'LongestReadMs', type: 'number', description: 'The longest wait of a reader for a response.' },
   { name: 'Sent', type: 'number', description: 'Messages that were accepted.' },
-  { name: 'Lost', type: 'number', description: 'Of these, those that never arrived.' },
+  { name: 'Lost', type: 'number', description: 'Accepted messages that never arrived.' },
   {
     name: 'Doubled',
     type: 'number',
-    description: 'Of these, those delivered twice although the sender got the reply.',
+    description: 'Accepted messages that were delivered twice although the sender got the reply.',
   },
 ];
 

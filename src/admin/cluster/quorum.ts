@@ -10,7 +10,7 @@ import { quoted, sameName } from '../objects.ts';
 export const witnessParameters = {
   WitnessShare: z
     .string()
-    .regex(/^\/.{0,4000}$/, 'a path from the root, such as /mnt/witness')
+    .regex(/^\/.{0,4000}$/, 'an absolute path, such as /mnt/witness')
     .describe('A directory to use as the witness, at the same path on every host.')
     .optional(),
   WitnessHost: z.string().min(1).max(63).describe('A host that runs the witness process.').optional(),
@@ -29,7 +29,7 @@ export function nodesOf(acceptors: readonly AcceptorReport[]): readonly string[]
 export async function witnessFrom(context: AdminContext, parameters: WitnessParameters): Promise<Witness | undefined> {
   const { WitnessShare: share, WitnessHost: host } = parameters;
   if (share !== undefined && host !== undefined) {
-    throw new Problem('QuorumInvalid', 'Cannot take two witnesses: give -WitnessShare or -WitnessHost.');
+    throw new Problem('QuorumInvalid', 'Cannot use two witnesses: give -WitnessShare or -WitnessHost.');
   }
   if (share !== undefined) return { share };
   return host === undefined ? undefined : { host: await witnessHost(context, host) };

@@ -348,7 +348,7 @@ test('health: a host runs and its vote is lost: said, although the majority stan
   const cluster = new FakeCluster();
   cluster.acceptorFailures.set('mbx01-node2', 'it holds no state');
   assert.deepEqual(await failedChecks(cluster), {
-    QuorumGroup: 'it stands, but not every vote counts: mbx01-node2: it holds no state',
+    QuorumGroup: 'the quorum holds, but not every vote counts: mbx01-node2: it holds no state',
   });
 });
 

@@ -134,7 +134,7 @@ const sharedRules: readonly Rule[] = [
     const { address: next = address, others, added = [], removed = [] } = change;
     const unknown = removed.find((each) => !isInDomains(view.domains, each));
     if (unknown !== undefined)
-      throw new Problem('AddressUnknown', `Cannot take ${unknown} away: the mailbox does not have it.`);
+      throw new Problem('AddressUnknown', `Cannot remove ${unknown}: the mailbox does not have it.`);
     mustBeOwn(view, address, next, ...added, ...(others ?? []));
     if (others === undefined) return await ask(recipients.renameMailbox, request);
     const all = [

@@ -117,9 +117,11 @@ async function adaptSpf({ value: own }: DnsRecord, { domain, ask, others, isElse
   }
   const value = extendedSpf(published, own);
   const notes = [
-    published.includes(value) ? [] : `the SPF record of ${domain} extends the published one. Replace that with it`,
+    published.includes(value)
+      ? []
+      : `the SPF record of ${domain} extends the published one. Publish it in place of that one`,
     isElsewhere && termsOf(value).some((term) => /^\+?mx(\/|$)/i.test(term))
-      ? `"mx" in the SPF record of ${domain} stops covering ${others.join(', ')} when the MX record changes. Add the addresses of a server that still sends then`
+      ? `"mx" in the SPF record of ${domain} stops covering ${others.join(', ')} when the MX record changes. Add the addresses of any server that will still send mail`
       : [],
   ].flat();
   return { value, ...(notes.length > 0 && { note: notes.join('. Also, ') }) };

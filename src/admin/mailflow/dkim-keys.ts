@@ -52,7 +52,7 @@ export async function findKey(context: AdminContext, domain: string, selector: s
   if (found.length === 1 && found[0] !== undefined) return found[0];
   const names = own.map((key) => key.selector).join(', ');
   if (found.length > 1)
-    throw new Problem('NameAmbiguous', `Cannot tell which key of ${domain} is meant: say -Selector, one of ${names}.`);
+    throw new Problem('NameAmbiguous', `Cannot tell which key of ${domain} is meant: give -Selector, one of ${names}.`);
   const which = selector === undefined ? '' : ` ${quoted(selector)}`;
   const next = own.length === 0 ? 'Get-DkimKey lists all.' : `There are: ${names}.`;
   throw new Problem('DkimKeyNotFound', `Cannot find a DKIM key${which} of ${quoted(domain)}: there is none. ${next}`);

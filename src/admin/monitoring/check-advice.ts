@@ -70,7 +70,7 @@ const advice: Readonly<Record<string, Advice>> = {
     'Bring the other copy back: it rejoins automatically. If there is none, add one.',
   ),
   HistoryVerified: failures(
-    'A copy serves unverified',
+    'An active copy is unverified',
     'reverted-machine',
     'Bring the absent copy back, and do not reseed it: if this machine was reverted, that copy has the missing mail.',
   ),
@@ -101,7 +101,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'copy-failed',
     'Follow the error message. Update-StorageGroupCopy reseeds a copy.',
   ),
-  SGInitializing: failures('A copy is not ready yet', 'copy-not-healthy', 'Wait a few seconds. Longer is not normal.'),
+  SGInitializing: failures(
+    'A copy is not ready yet',
+    'copy-not-healthy',
+    'Wait a few seconds. A longer wait indicates a problem.',
+  ),
   SGCopyQueueLength: failures(
     'A copy is behind',
     'copy-not-healthy',
@@ -135,7 +139,7 @@ const advice: Readonly<Record<string, Advice>> = {
   ClientAccess: failures(
     'A front end is unavailable',
     'hub-dead',
-    'Start that host, or read its host.log. Users can use another front end.',
+    'Start that host, or read its log. Users can use another front end.',
   ),
   LdapDirectory: {
     title: 'The LDAP directory does not answer',

@@ -119,7 +119,7 @@ function loneQueue({ queues, otherHubs }: FrontEndTraffic): string | undefined {
 function frontEndFaults(report: FrontEndReport, served: ReadonlySet<string>): readonly string[] {
   const { role, lost, portFaults = [] } = report;
   const faults = [...report.faults, ...portFaults];
-  if (lost === null) return [`the process of the role ${role} does not answer: host.log says why`, ...faults];
+  if (lost === null) return [`the process of the role ${role} does not answer: the host's log says why`, ...faults];
   const missed = lost.filter((storageGroup) => served.has(storageGroup));
   if (missed.length === 0) return faults;
   return [...faults, `the role ${role} does not find the active copy of ${missed.join(', ')}: check the network`];

@@ -89,31 +89,31 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_outgoing_messages',
     type: 'gauge',
-    help: 'Messages for other domains that wait.',
+    help: 'Queued messages for other domains.',
     samples: ofGroups(({ outgoingMessages }) => outgoingMessages),
   },
   {
     name: 'holdfast_storage_group_epoch',
     type: 'gauge',
-    help: 'Rises with every activation: takeovers, moves and restarts.',
+    help: 'Incremented by every activation: failovers, moves and restarts.',
     samples: ofGroups(({ epoch }) => epoch),
   },
   {
     name: 'holdfast_storage_group_exposed_changes',
     type: 'gauge',
-    help: 'Acknowledged changes that stand on one disk alone.',
+    help: 'Acknowledged changes that are stored on only one disk.',
     samples: ofGroups(({ exposedChanges }) => exposedChanges),
   },
   {
     name: 'holdfast_commit_seconds_total',
     type: 'counter',
-    help: 'From the write of a change until it is on every disk that counts, of the changes that were timed.',
+    help: 'Time from writing a change until it is on every required disk, for the sampled changes.',
     samples: ofGroups(({ commitTimes }) => seconds(commitTimes?.sumMs ?? null)),
   },
   {
     name: 'holdfast_timed_commits_total',
     type: 'counter',
-    help: 'Changes that were timed.',
+    help: 'Changes whose commit time was sampled.',
     samples: ofGroups(({ commitTimes }) => commitTimes?.count ?? null),
   },
   {
@@ -149,13 +149,13 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_copy_active',
     type: 'gauge',
-    help: '1 for the copy that serves.',
+    help: '1 for the active copy.',
     samples: ofCopies(({ status }) => Number(status === 'Active')),
   },
   {
     name: 'holdfast_copy_healthy',
     type: 'gauge',
-    help: '1 while the copy serves, or follows and may take over.',
+    help: '1 while the copy is active, or replicates and can take over.',
     samples: ofCopies(({ status }) => Number(status === 'Active' || status === 'Healthy')),
   },
   {
@@ -173,13 +173,13 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_copy_last_log_timestamp_seconds',
     type: 'gauge',
-    help: 'When the newest log file that the copy has was begun.',
+    help: 'When the newest log file of the copy was created.',
     samples: ofCopies(({ lastLogMs }) => seconds(lastLogMs)),
   },
   {
     name: 'holdfast_copy_disk_free_bytes',
     type: 'gauge',
-    help: 'Room on the disk of the copy.',
+    help: 'Free space on the disk of the copy.',
     samples: ofCopies(({ freeBytes }) => freeBytes),
   },
   {
@@ -197,13 +197,13 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_host_disk_free_bytes',
     type: 'gauge',
-    help: 'Room on the disk of the data folder, where the queue of a hub lies.',
+    help: 'Free space on the disk of the data folder, which holds the queue of a hub.',
     samples: ofHosts(({ freeBytes }) => freeBytes),
   },
   {
     name: 'holdfast_host_memory_free_bytes',
     type: 'gauge',
-    help: 'Memory of the host that programs could have.',
+    help: 'Available memory of the host.',
     samples: ofHosts(({ freeMemoryBytes }) => freeMemoryBytes),
   },
   {
@@ -215,7 +215,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_certificate_end_timestamp_seconds',
     type: 'gauge',
-    help: 'When the certificate ends that other hosts, or clients, see.',
+    help: 'When the certificate for other hosts, or for clients, expires.',
     samples: ({ hosts }) =>
       hosts.flatMap(({ name: host, certificates }) =>
         certificates.map(({ shownTo, validToMs }) => [{ host, shown_to: shownTo }, seconds(validToMs)] as const),
@@ -225,7 +225,7 @@ const metrics: readonly Metric[] = [
     name: 'holdfast_turn_seconds',
     // promtool allows the label `quantile` to no gauge, and a summary would owe a sum and a count.
     type: 'untyped',
-    help: 'How long others waited for one turn of a process in the last minutes: the longest, and the 99.9th percentile.',
+    help: 'Event loop latency of a process in the last minutes: the longest, and the 99.9th percentile.',
     samples: ({ groups, hosts }) => [
       ...hosts.flatMap(({ name: host, turns, doors: frontEnds }) => [
         ...turnsOf({ host, process: 'service' }, turns),
@@ -247,7 +247,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_network_up',
     type: 'gauge',
-    help: '1 while all hosts of the network hear each other on it.',
+    help: '1 while all hosts of the network receive heartbeats from each other on it.',
     samples: ({ networks }) =>
       networks.map(({ name, state }) => [{ network: name }, state === 'Unknown' ? null : Number(state === 'Up')]),
   },
@@ -260,7 +260,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_sessions',
     type: 'gauge',
-    help: 'Mail programs that are connected by IMAP, POP3 or ManageSieve.',
+    help: 'Mail clients that are connected by IMAP, POP3 or ManageSieve.',
     samples: ofFrontEnds(({ role, traffic }) => (role === 'access' ? [[{}, traffic?.sessions]] : [])),
   },
   {
@@ -272,7 +272,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_messages_total',
     type: 'counter',
-    help: 'Messages that came in, by what the sender heard.',
+    help: 'Incoming messages, by the reply that the sender received.',
     samples: ofFrontEnds(({ role, traffic }) => (role === 'hub' ? ofOutcomes('result', traffic?.messages) : [])),
   },
   {
@@ -289,13 +289,13 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_spam_filter_failures_total',
     type: 'counter',
-    help: 'Messages that the spam filter, or its virus scan, has failed at.',
+    help: 'Messages for which the spam filter, or its virus scan, failed.',
     samples: ofFrontEnds(({ spamFilter }) => ofOutcomes('part', spamFilter?.failures)),
   },
   {
     name: 'holdfast_spam_filter_messages_total',
     type: 'counter',
-    help: 'Messages that the spam filter was asked about, by what became of them.',
+    help: 'Messages sent to the spam filter, by outcome.',
     samples: ofFrontEnds(({ spamFilter }) => ofOutcomes('result', spamFilter?.messages)),
   },
   {
@@ -320,19 +320,19 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_queue_messages',
     type: 'gauge',
-    help: 'Messages in the queue of a hub that no copy has taken yet.',
+    help: 'Messages in the queue of a hub that no copy has accepted yet.',
     samples: ofQueues('messages'),
   },
   {
     name: 'holdfast_queue_exposed_messages',
     type: 'gauge',
-    help: 'Those of them that were answered for and lie on no other disk.',
+    help: 'Acknowledged messages in the queue of a hub that are on no other disk.',
     samples: ofQueues('exposedMessages'),
   },
   {
     name: 'holdfast_dumpster_exposed_messages',
     type: 'gauge',
-    help: 'Messages that the hub took in async mode and that are in the transport dumpster of no other hub.',
+    help: 'Messages that the hub accepted in async mode and that are in the transport dumpster of no other hub.',
     samples: ofQueues('exposedDumpsterMessages'),
   },
   {
@@ -395,6 +395,6 @@ function replyTimes({ hosts }: ClusterOverview): string {
       ];
     }),
   );
-  const help = 'From the last byte of a message to its reply: the commit on every disk that counts.';
+  const help = 'From the last byte of a message to its reply: the commit on every required disk.';
   return headOf(REPLY_TIMES, 'histogram', help) + lines.join('');
 }

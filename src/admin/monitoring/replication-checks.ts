@@ -90,7 +90,7 @@ export function joined(faults: readonly string[]): string | undefined {
 function lostVotes(acceptors: readonly AcceptorReport[], silentHosts: readonly string[]): string | undefined {
   const lost = acceptors.filter(({ kind, name }) => kind === 'host' && !silentHosts.includes(name));
   return lost.some((acceptor) => acceptor.failure !== null)
-    ? `it stands, but not every vote counts: ${faults(lost)}`
+    ? `the quorum holds, but not every vote counts: ${faults(lost)}`
     : undefined;
 }
 

@@ -66,7 +66,7 @@ export async function makeMailboxes(
   const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
   if (kept.length > 0)
     context.reportProgress(
-      `Not used: the quota of ${abbreviatedList(kept, 1)}, who was there already. Set-Mailbox changes it`,
+      `Not used: the quota of ${abbreviatedList(kept, 1)}, whose mailbox already exists. Set-Mailbox changes it`,
     );
   const made: FoundMailbox[] = [];
   const make = (plan: Plan) => carryOut(context, plan, roomOf(plan.group, plan.person.address));
@@ -87,7 +87,7 @@ export async function makeMailboxes(
   }
   if (updatesPasswords) await updatePasswords(context, plans);
   const there = people.length - needed.length;
-  if (there > 0) context.reportProgress(`${there} of ${people.length} were there already`);
+  if (there > 0) context.reportProgress(`${there} of ${people.length} already existed`);
   const places = new Map(plans.map(({ known, address }, place) => [known?.address ?? address, place]));
   return made.sort((one, other) => (places.get(one.mailbox.address) ?? 0) - (places.get(other.mailbox.address) ?? 0));
 }

@@ -59,7 +59,7 @@ export async function readAccounts(context: AdminContext, text: string, common: 
     if (wrong !== undefined) faults.push(`line ${line}: ${wrong}`);
     return { address, user: cell('user') || undefined, password, token, from };
   });
-  if (accounts.length === 0) faults.push('nobody is in it');
+  if (accounts.length === 0) faults.push('it contains no users');
   // A path without variables may be meant for everybody.
   const patterned = accounts.filter(({ from = '' }) => hasUserVariables(from));
   refuseList('import the mail of the list', [...faults, ...sharedPaths(patterned)]);

@@ -124,7 +124,7 @@ function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent, e
 }
 
 function beingTaken(address: string): Problem {
-  const state = 'it is just being given to a recipient in another storage group';
+  const state = 'it is currently being assigned to a recipient in another storage group';
   return temporaryProblem(
     'AddressTaken',
     `Cannot use ${address}: ${state}. If that fails, it is free within two minutes.`,

@@ -28,7 +28,7 @@ export function mailSource(
   const port = url && PORTS[url.protocol];
   if (url === undefined || port === undefined || url.hostname === '')
     throw invalid('-From must be an absolute path, or imaps:// and a server name');
-  if (url.password !== '') throw invalid('a password in -From would be seen: use -Password');
+  if (url.password !== '') throw invalid('a password in -From would be visible to others: use -Password');
   const { password, token } = login;
   if (password === undefined && token === undefined)
     throw invalid('-Password is missing: that of the user on the old server, or -OAuthToken in its place');

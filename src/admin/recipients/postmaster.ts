@@ -60,7 +60,7 @@ export async function postmasterChecks(context: AdminContext, facts: ClusterFact
   const servers = Object.entries(facts.document.clusteredMailboxServers);
   const fault = await postmasterFault(context, facts);
   return servers.map(([server]) => {
-    const help = `give that mailbox a password with Set-Mailbox or a delegate with Add-MailboxPermission, or name who reads it with Set-MailboxServer ${server} -Postmaster`;
+    const help = `give that mailbox a password with Set-Mailbox or a delegate with Add-MailboxPermission, or name another mailbox with Set-MailboxServer ${server} -Postmaster`;
     return { server, check: 'PostmasterMailbox', error: fault && `${fault}: ${help}` };
   });
 }

@@ -109,7 +109,7 @@ test('people list: what is wrong: told by its lines, all at once', () => {
   assert.match(told(`${header}anna@b.test,A\nAnna@B.test,B`), /line 3: Anna@B\.test is already in line 2/);
   assert.match(told(`${header}anna@b.test,"A\nbo@b.test,B`), /quote that begins in line 2 is not closed/);
   assert.match(told('anna@b.test,Anna'), /no column is called EmailAddress.*EmailAddress;DisplayName;Password/);
-  assert.match(told(header), /nobody is in it/);
+  assert.match(told(header), /it contains no users/);
   assert.match(told(header + 'x,\n'.repeat(50)), /: line 2 and 49 more: "x" is not a mail address\. Nothing/);
   const different = Array.from({ length: 50 }, (_, index) => `x${index},\n`);
   assert.match(told(header + different.join('')), /; and 40 more\./);

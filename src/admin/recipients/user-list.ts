@@ -134,7 +134,7 @@ export function readUserList(text: string, acceptedDomains: readonly string[] = 
     return person;
   });
   if (faults.length === 0) faults.push(...namedTwice(people));
-  if (people.length === 0) faults.push('nobody is in it');
+  if (people.length === 0) faults.push('it contains no users');
   refuseUserList(faults);
   return { people, unused, notes: groupByReason(notes) };
 }

@@ -52,7 +52,7 @@ export const administratorDomains = z
   .min(1, 'it is empty. Give all to unbind')
   .max(MAX_BOUND_DOMAINS, `at most ${MAX_BOUND_DOMAINS}`)
   .describe(
-    'Binds the role to these accepted domains, comma-separated: their people, groups, tracking and queues, and nothing else. all: the whole cluster.',
+    'Binds the role to these accepted domains, comma-separated: their users, groups, tracking and queues, and nothing else. all: the whole cluster.',
   );
 
 /** Canonical; undefined for `all`. Problem('DomainRefused' | 'FormatLevelTooLow') */
@@ -73,7 +73,7 @@ export async function boundDomains(
 /** Why the register takes no further one of this kind. */
 export function tooMany({ domains }: Pick<AdministratorRecord, 'domains'>): string {
   const state = domains === undefined ? `${MAX_ADMINISTRATORS}` : `${MAX_DOMAIN_ADMINISTRATORS} with domains`;
-  return `there are ${state} already. Remove-ExchangeAdministrator makes room.`;
+  return `there are ${state} already. Remove one with Remove-ExchangeAdministrator.`;
 }
 
 export const administratorPassword = password
@@ -145,6 +145,6 @@ export function refuseLast(document: RegisterDocument, identity: string, isForce
   if (isForced || !isLastWithAll(document, identity)) return;
   throw new Problem(
     'LastAdministrator',
-    `Cannot revoke the rights of ${quoted(identity)}: nobody else has the role ServerAdmin. Give it to somebody first, or use -Force; then the token in admin/token is the only way to change anything.`,
+    `Cannot revoke the rights of ${quoted(identity)}: no other administrator has the role ServerAdmin. Give it to another one first, or use -Force; then the token in admin/token is the only way to change anything.`,
   );
 }

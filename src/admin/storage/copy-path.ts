@@ -52,7 +52,7 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
   const traits = traitsOf(group.record, copy);
   const wanted = order.folder.toLowerCase() === USUAL_FOLDER ? null : order.folder;
   if (wanted === null && placeOf(copy) !== undefined)
-    throw refused(group, copy, 'a second copy of a host has no place in its data folder. Give a path');
+    throw refused(group, copy, "a host's second copy cannot be in its data folder. Give a path");
   if (order.configurationOnly) return writeDown(context, { group, copy, traits }, wanted);
   const { movingTo, ...present } = traits;
   const isThere = movingTo === undefined && wanted === (present.folder ?? null);
@@ -156,7 +156,7 @@ function chooseCopy(group: StorageGroup, server: string | undefined): string {
   if (sharedStorage)
     throw refused(group, only, 'several hosts use them. Move-Mailbox moves mailboxes to another storage group');
   if (server === undefined && others.length > 0)
-    throw refused(group, only, `there are several copies (${copies.join(', ')}). Say which with -Server`);
+    throw refused(group, only, `there are several copies (${copies.join(', ')}). Choose one with -Server`);
   const copy = server === undefined ? only : sameName(copies, server);
   if (copy === undefined) throw refused(group, server ?? '', `it has no copy. Copies: ${copies.join(', ')}`);
   if (copy === active && hasFailoverTarget(group.record, copy))

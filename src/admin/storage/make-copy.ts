@@ -90,7 +90,7 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyRe
   if (host === undefined) {
     throw new Problem(
       'PlaceMissing',
-      `Cannot create a copy of ${group.identity}: say where. -StandbyMachine names another host, -CopyLogFolderPath a folder on another disk of the active host.`,
+      `Cannot create a copy of ${group.identity}: no location was given. -StandbyMachine names another host, -CopyLogFolderPath a folder on another disk of the active host.`,
     );
   }
   const standby = lagOf(place);

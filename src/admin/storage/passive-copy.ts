@@ -30,7 +30,7 @@ export function choosePassiveCopy(
   if (passive.length === 1 && passive[0] !== undefined) return { group, host: passive[0] };
   throw new Problem(
     'CopyAmbiguous',
-    `${cannot}: there are several (${passive.join(', ')}). Say which with -StandbyMachine.`,
+    `${cannot}: there are several (${passive.join(', ')}). Choose one with -StandbyMachine.`,
   );
 }
 

@@ -25,7 +25,7 @@ export const dataHostNames = z
   );
 
 export const fromArchive = flag(
-  "Takes what the archive's newest base has from there, and only the rest from the active copy. For a slow link between the nodes.",
+  'Seeds from the newest base in the archive, and copies only the rest from the active copy. For a slow link between the nodes.',
 );
 
 export interface SeedParameters {

@@ -192,7 +192,7 @@ async function mustAnswer(context: AdminContext, name: string, hosts: readonly s
   if (silent.length === 0) return;
   throw temporaryProblem(
     'HostsSilent',
-    `Cannot create storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start what is down, or name only machines that run; Enable-StorageGroupCopy adds the others later.`,
+    `Cannot create storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start the hosts that are down, or name only running machines; Enable-StorageGroupCopy adds the others later.`,
   );
 }
 

@@ -87,7 +87,7 @@ test('replication health: a vote that can be read and not written: told, by its 
 
   share.isReadOnly = false;
   const [left, ...others] = await failed();
-  assert.match(left ?? '', /^QuorumGroup: it stands, but not every vote counts: mbx01-node2: /);
+  assert.match(left ?? '', /^QuorumGroup: the quorum holds, but not every vote counts: mbx01-node2: /);
   assert.deepEqual(others, []);
   await rmdir(obstacle);
   assert.deepEqual(await failed(), []);

@@ -14,7 +14,7 @@ export const getAlertSettings = declareCommand({
     { name: 'Mail', type: 'list', description: 'The addresses that get alerts.' },
     { name: 'From', type: 'text', description: 'The sender address; empty: postmaster at the default domain.' },
     { name: 'Relay', type: 'text', description: 'The SMTP relay for alert mail.' },
-    { name: 'RelayImplicitTls', type: 'boolean', description: 'Whether TLS begins at once, on whatever port.' },
+    { name: 'RelayImplicitTls', type: 'boolean', description: 'Whether implicit TLS is used, on any port.' },
     { name: 'RelayUser', type: 'text', description: 'The login at the relay.' },
     { name: 'Webhook', type: 'text', description: "The server of the webhook, without the URL's path." },
     { name: 'Command', type: 'text', description: `${HIDDEN_COMMAND} if a shell command is set.` },

@@ -25,7 +25,7 @@ export const enableArchive = declareCommand({
   name: 'Enable-Archive',
   synopsis: 'Starts the continuous, encrypted backup of the cluster to a bucket or a share.',
   description:
-    'From now on, the log of every storage group is sent to the archive within seconds, with a base from time to time, so that any second within -Keep can be restored. Everything is compressed, and encrypted with the key in -KeyFile; without that key nothing can be restored, so keep a copy away from the cluster. Every node tries the store first. Running the command again with the same place and key only applies the other settings.',
+    'From now on, the log of every storage group is sent to the archive within seconds, with a base from time to time, so that any point in time within -Keep can be restored. Everything is compressed, and encrypted with the key in -KeyFile; without that key nothing can be restored, so keep a copy away from the cluster. Every node tries the store first. Running the command again with the same location and key only applies the other settings.',
   parameters: () =>
     z.strictObject({
       To: name('s3://BUCKET/PATH, or the absolute path of a folder on a share that every node has mounted.'),
@@ -86,7 +86,7 @@ async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' 
   }
   for (const warning of neighbours(begun)) context.reportProgress(`Warning: ${archive.to} ${warning}`);
   await untilSettingsApplied(context);
-  context.reportProgress(`The first bases are on their way to ${archive.to}. Get-Archive shows how far they are`);
+  context.reportProgress(`The first bases are being sent to ${archive.to}. Get-Archive shows the progress`);
 }
 
 /** A restore takes the newest history, and this one would be empty. */
@@ -116,6 +116,6 @@ function spelling(to: string): string {
 }
 
 function enabledAlready(how: string, what: string): Problem {
-  const next = `To change the ${what}, run Disable-Archive first; what was archived so far needs the old place and key`;
+  const next = `To change the ${what}, run Disable-Archive first; what was archived so far needs the old location and key`;
   return new Problem('ArchiveEnabled', `${CANNOT}: it is enabled already, ${how}. ${next}.`);
 }

@@ -50,7 +50,7 @@ export const getArchive = declareCommand({
     { name: 'Endpoint', type: 'text', description: "The address of an S3 store other than Amazon's." },
     { name: 'Region', type: 'text', description: 'The region of the bucket, if set.' },
     { name: 'AccessKeyId', type: 'text', description: 'The ID of the access key.' },
-    { name: 'Keep', type: 'text', description: 'How far back any second can be restored.' },
+    { name: 'Keep', type: 'text', description: 'How far back a point-in-time restore can go.' },
     { name: 'DrillInterval', type: 'text', description: 'The time between two drills.' },
     { name: 'History', type: 'text', description: 'The folder in the archive that this cluster writes to.' },
     { name: 'Since', type: 'time', description: 'When it began to write there.' },

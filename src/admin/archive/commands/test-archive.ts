@@ -16,7 +16,7 @@ export const testArchive = declareCommand({
   name: 'Test-Archive',
   synopsis: 'Restores storage groups from the archive and compares them with the active copies.',
   description:
-    'Runs the drill that otherwise runs at the interval of Set-Archive, for one storage group or all in turn. The node with the active copy restores what a restore without options would choose into a temporary folder, which needs room for the database and the log, compares the two, and verifies every message. Mail is served meanwhile. After a failed drill, a new base is sent in full. The exit code is 1 unless every drill passed.',
+    'Runs the drill that otherwise runs at the interval of Set-Archive, for one storage group or all in turn. The node with the active copy restores what a restore without options would choose into a temporary folder, which needs disk space for the database and the log, compares the two, and verifies every message. Mail is served meanwhile. After a failed drill, a new base is sent in full. The exit code is 1 unless every drill passed.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'Server Administrator',
   change: {

@@ -65,7 +65,7 @@ export const optimizeCluster = declareCommand({
   ],
   examples: [
     { line: 'Optimize-Cluster -WhatIf', what: 'Lists what would be created and moved.' },
-    { line: 'Optimize-Cluster', what: 'Puts a new node to work.' },
+    { line: 'Optimize-Cluster', what: 'Moves load to a new node.' },
     { line: 'Optimize-Cluster -ActiveCopiesOnly', what: 'Spreads the active copies again after a failover.' },
   ],
   handler: async (context, { ActiveCopiesOnly: isActiveOnly, MaxConcurrentMoves: atOnce }) => {

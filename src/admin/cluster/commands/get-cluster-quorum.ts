@@ -13,7 +13,7 @@ const kinds = {
 
 export const getClusterQuorum = declareCommand({
   name: 'Get-ClusterQuorum',
-  synopsis: 'Shows the quorum: who votes on the register.',
+  synopsis: 'Shows the quorum: the votes on the register.',
   description:
     'One row for each vote, as seen by the queried host. Every decision needs a majority of them. With an odd number of nodes, the witness does not vote and is not shown.',
   positional: [],

@@ -22,7 +22,7 @@ export const getProcessStatus = declareCommand({
   columns: [
     { name: 'Server', type: 'text', description: 'The host.' },
     { name: 'Process', type: 'text', description: 'service, hub, access, or copy.' },
-    { name: 'StorageGroupName', type: 'text', description: 'Of a copy.' },
+    { name: 'StorageGroupName', type: 'text', description: 'The storage group, if the process is a copy.' },
     { name: 'LongestTurnMilliseconds', type: 'number', description: 'The longest turn of the last 5 to 10 minutes.' },
     {
       name: 'TurnPercentile999Milliseconds',

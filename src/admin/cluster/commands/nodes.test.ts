@@ -104,7 +104,7 @@ test('add node: a further hub: every host is told, and it gets no vote and no co
 test('evict: a hub: only while another one is there, and nothing waits in its queue', async () => {
   const cluster = new FakeCluster();
   const evict = () => run(cluster, 'Remove-ClusterNode', { Identity: 'hub1' });
-  await assert.rejects(evict(), { code: 'LastDoor', message: /the only host by which mail comes in/ });
+  await assert.rejects(evict(), { code: 'LastDoor', message: /the only host through which mail comes in/ });
   cluster.networks = { ...cluster.networks, hosts: [...cluster.networks.hosts, { name: 'hub2', isNode: false }] };
   const queue = { storageGroup: GROUP, messages: 1 };
   const frontEnds = [{ role: 'hub', faults: [], lost: null, traffic: { queues: [queue] } }];

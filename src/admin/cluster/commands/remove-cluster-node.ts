@@ -127,7 +127,10 @@ async function mustLeaveFrontEnds(context: AdminContext, host: string): Promise<
   for (const role of ['hub', 'access'] as const) {
     if (!roles.includes(role) || hosts.some((other) => other.name !== host && other.roles.includes(role))) continue;
     const what = role === 'hub' ? 'mail comes in' : 'users connect';
-    throw new Problem('LastDoor', `Cannot evict ${host}: it is the only host by which ${what}. Add another one first.`);
+    throw new Problem(
+      'LastDoor',
+      `Cannot evict ${host}: it is the only host through which ${what}. Add another one first.`,
+    );
   }
   const waiting = (await waitingMail(context)).filter(({ Identity }) => String(Identity).startsWith(`${host}\\`));
   if (waiting.length === 0) return;

@@ -22,7 +22,7 @@ test('servers: a second one is made with its storage group, and goes when that h
   assert.equal(cluster.others[SECOND]?.active, 'mbx01-node2');
   assert.deepEqual(cluster.asked.at(-1)?.body, { from: GROUP, to: SECOND }, 'its people send as the others do');
   assert.equal((await run(cluster, 'Get-ClusteredMailboxServerStatus')).length, 2);
-  await assert.rejects(run(cluster, 'New-StorageGroup', { Identity: 'Third' }), { message: /Say which with -Server/ });
+  await assert.rejects(run(cluster, 'New-StorageGroup', { Identity: 'Third' }), { message: /Choose one with -Server/ });
 
   const rename = (Name: string) => run(cluster, 'Set-MailboxServer', { Identity: 'mbx02', Name });
   await assert.rejects(rename('Mbx01'), { code: 'ServerRefused' });

@@ -72,7 +72,7 @@ export const setClusterNetwork = declareCommand({
     if (wordsOf(settings).length === 0) {
       throw new Problem(
         'NothingToSet',
-        'Cannot change a network: say -Role, -Priority, -HeartbeatIntervalMs or -ToleratedHeartbeats.',
+        'Cannot change a network: give -Role, -Priority, -HeartbeatIntervalMs or -ToleratedHeartbeats.',
       );
     }
     const { name: network, heartbeat: before } = networkCalled(context.networks, identity);
@@ -114,7 +114,7 @@ function heartbeatOf(network: string, before: HeartbeatSettings, settings: Setti
   if (silenceMs >= LEAST_SILENCE_MS && silenceMs <= MOST_SILENCE_MS) return heartbeat;
   const why =
     silenceMs < LEAST_SILENCE_MS
-      ? 'a machine that is merely busy is silent for that long'
+      ? 'a machine that is only busy can be silent for that long'
       : 'connections would notice the loss long before';
   throw new Problem(
     'HeartbeatsUnfit',

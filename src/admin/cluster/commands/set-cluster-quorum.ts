@@ -22,7 +22,7 @@ export const setClusterQuorum = declareCommand({
       ...witnessParameters,
       QuorumDisk: z
         .string()
-        .regex(/^\/.{0,4000}$/, 'a path from the root, such as /mnt/quorum')
+        .regex(/^\/.{0,4000}$/, 'an absolute path, such as /mnt/quorum')
         .describe('A directory that becomes the only vote.')
         .optional(),
       ...etcdParameters,

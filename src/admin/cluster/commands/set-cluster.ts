@@ -49,7 +49,7 @@ export const setCluster = declareCommand({
     if (hasAddress) await changeMovingAddresses(context, CLUSTER, given);
     if (text === undefined && hasAddress) return;
     if (text === undefined) {
-      throw new Problem('NothingToSet', 'Cannot change the cluster: say -TakeoverTime, -Address or -AddressCommand.');
+      throw new Problem('NothingToSet', 'Cannot change the cluster: give -TakeoverTime, -Address or -AddressCommand.');
     }
     mustWriteLevel(await context.register(), neededLevel.takeoverTime, 'Cannot change the takeover time');
     const timeMs = present(parseDuration(text, SECOND_MS), 'The schema has read it');

@@ -42,7 +42,7 @@ export const startClusterNode = declareCommand({
   defaultFormat: 'List',
   examples: [
     { line: 'Start-ClusterNode -ForceQuorum -WhatIf', what: 'Shows which hosts are evicted, and what may be lost.' },
-    { line: 'Start-ClusterNode -ForceQuorum', what: 'Makes the surviving node serve.' },
+    { line: 'Start-ClusterNode -ForceQuorum', what: 'Activates the copies on the surviving node.' },
   ],
   handler: async (context, parameters) => {
     const plan = await planOf(context, parameters);

@@ -21,7 +21,7 @@ export const startClusteredMailboxServer = declareCommand({
     if (server.record.stopped === undefined) {
       throw new Problem(
         'NotStopped',
-        `Cannot start ${server.name}: it was not stopped. Get-ClusteredMailboxServerStatus says how it is.`,
+        `Cannot start ${server.name}: it was not stopped. Get-ClusteredMailboxServerStatus shows its state.`,
       );
     }
     await context.changeRegister((document) => startServer(document, server.name));

@@ -24,7 +24,7 @@ export const testDomain = declareCommand({
   permission: 'View-Only Administrator',
   columns: [
     ...recordColumns,
-    { name: 'Result', type: 'text', description: 'Passed, Warning, Unknown (DNS does not say) or *FAILED*.' },
+    { name: 'Result', type: 'text', description: 'Passed, Warning, Unknown (DNS does not respond) or *FAILED*.' },
     { name: 'Error', type: 'text', description: 'What differs, and what to do.' },
   ],
   table: ['Purpose', 'Name', 'Type', 'Result', 'Error'],

@@ -16,7 +16,7 @@ import { storedAccess } from './find-access.ts';
 
 /** Every type in `accessAfter` has one. */
 const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: string) => string>>> = {
-  Password: (mailbox) => `whoever knows the password of ${mailbox} can still log in, until it is reset`,
+  Password: (mailbox) => `anyone who knows the password of ${mailbox} can still log in, until it is reset`,
   AppPassword: (mailbox, names) => `the app passwords of ${mailbox} stay valid (${names})`,
   Passkey: (mailbox, names) => `the passkeys of ${mailbox} stay valid (${names})`,
   FullAccess: (mailbox, names) => `${names} can still open ${mailbox}`,

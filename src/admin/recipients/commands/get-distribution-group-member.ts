@@ -29,9 +29,13 @@ export const getDistributionGroupMember = declareCommand({
       name: 'RecipientType',
       type: 'text',
       description:
-        'UserMailbox, MailUniversalDistributionGroup, or MailContact in another domain; null where nobody has the address, or its storage group does not answer.',
+        'UserMailbox, MailUniversalDistributionGroup, or MailContact in another domain; null if no recipient has the address, or its storage group does not answer.',
     },
-    { name: 'Guid', type: 'text', description: 'The same on every copy, for ever; null for who has no mailbox here.' },
+    {
+      name: 'Guid',
+      type: 'text',
+      description: 'Permanent, and the same on every copy; null for a member without a mailbox here.',
+    },
   ],
   table: ['Name', 'PrimarySmtpAddress', 'RecipientType'],
   examples: [{ line: 'Get-DistributionGroupMember sales@example.test', what: 'Shows who gets the mail to the group.' }],

@@ -23,7 +23,7 @@ export const getDistributionGroup = declareCommand({
       Anr: name('Only groups that have all these words in their display name or addresses.').optional(),
       Member: name('Only groups that have this mailbox, group or external address as a direct member.').optional(),
       Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many groups to skip, for paging.'),
-      ResultSize: resultSize('How many groups are shown at most.'),
+      ResultSize: resultSize('The maximum number of groups.'),
     }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',

@@ -52,7 +52,7 @@ export const getMailboxStatistics = declareCommand({
     {
       name: 'LastLoggedOnUserAccount',
       type: 'text',
-      description: 'Who it was: the owner, or a user with full access.',
+      description: 'Who logged in: the owner, or a user with full access.',
     },
     {
       name: 'LastLogonAppPassword',

@@ -102,7 +102,7 @@ test('New-Mailbox -FromPasswdFile: a wrong line or parameter: nothing is created
     [{ FromPasswdFile: `anna:${MD5}\nbo@own.test;${MD5}` }, /line 2: it does not begin with a user name/],
     [{ FromPasswdFile: `anna:${MD5}::::::userdb_quota_rule=*:storage=lots` }, /line 1: its quota is not valid/],
     [{ FromPasswdFile: `anna:${MD5}`, Domain: 'rival.test' }, /rival\.test is not an accepted one/],
-    [{ FromPasswdFile: '# nobody' }, /nobody is in it/],
+    [{ FromPasswdFile: '# nobody' }, /it contains no users/],
     [{ FromPasswdFile: 'anna:x', DefaultScheme: 'ROT13' }, /not a supported scheme/],
     [{ FromPasswdFile: 'anna:x', FromCsv: 'Email\nbo@own.test' }, /either -FromCsv or -FromPasswdFile/],
     ...[MD5, `!${MD5}`, `{CRAM-MD5}${'7f'.repeat(32)}`, `$y$j9T$salt$${'h'.repeat(43)}`].map(

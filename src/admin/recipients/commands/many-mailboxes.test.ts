@@ -39,7 +39,7 @@ test('New-Mailbox -FromCsv: makes everybody, with password and addresses; given 
     more.map((row) => row['DisplayName']),
     ['Cy'],
   );
-  assert.match(cluster.progress.at(-1) ?? '', /2 of 3 were there already/);
+  assert.match(cluster.progress.at(-1) ?? '', /2 of 3 already existed/);
   const whatIf = { command: 'New-Mailbox', parameters: { FromCsv: LIST, WhatIf: true } };
   assert.equal((await execute(cluster, whatIf, 'Server Administrator')).whatIf, 'Create the mailboxes of the list (2)');
 });

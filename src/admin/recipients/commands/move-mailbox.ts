@@ -35,7 +35,7 @@ export const moveMailbox = declareCommand({
         Force: flag('Moves a mailbox although folder rights stop working.'),
       })
       .refine(({ Identity: names, SourceDatabase: from }) => (names === undefined) !== (from === undefined), {
-        error: 'say which mailboxes: by name, or all of one storage group with -SourceDatabase',
+        error: 'specify the mailboxes: by name, or all of one storage group with -SourceDatabase',
         path: ['Identity'],
       }),
   aliases: { TargetStorageGroup: 'TargetDatabase', SourceStorageGroup: 'SourceDatabase' },

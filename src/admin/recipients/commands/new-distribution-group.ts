@@ -27,7 +27,7 @@ export const newDistributionGroup = declareCommand({
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   unboundOnly: ['StorageGroup'],
-  change: { asks: false, describe: ({ Identity: address }) => `Make group ${address}` },
+  change: { asks: false, describe: ({ Identity: address }) => `Create group ${address}` },
   columns: groupColumns,
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],
   examples: [

@@ -55,7 +55,7 @@ export const newMailbox = declareCommand({
       // The domain does not affect the count, except for a user who is listed both with and without it.
       const list = listOf(parameters, ['domain.invalid']);
       return list === undefined
-        ? `Make mailbox ${parameters.Identity}`
+        ? `Create mailbox ${parameters.Identity}`
         : `Create the mailboxes of the list (${list.people.length})`;
     },
   },

@@ -18,7 +18,7 @@ export const removeLdapDirectory = declareCommand({
     }),
   permission: 'Server Administrator',
   change: { asks: true, describe: () => 'Stop using the LDAP directory' },
-  examples: [{ line: 'Remove-LdapDirectory', what: 'Asks first.' }],
+  examples: [{ line: 'Remove-LdapDirectory', what: 'Stops using it after confirmation.' }],
   handler: async (context, { ResetBindings: resets }) => {
     await setDirectory(context, null);
     for (const { name } of resets ? storageGroupsOf(await context.register()) : [])

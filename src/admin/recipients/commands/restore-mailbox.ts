@@ -43,7 +43,7 @@ export const restoreMailbox = declareCommand({
       ).optional(),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
       Server: name(
-        'The host that has the folder, or room for the temporary copy. Default: the host that runs the command; for the archive, a node.',
+        'The host that has the folder, or space for the temporary copy. Default: the host that runs the command; for the archive, a node.',
       ).optional(),
     }),
   positional: ['Identity', 'Path'],

@@ -63,7 +63,7 @@ export function readPasswdFile(text: string, options: PasswdFileOptions): UserLi
     if (first === undefined) people.set(canonicalAddress(person.address), { line, ...person });
     else note(`left out: ${person.address} is already in line ${first.line}`);
   }
-  if (people.size === 0 && faults.length === 0) faults.push('nobody is in it');
+  if (people.size === 0 && faults.length === 0) faults.push('it contains no users');
   refuseUserList(faults);
   return { people: [...people.values()], unused: [], notes: groupByReason(notes) };
 }

@@ -10,7 +10,7 @@ export const getMailboxAutoReplyConfiguration = declareCommand({
   name: 'Get-MailboxAutoReplyConfiguration',
   synopsis: "Shows a mailbox's automatic replies (out of office, absence note).",
   description:
-    'Shows the note that was set in Holdfast. A note that was set in a mail program or in webmail is in OtherScript; Get-SieveScript prints it.',
+    'Shows the reply that was set in Holdfast. A reply that was set in a mail client or in webmail is in OtherScript; Get-SieveScript prints it.',
   parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',

@@ -17,7 +17,7 @@ export const setSieveScript = declareCommand({
   name: 'Set-SieveScript',
   synopsis: 'Uploads, activates or deactivates a mail rule (Sieve script).',
   description:
-    "A script with a mistake is refused with its line. A mailbox has one active script. The organisation's active script runs before it for every mailbox, and its other scripts can be included with include :global. Uploading a script, and changing the organisation's, need the role Server Administrator.",
+    "A script with an error is refused, and the message names the line. A mailbox has one active script. The organisation's active script runs before it for every mailbox, and its other scripts can be included with include :global. Uploading a script, and changing the organisation's, need the role Server Administrator.",
   parameters: () =>
     z.strictObject({
       Identity: scriptName,
@@ -38,7 +38,7 @@ export const setSieveScript = declareCommand({
   ],
   handler: async (context, { Identity: name, Mailbox: mailbox, Script: text, Active: isActive }) => {
     if (text === undefined && isActive === undefined)
-      throw new Problem('ParameterInvalid', 'Cannot change the script: nothing is given. Give -Script or -Active.');
+      throw new Problem('ParameterInvalid', 'Cannot change the script: nothing was given. Give -Script or -Active.');
     await changeScript(context, mailbox, ruleMethods.setScript, (owner) => ({ owner, name, text, isActive }));
     if (isActive === false) await warnOfRemainingRules(context, mailbox);
   },

@@ -56,7 +56,7 @@ export const setExchangeAdministratorPassword = declareCommand({
       return changeAdministrator(document, identity, { credential, keptSession: context.caller.session });
     });
     if (isSet) return [];
-    throw new Problem('LoginRefused', 'Cannot set the password: it was changed by somebody else at this moment.');
+    throw new Problem('LoginRefused', 'Cannot set the password: another command has just changed it.');
   },
 });
 

@@ -107,7 +107,7 @@ async function continueSeries(
   }
   const reasons = [...refusals].map(([copy, reason]) => `On ${copy}: ${reason}`);
   const said = new Set(refusals.values()).size === 1 ? refusals.get(host) : reasons.join(' ');
-  const next = isFree ? '' : ' If the last backup lies on another host, leave out -Source and -StandbyMachine.';
+  const next = isFree ? '' : ' If the last backup is on another host, leave out -Source and -StandbyMachine.';
   throw new Problem('BackupNotPossible', `${said}${next}`);
 }
 

@@ -78,7 +78,7 @@ test('copy paths: the copy that serves, several without a name, shared storage, 
   const refuse = (parameters: object, message: RegExp): Promise<void> =>
     assert.rejects(run(cluster, { LogFolderPath: PATH, ...parameters }), { message });
   await refuse({ Server: 'mbx01-node1' }, /Move-ClusteredMailboxServer/);
-  await refuse({ Server: undefined }, /Say which with -Server/);
+  await refuse({ Server: undefined }, /Choose one with -Server/);
   await refuse({ Server: 'hub1' }, /it has no copy/);
   await refuse({ SystemFolderPath: '/disk3' }, /in one folder/);
   await refuse({ ConfigurationOnly: true }, /is running and has them open/);

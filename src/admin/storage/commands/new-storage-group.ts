@@ -78,7 +78,7 @@ function serverFor(document: RegisterDocument, identity: string | undefined): Cl
     const names = [only, ...others].join(', ');
     throw new Problem(
       'ParameterInvalid',
-      `Cannot choose a server: there are several (${names}). Say which with -Server.`,
+      `Cannot choose a server: there are several (${names}). Choose one with -Server.`,
     );
   }
   return findServer(document, identity ?? only);

@@ -204,7 +204,7 @@ function standbyCandidate(facts: ClusterFacts, group: StorageGroup, wanted: Want
   if (wanted.StandbyMachine === undefined && other !== undefined) {
     throw new Problem(
       'CopyAmbiguous',
-      `${cannot}: several could (${late.join(', ')}). Say which with -StandbyMachine.`,
+      `${cannot}: several could (${late.join(', ')}). Choose one with -StandbyMachine.`,
     );
   }
   const host = usableOn(facts, group, named, cannot);
@@ -234,7 +234,7 @@ function onlyUsable(facts: ClusterFacts, group: StorageGroup, cannot: string): s
   const ends = usable.map((host) => `${host}: ${lossAt(facts, group, host)}`);
   throw new Problem(
     'CopyAmbiguous',
-    `${cannot}: several could be (${ends.join('. ')}). Say which with -StandbyMachine.`,
+    `${cannot}: several could be (${ends.join('. ')}). Choose one with -StandbyMachine.`,
   );
 }
 

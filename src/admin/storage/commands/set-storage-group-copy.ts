@@ -55,7 +55,7 @@ function chosen(copies: readonly string[], machine: string | undefined, cannot: 
   const known =
     copies.length === 0
       ? 'there is no standby copy and no second copy on a host'
-      : `these can be: ${copies.join(', ')}. Say which with -StandbyMachine`;
+      : `these can be: ${copies.join(', ')}. Choose one with -StandbyMachine`;
   throw new Problem('CopyNotFound', `${cannot}: ${known}.`);
 }
 
