@@ -7,18 +7,16 @@
  *          └> subscriptions -> disks ──┴> commit point -> lease check -> answer
  *             of the other copies
  */
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+
 import { makeLsn } from '../../base/lsn.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
-import type { CopyRequests } from '../../cluster/copy-control.ts';
 import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { Journal } from '../../store/database/journal.ts';
 import type { RecordFormats } from '../../store/record-formats.ts';
 import { type Receipt, Receipts } from '../archive/receipts.ts';
-import type { CopyHosts } from '../copy-hosts.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { checkMayWrite, readsLevel } from '../format-gate.ts';
 import { replicationLimits } from '../limits.ts';
 import { AdaptivePoller } from '../maintenance/adaptive-poller.ts';
@@ -35,22 +33,17 @@ import { diskNearlyFull, notActive, notRedundant } from './journal-problems.ts';
 import { type LogMarks, RecentItems } from './recent-items.ts';
 import { type LossyEpoch, Subscription } from './subscription.ts';
 
-export interface ActiveCopyOptions {
-  readonly host: string;
-  readonly storageGroup: string;
+export interface ActiveCopyOptions
+  extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'requests' | 'clock' | 'logger'> {
   readonly epoch: number;
   readonly mode: ReplicationMode;
   /** The cluster's level at the start of this epoch. */
   readonly formatLevel: number;
   readonly formats: RecordFormats;
-  readonly copies: CopyHosts;
   readonly inSync: readonly string[];
   readonly lossy: LossyEpoch | null;
   readonly log: TransactionLog;
   readonly lease: LeaseHolder;
-  readonly requests: CopyRequests;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** True during a planned move, when no further change is accepted. */
   readonly isDraining: () => boolean;
   readonly shortage: () => Shortage;

@@ -4,19 +4,18 @@
  * otherwise holds the commit back for a limited number of log files. After a lossy failover, the old active copy then
  * only has to cut its log. It never waits for a disconnected copy, because all changes are blocked during the wait.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
-import type { CopyHosts } from '../copy-hosts.ts';
+
+import { sleep } from '../../base/clock.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 import { notActive } from './journal-problems.ts';
 
 const POLL_INTERVAL_MS = 5;
 
-export interface DatabaseGateOptions {
+export interface DatabaseGateOptions extends Pick<CopyOptions, 'copies' | 'clock'> {
   readonly mode: ReplicationMode;
-  readonly copies: CopyHosts;
   readonly isConnected: (host: string) => boolean;
-  readonly clock: Clock;
   readonly commit: CommitPoint;
   /** The generation of the open log file. */
   readonly generation: () => number;

@@ -3,27 +3,21 @@
  * decide, and sends one change at a time to the register. While the outcome of a change is unknown, commits keep
  * waiting for the copy concerned, and the request is repeated.
  */
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+
 import { messageOf } from '../../base/problem.ts';
-import type { CopyRequests, RequestResult } from '../../cluster/copy-control.ts';
+import type { RequestResult } from '../../cluster/copy-control.ts';
 import { decideGrow, type GrowStep } from '../../cluster/decisions/grow.ts';
 import { type CopyDelay, decideShrink } from '../../cluster/decisions/shrink.ts';
-import type { CopyHosts } from '../copy-hosts.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import type { ReplicationHello } from '../protocol.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 import type { Subscription } from './subscription.ts';
 
-export interface InSyncMembershipOptions {
-  readonly host: string;
-  readonly storageGroup: string;
+export interface InSyncMembershipOptions
+  extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'requests' | 'clock' | 'logger'> {
   readonly epoch: number;
   readonly mode: ReplicationMode;
-  readonly copies: CopyHosts;
-  readonly requests: CopyRequests;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly commit: CommitPoint;
   readonly subscriptions: ReadonlyMap<string, Subscription>;
   readonly endLsn: () => number;

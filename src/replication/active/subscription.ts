@@ -6,15 +6,14 @@
 
 import { Signal } from '../../base/async/signal.ts';
 import { Throttle } from '../../base/async/throttle.ts';
-import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import type { LogItem, TransactionLog } from '../../log/transaction-log.ts';
 import type { Receipt } from '../archive/receipts.ts';
 import { lastCommonLsn } from '../common-point.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import {
   decodeTargetFrame,
@@ -31,7 +30,7 @@ export interface LossyEpoch {
   readonly isSetBack?: boolean;
 }
 
-export interface SubscriptionOptions {
+export interface SubscriptionOptions extends Pick<CopyOptions, 'clock' | 'logger'> {
   readonly channel: Channel;
   /** The name of the follower. */
   readonly copy: string;
@@ -47,8 +46,6 @@ export interface SubscriptionOptions {
   readonly onReceipt?: (receipt: Receipt) => void;
   readonly onHigherEpoch: (epoch: number) => void;
   readonly onClosed: (subscription: Subscription, reason: string) => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** While the active copy cannot read its own log files, only a seed can bring the follower up to date. */

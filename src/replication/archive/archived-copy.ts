@@ -1,10 +1,10 @@
 /** A copy as the archive's senders see it. */
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+
 import { formatLsn } from '../../base/lsn.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { CopyFiles } from '../copy-files.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import type { Archive } from './archive.ts';
 import type { Fork } from './branches.ts';
@@ -32,8 +32,7 @@ export interface CopyRole {
   readonly receipts?: Receipts;
 }
 
-export interface ArchivedCopy {
-  readonly storageGroup: string;
+export interface ArchivedCopy extends Pick<CopyOptions, 'storageGroup' | 'clock' | 'logger' | 'yieldTurn'> {
   readonly files: CopyFiles;
   /** Undefined while it sends nothing: a standby copy, or one that is suspended, seeded or failed. */
   readonly role: () => CopyRole | undefined;
@@ -44,9 +43,6 @@ export interface ArchivedCopy {
   readonly servedMs: () => number | null;
   /** There is a new tail in its quarantine. */
   readonly onPutAside: () => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly yieldTurn: () => Promise<void>;
 }
 
 /** One log on its way into one archive. */

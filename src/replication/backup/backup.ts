@@ -6,13 +6,14 @@
  * It holds what is committed and nothing else. A passive copy's log may go further than what it has applied; that part
  * may yet be withdrawn.
  */
+
 import { ByteProgress } from '../../base/byte-progress.ts';
-import type { Clock } from '../../base/clock.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { closedName, decodeHeader } from '../../log/log-file.ts';
 import type { LogReader } from '../../log/log-reader.ts';
 import { readFrame } from '../../log/record.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import type { SeedSnapshot } from '../seeding/seed-manifest.ts';
 import { SeedProgress } from '../seeding/seed-progress.ts';
@@ -35,18 +36,14 @@ export interface BackupPlace {
 }
 
 /** The copy that is backed up. */
-export interface BackupSource {
-  readonly host: string;
-  readonly storageGroup: string;
+export interface BackupSource extends Pick<CopyOptions, 'host' | 'storageGroup' | 'circularLogging' | 'clock'> {
   readonly signature: string;
   readonly reader: LogReader;
   readonly firstGeneration: number;
   readonly firstReadableLsn: number;
-  readonly circularLogging: boolean;
   /** The last LSN that is committed and applied here. */
   committedLsn(): number;
   takeSnapshot(): Promise<SeedSnapshot>;
-  readonly clock: Clock;
   onProgress(line: string): void;
 }
 

@@ -1,18 +1,14 @@
 /** The requesting end of the history service: another copy's log, and where it parts from this copy's. */
+
 import { decode } from '../../base/binary.ts';
-import type { Clock } from '../../base/clock.ts';
 import { call, encodeBody } from '../../base/wire/method.ts';
-import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { searchCommonLsn } from '../common-point.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { chainAt, HISTORY_SERVICE, type HistoryDescription, historyMethods, logBatch } from './history-service.ts';
 
-export interface PeerOptions {
-  readonly storageGroup: string;
-  readonly network: Network;
-  readonly clock: Clock;
-}
+export type PeerOptions = Pick<CopyOptions, 'storageGroup' | 'network' | 'clock'>;
 
 export class PeerHistory {
   readonly copy: string;

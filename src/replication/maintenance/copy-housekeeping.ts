@@ -1,8 +1,7 @@
 /**
  * The work on a copy besides replication: backups, archiving, the content index, disk checks and short database tasks.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
 import type { ContentIndexStatus } from '../../store/index/content-index.ts';
@@ -18,7 +17,6 @@ import type { BackupManifest, BackupType } from '../backup/backup-manifest.ts';
 import type { BackupTaken, BackupTimes } from '../backup/backup-state.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyOptions } from '../copy-options.ts';
-import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import type { Quarantine, QuarantineFacts } from '../passive/quarantine.ts';
 import type { SeedReport } from '../seeding/seed-progress.ts';
@@ -40,13 +38,19 @@ export interface HousekeepingFacts {
   readonly archive: ArchiveFacts | null;
 }
 
-export interface CopyHousekeepingOptions extends Pick<CopyOptions, 'archive' | 'pieceSizes' | 'yieldTurn'> {
-  readonly host: string;
-  readonly storageGroup: string;
-  readonly circularLogging: boolean;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly storage: CopyStorage;
+export interface CopyHousekeepingOptions
+  extends Pick<
+    CopyOptions,
+    | 'archive'
+    | 'pieceSizes'
+    | 'yieldTurn'
+    | 'host'
+    | 'storageGroup'
+    | 'circularLogging'
+    | 'clock'
+    | 'logger'
+    | 'storage'
+  > {
   readonly files: CopyFiles;
   /** Undefined on a passive copy. */
   readonly active: () => Pick<ActiveCopy, 'committedLsn' | 'exposedChanges' | 'commitTimes'> | undefined;

@@ -8,14 +8,11 @@
  */
 
 import { encodeCheckedJson } from '../../base/checked-json.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import type { Network } from '../../base/wire/network.ts';
 import { type Disk, joinName } from '../../log/disk.ts';
 import { LOG_FOLDER, listLogFiles } from '../../log/folder.ts';
-import type { CopyHosts } from '../copy-hosts.ts';
-import type { CopyStorage } from '../copy-storage.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import { decodeSourceFrame, type ReplicationHello } from '../protocol.ts';
 import type { CopySeeding } from '../seeding/copy-seeding.ts';
@@ -40,14 +37,8 @@ export const REPAIRABLE: Readonly<Record<string, CopyDamage['what']>> = {
   TooManyFiles: 'opening',
 };
 
-export interface CopyRepairOptions {
-  readonly host: string;
-  readonly storageGroup: string;
-  readonly copies: CopyHosts;
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly storage: CopyStorage;
+export interface CopyRepairOptions
+  extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'network' | 'clock' | 'logger' | 'storage'> {
   readonly seeding: CopySeeding;
   /** Undefined while nothing is damaged, or no repair is allowed. */
   readonly damage: () => CopyDamage | undefined;

@@ -4,9 +4,11 @@
  * one with space, or else refuses changes and keeps serving reads. Copies hold the same data and fill up together, so
  * without the reserve none of them could be opened.
  */
+
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import type { EpochFile } from '../epoch-file.ts';
 import { replicationLimits } from '../limits.ts';
@@ -18,9 +20,7 @@ export interface WatchedFiles {
   readonly log: Pick<TransactionLog, 'isDiskFull' | 'checkFreeSpace'>;
 }
 
-export interface DiskSpaceMonitorOptions {
-  readonly storage: CopyStorage;
-  readonly logger: Logger;
+export interface DiskSpaceMonitorOptions extends Pick<CopyOptions, 'storage' | 'logger'> {
   readonly files: WatchedFiles;
 }
 

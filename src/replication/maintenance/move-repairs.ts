@@ -3,9 +3,8 @@
  * The restore writes no records itself: the old site has used the LSNs behind the restored log. So the copy does it in
  * its first epoch, before it has clients or followers.
  */
+
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { planMigrations } from '../../store/database/migrations.ts';
@@ -13,14 +12,13 @@ import { encodeFact } from '../../store/facts.ts';
 import { type MoveRepair, planMoveRepair } from '../../store/moves/interrupted-moves.ts';
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles } from '../copy-files.ts';
+import type { CopyOptions } from '../copy-options.ts';
 
 const MOVES_FILE = 'moves.json';
 
-export interface RepairParts {
+export interface RepairParts extends Pick<CopyOptions, 'clock' | 'logger'> {
   readonly storage: { readonly disk: Disk };
   readonly formatLevel: number;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** It replaces what an earlier attempt of the restore has noted. */

@@ -11,12 +11,11 @@
 
 import { Signal } from '../../base/async/signal.ts';
 import { Throttle } from '../../base/async/throttle.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/clock.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type Channel, isSilenceReason, type Network } from '../../base/wire/network.ts';
+import { type Channel, isSilenceReason } from '../../base/wire/network.ts';
 import { Receipts } from '../archive/receipts.ts';
-import type { CopyHosts } from '../copy-hosts.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import type { CopyHistory } from '../history/copy-history.ts';
 import { replicationLimits } from '../limits.ts';
 import {
@@ -58,17 +57,12 @@ export interface FollowedCopy {
   markComplete(): Promise<void>;
 }
 
-export interface FollowerOptions {
-  readonly storageGroup: string;
-  readonly copies: CopyHosts;
+export interface FollowerOptions
+  extends Pick<CopyOptions, 'storageGroup' | 'copies' | 'network' | 'clock' | 'logger' | 'onFatal'> {
   readonly copy: FollowedCopy;
   readonly history: Pick<CopyHistory, 'isDoubtful' | 'examine' | 'continuing' | 'noteProgress' | 'noteCommitted'>;
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** While the disk is nearly full (disk-space-monitor.ts), the follower accepts no records. */
   readonly isLowOnSpace: () => boolean;
-  readonly onFatal: (error: unknown) => void;
 }
 
 export interface FollowerState {

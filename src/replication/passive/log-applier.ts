@@ -2,19 +2,19 @@
  * Feeds the records of a copy's log to its database in order: from memory if they have just arrived, otherwise from the
  * log files. It works in time slices, so that a long replay does not block the thread.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { type RecordFormats, recordFormats } from '../../store/record-formats.ts';
 import type { Replayer } from '../../store/replay.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { checkIsKnown } from '../format-gate.ts';
 import { replicationLimits } from '../limits.ts';
 import { PendingRecords } from './pending-records.ts';
 import { splitFrames } from './split-frames.ts';
 
-interface LogApplierOptions {
-  readonly clock: Clock;
-  readonly yieldTurn: () => Promise<void>;
+interface LogApplierOptions extends Pick<CopyOptions, 'clock' | 'yieldTurn'> {
   readonly formats?: RecordFormats;
   readonly log: () => TransactionLog;
   readonly appliedLsn: () => number;

@@ -7,26 +7,24 @@
  * Progress is not stored. This copy's own database, which follows the active copy, shows whether a message is back.
  * When it has all of them, they are in this copy's log too, and the tail is marked as settled.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+
+import { sleep } from '../../base/clock.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ForkFinding } from '../../cluster/register/rollback-findings.ts';
 import { DivergentTail, type TailMessage, type TailMessageState } from '../../store/delivery/divergent-tail.ts';
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { listTails, markSettled, readTail, saveTail, type Tail, type TailCounts } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
-import { keyOf, type MailReturn, type Missing, partsOf, type ReturnMail, sendOne } from './mail-return.ts';
+import { keyOf, type MailReturn, type Missing, partsOf, sendOne } from './mail-return.ts';
 import { isPremature, listQuarantinedChanges, type QuarantinedChange } from './quarantine-report.ts';
 
-export interface QuarantineOptions {
+export interface QuarantineOptions extends Pick<CopyOptions, 'clock' | 'logger' | 'returnMail' | 'onFatal'> {
   readonly files: CopyFiles;
   readonly storage: Pick<CopyStorage, 'disk'>;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly returnMail: ReturnMail;
   /** Undefined while this copy knows of no active copy. */
   readonly activeHost: () => string | undefined;
   /** Runs a short task on the database. Problem('CopyNotOpen' | 'NotPassive' | …), all temporary */
@@ -35,7 +33,6 @@ export interface QuarantineOptions {
   readonly replayLagMs: () => number;
   /** Called for each tail of a fork that is not settled. */
   readonly onFork: (fork: ForkFinding) => void;
-  readonly onFatal: (error: unknown) => void;
 }
 
 export interface QuarantineFacts extends TailCounts {

@@ -3,16 +3,15 @@
  * is reseeded. Records that only its old log has are quarantined: after a forced activation they may exist nowhere
  * else.
  */
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+
 import { Problem } from '../../base/problem.ts';
-import { type Channel, type Network, overNetwork } from '../../base/wire/network.ts';
+import { type Channel, overNetwork } from '../../base/wire/network.ts';
 import { listLogFiles } from '../../log/folder.ts';
 import type { ArchiveSetup } from '../archive/archive-facts.ts';
 import { lastCommonLsn } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
-import type { CopyStorage } from '../copy-storage.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { QUARANTINE } from '../divergent-tails.ts';
 import { filesWithEarlierPieces } from '../earlier-pieces.ts';
 import { exportBranch } from '../history/branch-export.ts';
@@ -24,22 +23,17 @@ import type { SeedReport } from './seed-progress.ts';
 import { SeedSource } from './seed-source.ts';
 import { type ForkedCopy, logFileNames, type OldLog } from './seed-staging.ts';
 
-export interface CopySeedingOptions {
+export interface CopySeedingOptions
+  extends Pick<CopyOptions, 'storageGroup' | 'storage' | 'network' | 'clock' | 'logger' | 'yieldTurn'> {
   readonly archive?: () => ArchiveSetup | undefined;
   readonly copies: Pick<CopyHosts, 'self'>;
-  readonly storageGroup: string;
   readonly files: CopyFiles;
-  readonly storage: CopyStorage;
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /**
    * Keeps the log from `lsn` on for the copy on `host`; the result says that its seed has
    * ended. Problem when this copy is not active.
    */
   readonly holdLog: (host: string, lsn: number) => () => void;
   readonly heldFork?: () => HeldFork | undefined;
-  readonly yieldTurn: () => Promise<void>;
 }
 
 export interface SeedRequest {

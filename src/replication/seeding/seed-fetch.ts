@@ -11,12 +11,13 @@
 
 import { mebibytes } from '../../base/byte-progress.ts';
 import { ByteWriter } from '../../base/bytes.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { Disk } from '../../log/disk.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import { overlapped } from '../overlapped.ts';
 import type { Introduction } from '../protocol.ts';
@@ -46,12 +47,10 @@ export interface Gathering {
   readonly checkStopped: () => void;
 }
 
-export interface SeedOptions {
+export interface SeedOptions extends Pick<CopyOptions, 'storageGroup' | 'clock'> {
   readonly endpoint: string;
-  readonly storageGroup: string;
   /** Where the connection is made: an administrator's choice of a network is a `Network` of its own. */
   readonly network: Network;
-  readonly clock: Clock;
   /** The disk of the copy to be reseeded, which must be closed. */
   readonly disk: Disk;
   /** Room on the disk; undefined where it does not tell. */

@@ -1,9 +1,9 @@
 /** The defragmentation of a running copy: one run at a time, by an administrator's order or after the scrub. */
-import type { Clock } from '../../../base/clock.ts';
+
 import { sleep } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { FileSystemDisk } from '../../../platform/disk/disk.ts';
+import type { CopyOptions } from '../../../replication/copy-options.ts';
 import {
   defragmentOnline,
   type OnlineDefragmentation,
@@ -15,11 +15,8 @@ import type { MaintenanceJobs } from './maintenance-jobs.ts';
 /** Work in turn with the changes of the copy (replication/maintenance/copy-housekeeping.ts). */
 export type InTurn = <T>(work: (store: OnlineStore) => T) => Promise<T>;
 
-export interface CopyDefragmentationOptions {
+export interface CopyDefragmentationOptions extends Pick<CopyOptions, 'storageGroup' | 'clock' | 'logger'> {
   readonly root: string;
-  readonly storageGroup: string;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly jobs: MaintenanceJobs;
   readonly inTurn: InTurn;
 }

@@ -2,28 +2,21 @@
  * Repairs damaged parts of a running copy: bodies and closed log files from another copy, and state files from memory.
  * If a rewritten part still reads back damaged, the whole copy needs attention.
  */
+
 import { crc32 } from '../../../base/checksum.ts';
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
 import { messageOf, Problem } from '../../../base/problem.ts';
-import type { Network } from '../../../base/wire/network.ts';
 import { diskProblem } from '../../../platform/disk/disk-problem.ts';
-import type { CopyHosts } from '../../../replication/copy-hosts.ts';
+import type { CopyOptions } from '../../../replication/copy-options.ts';
 import type { CopyParts } from '../../../replication/copy-parts.ts';
 import type { BodyPlace } from '../../../store/bodies/packs.ts';
 import { packName } from '../../../store/maintenance/pack-name.ts';
 import { bodyPlace, RepairClient, readBody, readLogFile, writeBody } from './body-repair.ts';
 import { RepairQueue } from './repair-queue.ts';
 
-export interface PartRepairOptions {
+export interface PartRepairOptions
+  extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'network' | 'clock' | 'logger'> {
   /** The copy's folder. */
   readonly root: string;
-  readonly host: string;
-  readonly storageGroup: string;
-  readonly copies: CopyHosts;
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly parts: Pick<CopyParts, 'logFileState' | 'isLogFile' | 'replaceLogFile' | 'rewriteNote'>;
   /** What was fetched for a pack cannot be written there or not be read back. */
   readonly onDiskRefuses: (what: string) => void;
