@@ -119,7 +119,7 @@ export class Copy implements CopyControl {
     this.#lag = new ReplayLag({ ...options, files: this.#files, lag: () => this.#settings.standby });
   }
 
-  get #active() {
+  get #active(): ActiveRole['active'] {
     return this.#role.active;
   }
 
@@ -280,9 +280,7 @@ export class Copy implements CopyControl {
     });
   }
 
-  /**
-   * Reseeds this copy from the active one. After a Problem it is either unchanged, or failed and needs another seed.
-   */
+  /** Reseeds this copy from the active one. After a Problem it is unchanged, or failed and needs another seed. */
   seed(order: SeedRequest, onProgress: (line: string) => void): Promise<void> {
     this.#stopAutoReseed();
     return this.#replaceFiles(() => this.#seeding.receive(order, onProgress));

@@ -7,51 +7,41 @@ export const replicationLimits = {
   recentBytes: MIB,
   /** A batch that is read from the log files at once (file mode). */
   fileBatchBytes: MIB,
-  /**
-   * How long a commit waits for a copy that is connected but does not acknowledge, before it leaves the in-sync set.
-   */
+  /** How long a commit waits for a connected but silent copy before that copy leaves the in-sync set. */
   slowCopyMs: 4_000,
   /** How long a commit waits for a copy whose connection is gone, before it leaves the in-sync set. */
   absentCopyMs: 100,
   /** The same for a copy that has not connected yet since this one became active: after a move it is on its way. */
   firstConnectionMs: 2_000,
-  /** How long a copy that is about to lead keeps those who ask for its log, and how many. */
+  /** How long a copy that is about to become active parks early followers, and how many. */
   earlyFollowerMs: 1_000,
   earlyFollowers: 16,
-  /** Between two attempts to change the in-sync set. */
   membershipRetryMs: 200,
-  /**
-   * Until a copy is proposed for the in-sync set again that the register would not take: an administrator suspended it.
-   */
+  /** The pause before a copy that the register refused, because it is suspended, is proposed for the set again. */
   refusedJoinMs: 3_000,
   /** How long a commit waits for the lease to be renewed before it is given up. */
   leaseWaitMs: 10_000,
-  /** Between two looks for deleted items that were kept long enough; while there are some, at every commit. */
+  /** How often to check for expired deleted items. While there are some, they are purged at every commit. */
   purgeIntervalMs: 10 * MINUTE_MS,
-  /** Between two commits of the database. */
   databaseCommitIntervalMs: 1_000,
   /** How long changes wait at a commit of the database for the other copies to have what is in it (async mode). */
   databaseWaitMs: 200,
   /** Log files that the database may lag behind for copies that are away: lost log resilience, deeper than any dial. */
   lostLogResilienceDepth: 10,
-  /**
-   * With less room than this a copy that is alone takes no changes, and a passive one no records: as much as may be
-   * accepted between two commits.
-   */
+  /** The disk reserve (disk-space-monitor.ts): as much as may be accepted between two database commits. */
   leastFreeBytes: 64 * MIB,
-  /** And with so much it goes on: what is cut from the log at once must not make it come and go. */
+  /** The free space at which the copy resumes. The gap keeps one log truncation from making it flap. */
   enoughFreeBytes: 128 * MIB,
-  /** Every how many commits the write-ahead file is carried over into the database file. */
+  /** The number of database commits between two checkpoints. */
   commitsPerCheckpoint: 10,
-  /** And sooner when the log has grown by so many files: they can be written again only after that. */
+  /** A checkpoint comes sooner when the log has grown by this many files, which can only be recycled after it. */
   logFilesPerCheckpoint: 96,
   /** Between two attempts to reach the active copy. */
   reconnectMinMs: 50,
   reconnectMaxMs: 300,
-  /** So often in a row the pause is the shortest: after a move, people wait until the copy that led follows. */
+  /** This many attempts use the shortest pause: after a move, clients wait until the old active copy follows. */
   quickReconnects: 10,
   connectTimeoutMs: 2_000,
-  /** For one response of the history service. */
   historyRequestMs: 5_000,
   /** Between two attempts to reach a peer that may be starting too. */
   comparisonRetryMs: 100,
@@ -59,14 +49,11 @@ export const replicationLimits = {
   epochsInLog: 100_000,
   /** Received records kept in memory until they are applied; beyond it they are read from the log again. */
   pendingBytes: 64 * MIB,
-  /**
-   * Between two words on how far the log is committed, and two runs of replay. Nobody waits for either, and one of each
-   * for every message would double what both copies say to each other.
-   */
+  /** Throttles progress frames and replay runs. No commit waits for them, and one per message would double traffic. */
   progressPaceMs: 50,
-  /** So much is replayed without that pause: the window would be full before its end. */
+  /** This much is replayed without the throttle, because the send window would otherwise fill up. */
   replayAtOnceBytes: MIB,
-  /** A step of replay before other work gets its turn. The next records wait for it, and with them every commit. */
+  /** The time that replay may run before it yields. The next records, and so every commit, wait for it. */
   replaySliceMs: 0.25,
   /** Bytes of a file that are fetched at once while seeding. */
   seedChunkBytes: MIB,
@@ -76,7 +63,7 @@ export const replicationLimits = {
   seedChunksAtOnce: 3,
   /** Seeds that one copy gives at the same time; further ones wait. */
   seedsAtOnce: 2,
-  /** A seed that is interrupted goes on by itself, but not after so many attempts in which nothing came. */
+  /** An interrupted seed resumes automatically, until this many attempts have made no progress. */
   seedAttempts: 8,
   seedRetryMs: 1_000,
   /** Throttles an automatic reseed, because mail has priority on the active copy's disk and the network. */
@@ -84,26 +71,23 @@ export const replicationLimits = {
   /** From one such seed to the next when the copy does not follow after it; doubled each time. */
   ownSeedPauseMs: 3_000,
   ownSeedLongestPauseMs: 10 * MINUTE_MS,
-  /** Between two looks for an active copy that could help a damaged one. */
+  /** The pause between two searches for an active copy that could repair a damaged one. */
   repairRetryMs: 3_000,
   /** Between two attempts to open a copy whose disk was full or failed. */
   reopenMs: 6_000,
-  /** A copy is mended by itself so many times in the period, and then no more: its disk needs a look. */
+  /** After this many automatic repairs in the period there are no more, because the disk needs attention. */
   repairsInPeriod: 4,
   repairPeriodMs: DAY_MS,
   /** Between two attempts to bring back mail that is in quarantine. */
   returnRetryMs: 5_000,
   /** And so many times as long as the tails took to be read. */
   returnRestFactor: 20,
-  /**
-   * How long this copy's database may take to have what the active one has taken
-   * back, and how often that is looked for.
-   */
+  /** How long to wait for returned mail to appear in this copy's database, and how often to check. */
   returnSeenMs: 5_000,
   returnLookMs: 100,
-  /** For the active copy's answer on one message. */
+  /** The timeout for the active copy to accept one returned message. */
   returnAnswerMs: 15_000,
-  /** Messages of a tail that are looked after at once; a longer one is read again for each such part. */
+  /** The messages of a tail that are handled at once. A longer tail is read again for each window. */
   returnWindowMessages: 10_000,
   /** How long a backup of a passive copy waits for the replay of what its log has. */
   backupWaitMs: 2_000,
@@ -119,7 +103,7 @@ export const replicationLimits = {
   absentLogBytes: 10 * GIB,
   /** Log files kept for other copies leave so much of the disk free, and as much again as they take. */
   marginBytes: 128 * MIB,
-  /** With less room than this log files go as soon as they can: none stands ready to be written again. */
+  /** With less free space, log files are deleted as early as possible, and none is kept for recycling. */
   roomyBytes: 512 * MIB,
   /** After a seed the log behind it is kept for so long until the copy follows. */
   seedReturnMs: 10 * MINUTE_MS,

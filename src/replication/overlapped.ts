@@ -22,7 +22,6 @@ export async function* overlapped<Item, Result>(
   }
 }
 
-/** The same for calls without a result. */
 export async function forEachOverlapped<Item>(
   items: Iterable<Item> | AsyncIterable<Item>,
   atOnce: number,

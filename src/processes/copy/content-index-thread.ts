@@ -23,7 +23,6 @@ import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './c
 import { PackReader } from './pack-reader.ts';
 
 const STRETCH_MS = 15;
-/** In a millisecond. */
 const MICROSECONDS = 1_000;
 const NANOSECONDS = 1_000_000n;
 const STATUS_INTERVAL_MS = 250;

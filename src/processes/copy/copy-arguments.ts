@@ -9,7 +9,6 @@ export interface CopyArguments extends CopySettings {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly storageGroup: string;
-  /** This one's name. */
   readonly copy: string;
   /** Absolute. */
   readonly folder: string;

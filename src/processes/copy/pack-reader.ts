@@ -24,10 +24,7 @@ export class PackReader {
     this.#folder = folder;
   }
 
-  /**
-   * Undefined when it is not as it was: a damaged body is repaired elsewhere, here it is one that nothing is known of.
-   * The bytes are there until the next one is asked for.
-   */
+  /** Undefined for a damaged body, which is repaired elsewhere. The bytes are valid until the next call. */
   body(place: BodyPlace): MessageBytes | undefined {
     const descriptor = this.#open(place.pack);
     if (descriptor === undefined) return undefined;

@@ -1,6 +1,4 @@
-/**
- * The worker thread of search-reader.ts. It requests ranges of a message, and sleeps until they are in shared memory.
- */
+/** The worker of search-reader.ts. It requests ranges of a message, and sleeps until they are in shared memory. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
 import type { MessageBytes } from '../../mail/message/message-bytes.ts';

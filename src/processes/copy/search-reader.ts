@@ -14,7 +14,6 @@ import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
 
 export const searchReaderLimits = {
-  /** For one message. */
   answerMs: 30_000,
   /** Without a question. It keeps up to 50 MB of the last message's texts until then. */
   idleMs: 1_000,

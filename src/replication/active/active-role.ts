@@ -73,18 +73,15 @@ export class ActiveRole {
   }
 
   accept(channel: Channel, hello: ReplicationHello): void {
-    const active = this.active;
+    const { active } = this;
+    const { files } = this.#parts;
     if (active !== undefined) {
       active.subscribe(channel, hello);
       // The next epoch must exceed that copy's, which a rolled-back register lacks. The view reports a failed write.
-      if (active.hasEnded) this.#parts.files.epochs.use(hello.ends.at(-1)?.epoch ?? 0).catch(() => undefined);
+      if (active.hasEnded) files.epochs.use(hello.ends.at(-1)?.epoch ?? 0).catch(() => undefined);
       return;
     }
-    this.early.accept(
-      channel,
-      hello,
-      this.#parts.files.isOpen && this.#parts.files.epochSeen > this.#parts.files.log.epoch,
-    );
+    this.early.accept(channel, hello, files.isOpen && files.epochSeen > files.log.epoch);
   }
 
   async drain(target: string, timeoutMs: number): Promise<boolean> {

@@ -67,10 +67,7 @@ export class RecentItems {
     }
   }
 
-  /**
-   * The items that follow a log which ends at `lsn` in file `generation`, up to about `limitBytes`; undefined when the
-   * first of them is no longer here.
-   */
+  /** Up to about `limitBytes` of the items after `lsn` in file `generation`; undefined if they were evicted. */
   following(lsn: number, generation: number, limitBytes: number): LogItem[] | undefined {
     if (lsn >= this.#endLsn && !this.#endsWithNewFile(generation)) return [];
     let index = this.#firstFrom(lsn);

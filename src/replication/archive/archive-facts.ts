@@ -19,7 +19,6 @@ export interface ArchiveSetup {
    * are equal. Problem('DrillFailed') if the archive is at fault. Absent: this copy makes no drills.
    */
   readonly drill?: (subject: DrillSubject, onProgress: (line: string) => void) => Promise<number>;
-  /** Absent: archiveLimits. */
   readonly limits?: ArchiveLimits;
 }
 

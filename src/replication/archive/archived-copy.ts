@@ -21,7 +21,6 @@ export interface CopyRole {
   readonly committedLsn: number;
   /** The active copy's commit point; undefined while this copy is not following it. */
   readonly activeLsn: number | undefined;
-  /** The epoch of the active copy that reported `activeLsn`. */
   readonly activeEpoch?: number;
   /** On an active copy: the epoch of the last failover that the register records as a loss. */
   readonly lossEpoch?: number | undefined;
@@ -41,7 +40,6 @@ export interface ArchivedCopy extends Pick<CopyOptions, 'storageGroup' | 'clock'
   readonly storage: Pick<CopyStorage, 'disk' | 'freeBytes'>;
   /** The storage group's time in service; null while it is not known. */
   readonly servedMs: () => number | null;
-  /** There is a new tail in its quarantine. */
   readonly onPutAside: () => void;
 }
 
@@ -56,7 +54,6 @@ export interface Sending extends ArchivedCopy {
   readonly stream: Archive;
   /** Whether the cluster's format level allows branches, and checksums and clock readings in names. */
   readonly hasBranches: () => boolean;
-  /** Whether it allows receipts. */
   readonly hasReceipts: () => boolean;
   readonly limits: ArchiveLimits;
 }

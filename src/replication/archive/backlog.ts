@@ -57,7 +57,6 @@ export class Backlog {
     if (forgotten.length > 0) this.#offsetMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** The age of the oldest record after `lsn`; 0 without one. */
   ageMs(lsn: number): number {
     const oldest = this.#marks[this.#countBelow(lsn + 1)];
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.firstSeenMs;

@@ -10,7 +10,6 @@ const FILE_NAME = /^(database\.sqlite|packs\/\d{8,16}\.pack)$/;
 const fileLayout = b.struct({
   name: b.checked('a base', b.string, (name) => !FILE_NAME.test(name) && 'it lists a file that is not part of a copy'),
   sizeBytes: b.u64,
-  /** One behind the other. */
   hashes: b.bytes,
 });
 

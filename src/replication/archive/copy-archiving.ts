@@ -34,9 +34,7 @@ class Job {
     this.failure = null;
   }
 
-  /**
-   * `step` resolves with false if it had nothing to do. Never rejects: not even our own mistake here may stop the mail.
-   */
+  /** `step` resolves false if it had no work. Never rejects, because not even a bug here may stop the mail. */
   async run(step: () => Promise<boolean>, retryMs: number): Promise<void> {
     const { clock, logger } = this.#copy;
     if (this.#isRunning || clock.monotonicMs() < this.#dueMs) return;
@@ -88,7 +86,6 @@ export class CopyArchiving {
   #run: Run | undefined;
   #cancelTick: Cancel | undefined;
 
-  /** `setup`: undefined while there is no archive. */
   constructor(copy: ArchivedCopy, setup: () => ArchiveSetup | undefined) {
     this.#copy = copy;
     this.#setup = setup;
@@ -129,7 +126,6 @@ export class CopyArchiving {
     return this.#setup() && (this.#run?.parts?.sender.archivedLsn ?? 0);
   }
 
-  /** Null without an archive. */
   facts(): ArchiveFacts | null {
     if (this.#run === undefined) return null;
     const { setup, parts, sendingJob, active, activeSinceMs } = this.#run;

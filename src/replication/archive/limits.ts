@@ -25,13 +25,10 @@ export const archiveLimits = {
   keptTimes: 86_400,
   /** The files of a base are cut into chunks that are small enough to restore one mailbox without the rest. */
   chunkBytes: MIB,
-  /** Objects that are sent or fetched at the same time. */
   objectsAtOnce: 8,
   /** The largest object before compression: a batch with the largest record, or the chunk list of a 10 TiB base. */
   objectBytes: 170 * MIB,
-  /**
-   * A new base is taken after so long, or so many batches, or so much log if that is also half the size of the base.
-   */
+  /** A new base is due after this time, this many batches, or this much log if that is also half the base's size. */
   baseIntervalMs: WEEK_MS,
   batchesPerBase: 20_000,
   logBytesPerBase: GIB,

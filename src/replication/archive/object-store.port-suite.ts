@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { ObjectStore } from './object-store.ts';
 
-/** Gives an empty store. */
 type OpenStore = (t: TestContext) => ObjectStore | Promise<ObjectStore>;
 
 export async function namesIn(store: ObjectStore, folder: string, after?: string): Promise<string[]> {

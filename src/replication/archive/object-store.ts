@@ -28,10 +28,7 @@ export interface ObjectStore {
   put(name: string, bytes: Uint8Array): Promise<void>;
   /** Undefined if there is no such object. The bytes are the caller's. */
   get(name: string): Promise<Uint8Array | undefined>;
-  /**
-   * The objects below `folder`, at any depth, in the byte order of their names. `folder` ends with `/`.
-   * With `after`, a whole name, only those behind it.
-   */
+  /** Lists all objects below `folder` (ending in `/`) in byte order, starting after the full name `after`. */
   list(folder: string, after?: string): AsyncIterable<StoredObject>;
   /**
    * The names of the folders directly below `folder` that have an object in them, sorted, without `/`. `folder` is

@@ -43,7 +43,6 @@ export interface Base {
   readonly takenMs: number;
   /** Where the log file begins that holds `lsn`: a copy needs that file whole. */
   readonly logFromLsn: number;
-  /** The total size of its files. */
   readonly sizeBytes: number;
   /** The storage group's time in service when it was taken. Written from format level 8 on. */
   readonly servedMs?: number;

@@ -1,7 +1,4 @@
-/**
- * Walks through a pack as it streams by and holds every body against its checksum (packs.ts has the layout), so that
- * damage is found while a backup is made and not when it is needed.
- */
+/** Verifies the bodies of a streamed pack (packs.ts), so that damage shows during a backup and not at a restore. */
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { PACK_HEAD_BYTES, PACK_MAGIC } from '../../store/bodies/packs.ts';
@@ -35,10 +32,7 @@ export class PackCheck {
     this.#position += chunk.length;
   }
 
-  /**
-   * A pack may end behind any piece of a large message that is coming, or was given up
-   * (store/bodies/incoming-messages.ts).
-   */
+  /** A pack may end after any piece of an incoming or abandoned large message (store/bodies/incoming-messages.ts). */
   finish(): void {
     const seenBytes = this.#sizeBytes - this.#leftBytes;
     const isBehindPiece = seenBytes > 0 && seenBytes % this.#pieceBytes === 0;

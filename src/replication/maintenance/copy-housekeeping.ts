@@ -1,6 +1,4 @@
-/**
- * The work on a copy besides replication: backups, archiving, the content index, disk checks and short database tasks.
- */
+/** The work on a copy besides replication: backups, archiving, the content index, disk checks and database tasks. */
 import { sleep } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
@@ -25,7 +23,6 @@ import { type DiskSpaceFacts, DiskSpaceMonitor } from './disk-space-monitor.ts';
 export interface HousekeepingFacts {
   readonly backups: BackupTimes;
   readonly contentIndex: ContentIndexStatus | null;
-  /** The seed that this copy is receiving. */
   readonly seed: SeedReport | null;
   /** See ActiveCopy.exposedChanges. Null on a passive copy. */
   readonly exposedChanges: number | null;
@@ -52,9 +49,7 @@ export interface CopyHousekeepingOptions
     | 'storage'
   > {
   readonly files: CopyFiles;
-  /** Undefined on a passive copy. */
   readonly active: () => Pick<ActiveCopy, 'committedLsn' | 'exposedChanges' | 'commitTimes'> | undefined;
-  /** The copy's role in sending the log to the archive. */
   readonly role: () => CopyRole | undefined;
   /** Why no such work is possible now. */
   readonly obstacle: () => string | undefined;

@@ -44,7 +44,6 @@ export interface CopyRepairOptions
   readonly damage: () => CopyDamage | undefined;
   /** The hello of a copy without a log. */
   readonly hello: () => ReplicationHello;
-  /** Whether the database can be made from the log alone. */
   readonly logReachesBack: () => boolean;
   /** Stops following, runs `work`, and reopens the files. `isNew`: nothing damaged remains. Rejects if active. */
   readonly replaceFiles: (work: () => Promise<void>, isNew: boolean) => Promise<void>;

@@ -13,7 +13,6 @@ import type { CopyStorage } from '../copy-storage.ts';
 import type { EpochFile } from '../epoch-file.ts';
 import { replicationLimits } from '../limits.ts';
 
-/** `log` only where it is open. */
 export interface WatchedFiles {
   readonly isOpen: boolean;
   readonly epochs: Pick<EpochFile, 'tryAgain'>;
@@ -24,10 +23,7 @@ export interface DiskSpaceMonitorOptions extends Pick<CopyOptions, 'storage' | '
   readonly files: WatchedFiles;
 }
 
-/**
- * `lasting`: at two looks in a row. A passive copy whose disk is as full as this one's has let
- * go by then, and is not taken for an heir.
- */
+/** `lasting`: at two checks in a row. By then an equally full passive copy has disconnected, and is no successor. */
 export type Shortage = 'none' | 'new' | 'lasting';
 
 export interface DiskSpaceFacts {

@@ -25,7 +25,6 @@ export interface TruncationFacts {
   readonly files: readonly { generation: number; lastLsn: number; sizeBytes: number; createdMs: number }[];
   /** The file that records go to. */
   readonly generation: number;
-  /** The database stands here even after a loss of power. */
   readonly checkpointedLsn: number;
   /** The other copies, on an active one. */
   readonly copies: readonly { host: string; durableLsn: number }[];
@@ -34,7 +33,6 @@ export interface TruncationFacts {
   /** On a passive copy: the active copy keeps its log from here on. */
   readonly keptByActiveLsn?: number | undefined;
   readonly circularLogging: boolean;
-  /** The log up to here is in a backup. */
   readonly backedUpLsn?: number;
   /** The archive has the log up to here; 0: nobody knows. Undefined without an archive, and on a passive copy. */
   readonly archivedLsn?: number | undefined;

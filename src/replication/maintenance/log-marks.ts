@@ -1,6 +1,5 @@
 /** The newest log file at each stage of replication, as a copy reports it for its status. */
 
-/** A log file by its generation, and when it was made. */
 export interface LogMark {
   readonly generation: number;
   /** Milliseconds since 1970 on the active copy's clock; null when it is not known here. */
@@ -16,9 +15,7 @@ export interface LogMarks {
   readonly replayed: LogMark;
 }
 
-/**
- * `sourceGeneration`: the file that the active copy's records go to, as far as this copy was told; 0 when it was not.
- */
+/** `sourceGeneration` is the active copy's open log file as last reported, or 0 if unknown. */
 export function logMarksOf(
   files: { readonly generation: number; readonly appliedGeneration: number; readonly fileCreatedMs: number | null },
   sourceGeneration: number,

@@ -23,7 +23,6 @@ export interface LogNeed {
 export interface LogBounds {
   /** Closed log files kept behind the newest although nobody is known to need them. */
   readonly keptLogFiles: number;
-  /** Log files kept for copies that are away. */
   readonly absentLogBytes: number;
   /** What is kept for others leaves so much free, and as much again as it takes itself. */
   readonly marginBytes: number;
@@ -50,7 +49,6 @@ export function isNeededFrom(lsn: number, lastLsn: number): boolean {
   return lastLsn >= lsn;
 }
 
-/** How many of the oldest files go now. */
 export function countUnneeded(facts: RetentionFacts, bounds: LogBounds = logBounds): number {
   const { files, checkpointedLsn, backedUpLsn, needs, freeBytes } = facts;
   const own = Math.min(

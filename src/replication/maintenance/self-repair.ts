@@ -19,7 +19,6 @@ interface SelfRepairParts extends Pick<CopyRepairOptions, 'replaceFiles'> {
 export class SelfRepair {
   readonly repair: CopyRepair;
   readonly autoReseed: AutoReseed;
-  /** Why the copy cannot be opened. */
   openProblem: Problem | undefined;
   /** What the scrub or a read found in the database. */
   databaseDamage: string | undefined;

@@ -1,8 +1,7 @@
 /** Adapts the files of a copy to the interface that its follower needs, and builds its hello. */
-import type { FormatRange } from '../../cluster/register/format-level.ts';
 import type { EpochEnd } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
-import type { CopyHosts } from '../copy-hosts.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import { introductionOf, type ReplicationHello } from '../protocol.ts';
 import type { FollowedCopy } from './follower.ts';
 
@@ -40,16 +39,9 @@ export function followedCopy(files: CopyFiles, hello: () => ReplicationHello, re
   };
 }
 
-interface HelloOptions {
-  readonly copies: Pick<CopyHosts, 'self'>;
-  readonly storageGroup: string;
-  readonly incarnation: number;
-  readonly formats: FormatRange;
-}
-
 /** `ends` lists the epochs in the log. If it is empty, the hello asks for the records after the database's position. */
 export function helloOf(
-  { copies, storageGroup, incarnation, formats }: HelloOptions,
+  { copies, storageGroup, incarnation, formats }: CopyOptions,
   files: CopyFiles,
   ends: readonly EpochEnd[],
 ): ReplicationHello {

@@ -185,9 +185,7 @@ export class Quarantine {
     }
   }
 
-  /**
-   * Runs before any mail returns, so that no client confuses a message with one that it cached from the other branch.
-   */
+  /** Runs before any mail returns, so that no client confuses it with messages cached from the other branch. */
   async #renewFolders(tail: Tail, found: DivergentTail, host: string): Promise<void> {
     const places = await this.#query((queries) => {
       if (queries.tally.appliedLsn >= tail.behindLsn) return found.changedPlaces(queries);

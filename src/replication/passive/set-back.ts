@@ -12,8 +12,8 @@ import type { CopyFiles } from '../copy-files.ts';
 import { freshQuarantine } from '../seeding/seed-staging.ts';
 
 /**
- * The copy follows nobody meanwhile. Returns the last record that it has from now on.
- * Problem('RestorePointPassed' | 'LogCutImpossible' | …): it is as it was.
+ * Returns the new last LSN. The copy must not be following. Problem('RestorePointPassed' | 'LogCutImpossible' | …)
+ * leaves it unchanged.
  */
 export async function setBack(files: CopyFiles, disk: Disk, point: RestorePoint): Promise<number> {
   await files.log.durable(files.log.endLsn);

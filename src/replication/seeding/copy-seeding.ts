@@ -28,10 +28,7 @@ export interface CopySeedingOptions
   readonly archive?: () => ArchiveSetup | undefined;
   readonly copies: Pick<CopyHosts, 'self'>;
   readonly files: CopyFiles;
-  /**
-   * Keeps the log from `lsn` on for the copy on `host`; the result says that its seed has
-   * ended. Problem when this copy is not active.
-   */
+  /** As ActiveCopy.holdLog, but throws a Problem if this copy is not active. */
   readonly holdLog: (host: string, lsn: number) => () => void;
   readonly heldFork?: () => HeldFork | undefined;
 }
@@ -83,12 +80,10 @@ export class CopySeeding {
     });
   }
 
-  /** The seed that is being received, or null. */
   get report(): SeedReport | null {
     return this.#fetch?.report ?? null;
   }
 
-  /** `copy`: that asks. */
   serve(channel: Channel, copy: string): void {
     this.#source.serve(channel, copy);
   }

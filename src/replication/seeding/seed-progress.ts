@@ -7,7 +7,7 @@ export interface SeedReport {
   readonly totalBytes: number;
   /** In place beside the old files: fetched, or found here. */
   readonly doneBytes: number;
-  /** Came over the network. */
+  /** Bytes that came over the network. */
   readonly fetchedBytes: number;
   /** Counts only data that came over the network. */
   readonly bytesPerSecond: number;

@@ -28,7 +28,6 @@ export class SeedSource {
     this.#takeSnapshot = takeSnapshot;
   }
 
-  /** `copy`: that asks. */
   serve(channel: Channel, copy: string): void {
     let snapshot: Promise<OfferedSeed> | undefined;
     let isClosed = false;

@@ -93,9 +93,7 @@ export class SeedStaging {
     return bytes;
   }
 
-  /**
-   * What of this range of `name` is neither here nor in the copy's old file. `sums` are the source's, of its blocks.
-   */
+  /** The parts of this range that are neither staged nor in the old file. `sums` are the source's block sums. */
   async missing(name: string, position: number, length: number, sums: Buffer): Promise<FileRange[]> {
     if (sums.length !== Math.ceil(length / SEED_BLOCK_BYTES) * SUM_BYTES) {
       throw new Problem('Malformed', `Cannot seed this copy: the checksums of ${name} are not those of the range`);
@@ -147,10 +145,7 @@ export class SeedStaging {
     await this.#disk.sync(path);
   }
 
-  /**
-   * Reads everything back before anything is replaced. Problem('SeedDamaged'):
-   * the disk does not give what it was given.
-   */
+  /** Reads everything back before anything is replaced. Problem('SeedDamaged') if the disk returns other data. */
   async verify(files: readonly SeedFile[], onWindow: () => void): Promise<void> {
     for (const { name, sizeBytes } of files) {
       const windows = this.#sums.get(name) ?? [];
@@ -163,9 +158,7 @@ export class SeedStaging {
     }
   }
 
-  /**
-   * Everything is here, synced and verified. Resolves when it has taken the old files' place; tells what was put aside.
-   */
+  /** Replaces the old files with the synced and verified seed, and returns what was quarantined. */
   async install(manifest: SeedManifest, oldLog: OldLog): Promise<string | undefined> {
     const disk = this.#disk;
     const { lsn, signature } = manifest;

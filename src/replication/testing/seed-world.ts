@@ -1,7 +1,4 @@
-/**
- * Both ends of a seed in memory: a source with a few files, a target's disk, and
- * a network that can be cut at any frame.
- */
+/** Both ends of a seed in memory: a source with files, a target's disk, and a network that can be cut anywhere. */
 import { setImmediate } from 'node:timers';
 import { present } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';

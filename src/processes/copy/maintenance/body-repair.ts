@@ -99,7 +99,6 @@ export async function readLogFile(root: string, generation: number): Promise<Buf
   }
 }
 
-/** The end that is asked. */
 export function serveRepair(channel: Channel, clock: Clock, root: string, digest: () => Promise<CopyDigest>): void {
   new Rpc(channel, {
     clock,

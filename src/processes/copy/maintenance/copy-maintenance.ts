@@ -161,7 +161,6 @@ export class CopyMaintenance {
     return digest;
   }
 
-  /** With every other copy, now. */
   async compare(): Promise<readonly CopyComparison[]> {
     const { copies, logger } = this.#options;
     const here = await this.digest();

@@ -7,7 +7,6 @@ export const maintenanceLimits = {
   scrubIntervalMs: DAY_MS,
   /** Read by the scrub, so that it is hardly noticed. */
   scrubBytesPerSecond: 16 * MIB,
-  /** Between two looks whether the copies can be compared. */
   compareIntervalMs: MINUTE_MS,
   /** An attempt to mend what is damaged that failed is repeated after this. */
   repairRetryMs: 30_000,

@@ -1,6 +1,4 @@
-/**
- * Queues the damage found in a running copy. Repairs run one at a time in the background, and are retried until done.
- */
+/** Queues the damage found in a running copy. Repairs run one at a time in the background, with retries. */
 
 import { Signal } from '../../../base/async/signal.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -24,7 +22,6 @@ export interface RepairQueueOptions {
 
 interface Entry {
   readonly damage: Damage;
-  /** Not to be tried before. */
   dueMs: number;
 }
 

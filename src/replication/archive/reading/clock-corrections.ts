@@ -19,7 +19,6 @@ export type Reading = Pick<Batch, 'sentMs' | 'clock'>;
 interface Jump {
   /** The index of the first reading after it. */
   readonly index: number;
-  /** Negative: back. */
   readonly ms: number;
 }
 

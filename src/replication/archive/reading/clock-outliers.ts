@@ -45,10 +45,7 @@ interface Explanation<T> {
   readonly before: Explanation<T> | undefined;
 }
 
-/**
- * For a restore to `timeMs`. `batches`: in the order of the log. `nowMs`: on the restoring machine, or infinite if that
- * clock is not used.
- */
+/** `batches` are in log order. `nowMs` is the restoring machine's time, or infinite to ignore that clock. */
 export function findOutliers<T extends Dating>(batches: readonly T[], timeMs: number, nowMs: number): Set<T> {
   const periods = periodsOf(batches, nowMs);
   if (Number.isFinite(nowMs)) periods.push(periodAfter(periods.at(-1), { notBeforeMs: nowMs, sentMs: nowMs }));

@@ -27,7 +27,6 @@ import { StreamReader } from './stream-reader.ts';
 const NAMED_OBJECTS = 5;
 
 export interface CopyFetch {
-  /** For messages. */
   readonly storageGroup: string;
   /** Absent: the end of the archive. */
   readonly until?: RestorePoint | undefined;

@@ -14,7 +14,6 @@ import type { StreamReader } from './stream-reader.ts';
 
 export interface LogFetch {
   readonly steps: readonly Step[];
-  /** The first file that is wanted. */
   readonly generation: number;
   /** Before a file of this size is written. */
   readonly onFile: (sizeBytes: number) => Promise<void>;

@@ -38,7 +38,6 @@ export function alignOutliers(batches: readonly SentBatch[]): void {
   }
 }
 
-/** Sets `shiftMs`. */
 export function correctSender(batches: readonly SentBatch[], nowMs: number): void {
   const stretches = stretchesOf(batches);
   const right = stretches.filter((stretch) => !isWrong(stretch, nowMs));

@@ -8,7 +8,6 @@ import { type Base, type Batch, listBatches } from '../stream.ts';
 export class StreamReader {
   readonly #stream: Archive;
   readonly #bases: readonly Base[];
-  /** By name. */
   readonly #damage = new Map<string, Problem>();
   readonly #unusable = new Set<Base>();
   #batches: readonly Batch[] = [];
@@ -19,7 +18,6 @@ export class StreamReader {
     this.#bases = bases;
   }
 
-  /** What was found so far, for people. */
   get damage(): string[] {
     return [...this.#damage.values()].map(({ message }) => message);
   }
