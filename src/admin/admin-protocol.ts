@@ -1,4 +1,4 @@
-/** What both ends of an administrator's connection say. Apart from either, because most commands load little else. */
+/** What the shell and the service share. It is a separate file because most commands load little else. */
 import { Problem } from '../base/problem.ts';
 
 export function outcomeUnknown(command: string, host: string, cause?: Problem): Problem {
@@ -11,8 +11,8 @@ export function outcomeUnknown(command: string, host: string, cause?: Problem): 
   });
 }
 
-/** The notice by which a host tells how far a command is; its body is one line of UTF-8. */
+/** The notice in which a host reports a command's progress. Its body is one line of UTF-8. */
 export const PROGRESS_NOTICE = 'admin-progress';
 
-/** The notice by which a shell tells its login name before a command. An earlier version passes over it. */
+/** The notice in which a shell sends its login name before a command. Earlier versions ignore it. */
 export const USER_NOTICE = 'admin-user';

@@ -1,13 +1,10 @@
 /**
- * The words of a command line, as PowerShell's users write them: names in any case and shortened as long as they stay
- * unambiguous, `-Name value`, `-Name:value` and `-Name=value`, switches that may be turned off with `:false`, leading
- * values without their names. Two dashes are as good as one.
+ * Parses a command line in PowerShell's style. Names are case-insensitive and may be abbreviated while unambiguous.
+ * Accepted are `-Name value`, `-Name:value`, `-Name=value`, `-Switch:false`, positional values, and `--` for `-`.
  *
- * A Unix shell has been at these words before. It takes an unquoted `$true` or `$false` for a variable that is not set,
- * and removes it; and it cuts a name with spaces into pieces. What can be put together again is, and what can mean two
- * things is refused or warned of.
- *
- * Only the form is judged here; what is valid, the command's schema says, on the server.
+ * A Unix shell has already processed the words: it removes an unquoted `$true` or `$false` as an unset variable, and
+ * splits a name at spaces. The parser rejoins what it can, and refuses or warns about ambiguous input. It checks only
+ * the syntax: the command's schema validates the values, on the server.
  */
 import { Problem } from '../base/problem.ts';
 import type { Command, Format } from './command.ts';
@@ -15,21 +12,21 @@ import { adminLimits } from './limits.ts';
 import { type ParameterInfo, parametersOf } from './parameters.ts';
 import { parseSize } from './quantities.ts';
 
-/** What the shell itself understands, with every command. */
+/** Options that the shell handles itself, for every command. */
 export interface ShellOptions {
   readonly format: Format | undefined;
-  /** The folder that leads to the cluster. */
+  /** The data folder through which the shell finds the cluster. */
   readonly data: string | undefined;
-  /** -Confirm or -Confirm:false; undefined when it was not said. */
+  /** -Confirm or -Confirm:false; undefined if neither was given. */
   readonly confirm: boolean | undefined;
   readonly help: boolean;
 }
 
 export interface ParsedArguments extends ShellOptions {
   readonly parameters: Readonly<Record<string, unknown>>;
-  /** Parameters that were named without their value, to be asked for. */
+  /** Secret parameters that were named without a value. The shell prompts for them. */
   readonly secrets: readonly string[];
-  /** What was understood in one way and may have been meant in another. */
+  /** Warnings about ambiguous input. */
   readonly warnings: readonly string[];
 }
 
@@ -84,7 +81,7 @@ export function parseArguments(command: Command, words: readonly string[]): Pars
   };
 }
 
-/** A value that stood behind its parameter, and may go on in the next words. */
+/** A named parameter's value, which may continue in the following words. */
 interface OpenValue {
   readonly parameter: ParameterInfo;
   readonly words: string[];
@@ -96,7 +93,7 @@ class ArgumentReader {
   readonly #values = new Map<string, unknown>();
   readonly #warnings: string[] = [];
   readonly #secrets: string[] = [];
-  /** Words that no parameter asked for, each with the value that stood before it. `run`: the same for neighbours. */
+  /** Words without a parameter name. `behind` is the preceding value; adjacent words have the same `run`. */
   readonly #loose: { readonly word: string; readonly behind: OpenValue | undefined; readonly run: number }[] = [];
   readonly #open: OpenValue[] = [];
   readonly #parameters: readonly ParameterInfo[];
@@ -128,9 +125,8 @@ class ArgumentReader {
   }
 
   /**
-   * They go to the command's positional parameters, in their order. When there are more of them than parameters, names
-   * were written with spaces and without quotes: the words that lead are the one parameter that is still free, and
-   * those behind a value belong to it.
+   * Assigns unnamed words to the positional parameters, in order. Surplus words mean that a name with spaces was not
+   * quoted: the leading words then form the one free parameter, and words after a value are appended to it.
    */
   #placeLoose(): void {
     const isGiven = (name: string): boolean =>
@@ -141,7 +137,7 @@ class ArgumentReader {
       return;
     }
     const leading = this.#loose.filter(({ behind }) => behind === undefined);
-    // Such as the names of files that a shell has put in the place of *.
+    // Separate runs cannot be one name. They may be file names that the Unix shell substituted for *.
     const apart = leading.find(({ run }) => run !== leading[0]?.run);
     if (apart !== undefined) throw this.#tooMany(apart.word);
     if (free.length !== Math.min(leading.length, 1)) throw this.#tooMany(this.#loose[free.length]?.word ?? '');
@@ -153,7 +149,7 @@ class ArgumentReader {
     return invalid(this.#command, `unexpected argument ${quote(word)}; quote a name with spaces, and quote *`);
   }
 
-  /** PowerShell's lists may have blanks behind their commas, and Outlook's behind their semicolons. */
+  /** Rejoins a list that has spaces after its commas (PowerShell) or semicolons (Outlook). */
   #withRest(word: string): string {
     let text = word;
     while ((/[,;]$/.test(text) || this.#words[this.#index]?.startsWith(',') === true) && this.#hasValue())
@@ -166,7 +162,7 @@ class ArgumentReader {
     if (parameter !== undefined) this.#set(parameter, text);
   }
 
-  /** The value, if more words may belong to it. */
+  /** Returns the value if further words may belong to it. */
   #readNamed(given: string, inline: string | undefined): OpenValue | undefined {
     const parameter = this.#resolve(given === '?' ? 'Help' : given);
     if (parameter.kind === 'switch' || parameter.kind === 'boolean') {
@@ -248,7 +244,7 @@ class ArgumentReader {
     return number;
   }
 
-  /** `10MB` for a parameter that counts bytes. */
+  /** Accepts `10MB` for a parameter that counts bytes. */
   #convertSize({ name }: ParameterInfo, text: string): number | undefined {
     return name.includes('Bytes') ? parseSize(text) : undefined;
   }

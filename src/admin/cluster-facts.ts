@@ -1,4 +1,4 @@
-/** What is known about the cluster at one moment, and the first conclusions that several commands draw from it. */
+/** Gathers a snapshot of the cluster, and derives the states that several commands need from it. */
 import type { CopyView } from '../cluster/copy-control.ts';
 import { type CopyFacts, copyFacts, type SummaryCopyStatus, summaryCopyStatus } from '../cluster/copy-status.ts';
 import type { AdminContext, ClusterFacts, CopyReport } from './context.ts';
@@ -31,20 +31,18 @@ export function copyStatusAt(facts: ClusterFacts, storageGroup: string, host: st
   return summaryCopyStatus(copyFactsAt(facts, storageGroup, host));
 }
 
-/** Hosts with a passive copy; all that have one while nobody owns the storage group. */
+/** The hosts with a passive copy. While no copy is active, these are all hosts with a copy. */
 export function passiveHosts(group: StorageGroup): readonly string[] {
   return group.record.copies.filter((host) => host !== group.record.active);
 }
 
-/** Whether its active copy is mounted and does not hang. Whether people reach it says service-state.ts. */
+/** Whether the active copy is mounted and not hung. cluster/service-state.ts decides whether users can reach it. */
 export function isServing(facts: ClusterFacts, group: StorageGroup): boolean {
   const { active } = group.record;
   return active !== null && viewOf(facts, group.name, active)?.state === 'active';
 }
 
-/**
- * By the names that the register has for them. Not one whose copy is slow to answer: that is no fault of a front end.
- */
+/** Register names of the served storage groups. Stalled ones are left out, so that no front end is blamed for them. */
 export function servedGroups(facts: ClusterFacts): ReadonlySet<string> {
   const served = storageGroupsOf(facts.document).filter(
     (group) => isServing(facts, group) && viewOf(facts, group.name, group.record.active ?? '')?.stall === undefined,

@@ -1,4 +1,4 @@
-/** What adding and evicting a node have in common: who the nodes are, who votes then, and the word to every host. */
+/** Steps shared by adding and evicting a node: computing the new votes, and notifying the hosts. */
 import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Method, ResponseOf } from '../base/wire/method.ts';
 import { compose } from '../cluster/register/changes.ts';
@@ -8,15 +8,15 @@ import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from './
 import type { AcceptorReport, AdminContext, HostReport } from './context.ts';
 import { descriptionMethods } from './host-methods.ts';
 
-/** A witness as it is to be from now on. `named`: by this command, and so to be written down. */
+/** The witness after the change. `named` is set if it must be written to the configuration. */
 export interface NextWitness {
   readonly witness: Witness | undefined;
   readonly named: Witness | undefined;
 }
 
 /**
- * As the command names it, as it votes now, or as the configuration has it for later. etcd is written down too: with
- * any other witness the configuration would allow only so many nodes.
+ * Prefers the witness that the command names, then the one that votes, then the configured one. etcd is always written
+ * to the configuration, because any other witness there limits the number of nodes.
  */
 export async function nextWitness(
   context: AdminContext,
@@ -45,10 +45,7 @@ function votingWitness(acceptors: readonly AcceptorReport[]): Witness | undefine
   return undefined;
 }
 
-/**
- * Who votes when these are the nodes; undefined when a quorum disk or etcd is the only vote, whoever the nodes are.
- * Problem('QuorumInvalid')
- */
+/** The votes for the new nodes; undefined if a quorum disk or etcd is the only vote. Problem('QuorumInvalid') */
 export function nextPlaces(
   acceptors: readonly AcceptorReport[],
   change: (nodes: readonly string[]) => readonly string[],
@@ -64,12 +61,12 @@ export async function changeVotes(context: AdminContext, places: readonly Accept
   try {
     await context.changeAcceptors(places);
   } catch (error) {
-    // The command is given once more after it was interrupted.
+    // An interrupted run of the same command has already changed them.
     if (!isProblem(error, 'VotesSame')) throw error;
   }
 }
 
-/** One change of the register for every clustered mailbox server and storage group; nothing to change is no error. */
+/** Applies all changes in one write to the register. It is not an error if nothing changes. */
 export async function changeAll(
   context: AdminContext,
   changesOf: (document: RegisterDocument) => readonly ((document: RegisterDocument) => RegisterDocument | undefined)[],
@@ -77,7 +74,7 @@ export async function changeAll(
   await context.changeRegister((document) => compose(document, changesOf(document)));
 }
 
-/** Who does not answer learns it from the register, and is said. Returns who was told. */
+/** Returns the notified hosts. The others are reported, and read the change from the register later. */
 export async function notifyReachableHosts<Q>(
   context: AdminContext,
   hosts: readonly string[],
@@ -94,8 +91,8 @@ export async function notifyReachableHosts<Q>(
 }
 
 /**
- * This host last: when it dies before, it does not know the change yet, and the command that is given again goes on.
- * Problem('HostsSilent') when one of them does not answer, before any is told.
+ * Notifies this host last: if it crashes earlier, it does not know the change yet, so a rerun continues the work.
+ * Problem('HostsSilent') if a host is unreachable, before any is notified.
  */
 export async function notifyHosts<Q>(
   context: AdminContext,
@@ -123,8 +120,8 @@ export async function syncDescription(context: AdminContext, host: string): Prom
 }
 
 /**
- * The register has a change, and every host would find it within seconds; those that answer obey it when this returns.
- * It is decided, so no host makes it fail. Returns whether all know it.
+ * Makes the reachable hosts apply a change in the register now, instead of within seconds. The change is already
+ * committed, so a failing host causes only a warning. Returns whether all hosts have applied it.
  */
 export async function spreadDescription(context: AdminContext): Promise<boolean> {
   const lines: string[] = [];

@@ -1,13 +1,11 @@
 /**
- * What a command is: one value that says everything about it. The shell, the help text, the HTTP API and its OpenAPI
- * document are derived from it, so that none of them can say something else.
+ * A command is one declarative value. The shell, the help text, the HTTP API and its OpenAPI document are all derived
+ * from it, so they cannot disagree.
  */
 import { z } from 'zod';
 import type { AdminContext } from './context.ts';
 
-/**
- * Roles as in the reference, 2.9: reading is for everybody who may look, the rest is for the server's administrators.
- */
+/** The administrator roles, after Exchange's. Every role may run the commands of the view-only role. */
 export const permissions = ['View-Only Administrator', 'Recipient Administrator', 'Server Administrator'] as const;
 export type Permission = (typeof permissions)[number];
 
@@ -23,7 +21,7 @@ export interface Column {
 export type Value = string | number | boolean | null | readonly string[];
 export type Row = Readonly<Record<string, Value>>;
 
-/** What the shell prints when nobody says -Format. */
+/** An output format of the shell. */
 export type Format = 'Table' | 'List' | 'Json' | 'Csv';
 
 export interface Example {
@@ -32,20 +30,19 @@ export interface Example {
 }
 
 export interface Change {
-  /** Whether a person at a terminal is asked before, as the reference has it for what interrupts or deletes. */
+  /** Whether the shell asks for confirmation at a terminal, as Exchange does before it interrupts or deletes. */
   readonly asks: boolean;
-  /** What would be done, for -WhatIf and for the question; `Suspend replication of mbx01\First Storage Group`. */
+  /** The text for -WhatIf and the confirmation, such as `Suspend replication of mbx01\First Storage Group`. */
   readonly describe: (parameters: Readonly<Record<string, unknown>>) => string;
   /**
-   * What may be lost or would be moved, from the facts of this moment: said by -WhatIf, and asked about in a second
-   * question. Only for commands that take -Force, which a yes stands for.
+   * Describes what would be lost or moved right now, for -WhatIf and for a second confirmation. Only for commands with
+   * -Force, which that confirmation replaces.
    */
   readonly consequence:
     | ((context: AdminContext, parameters: Readonly<Record<string, unknown>>) => Promise<string>)
     | undefined;
 }
 
-/** As a command's file declares it. */
 interface ChangeDeclaration<P> {
   readonly asks: boolean;
   readonly describe: (parameters: P) => string;
@@ -53,8 +50,8 @@ interface ChangeDeclaration<P> {
 }
 
 /**
- * How a command is kept to the domains of an administrator who is bound to some (confinement/confinement.ts).
- * `domains`: it is shown a cluster that has no others. `caller`: it concerns his own account alone.
+ * How a command runs for an administrator who is bound to domains (confinement/confinement.ts). `domains`: it sees only
+ * those domains. `caller`: it concerns only the caller's own account.
  */
 export type Confinement = 'domains' | 'caller';
 
@@ -65,16 +62,16 @@ interface CommandBasics {
   readonly synopsis: string;
   readonly description: string;
   readonly permission: Permission;
-  /** Names the use that these parameters ask for, if only a Server Administrator may do that. */
+  /** Returns a description of the requested action if only a Server Administrator may perform it. */
   readonly serverOnlyUse?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
-  /** Absent: it is closed to administrators who are bound to domains. */
+  /** If absent, administrators who are bound to domains cannot run the command. */
   readonly confinedTo?: Confinement;
-  /** Optional parameters that are closed to them all the same. */
+  /** Optional parameters that such administrators may not use. */
   readonly unboundOnly?: readonly string[];
-  /** Runs before the handler, with the whole cluster even for such an administrator. It must show him nothing. */
+  /** Runs before the handler, always with the unconfined context. It must not reveal anything to the caller. */
   readonly prepare?: (whole: AdminContext) => Promise<void>;
   readonly examples: readonly Example[];
-  /** The column that a shell prints alone and without a heading, as the lines of a file, unless -Format is given. */
+  /** The column that the shell prints as plain lines without a heading, unless -Format is given. */
   readonly textColumn?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
 }
 
@@ -82,7 +79,7 @@ export interface Command extends CommandBasics {
   readonly parameters: ParameterShape;
   /** Parameters that may be given without their name, in this order. */
   readonly positional: readonly string[];
-  /** Other names of a parameter, for those who know them from Exchange. */
+  /** Alternative parameter names, as Exchange has them. */
   readonly aliases: Readonly<Record<string, string>>;
   /** Set for commands that change something; they take -WhatIf and -Confirm. */
   readonly change: Change | undefined;
@@ -90,11 +87,11 @@ export interface Command extends CommandBasics {
   /** Names of the columns of the default table, in order. */
   readonly table: readonly string[];
   readonly defaultFormat: Format;
-  /** False for what the shell answers by itself. */
+  /** False for commands that the shell runs locally. */
   readonly needsCluster: boolean;
-  /** Whether these objects, of a command that could run, are a failure for the shell's exit code. */
+  /** Whether the result of a completed command makes the shell exit with a failure code. */
   readonly isFailure: ((parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean) | undefined;
-  /** Whether a shell leaves standard output empty, and prints objects, if there are any, on standard error. */
+  /** Whether the shell keeps standard output empty, and prints any rows on standard error. */
   readonly isQuiet: ((parameters: Readonly<Record<string, unknown>>) => boolean) | undefined;
   readonly handler: (
     context: AdminContext,
@@ -104,24 +101,24 @@ export interface Command extends CommandBasics {
   ) => Promise<readonly Row[]>;
 }
 
-/** The commands as a command sees them. */
+/** The commands that are visible to the caller. */
 export interface Catalog {
   readonly commands: readonly Command[];
   /** Problem('CommandUnknown') with the nearest names. */
   find(name: string): Command;
 }
 
-/** A command as its file declares it: the parameters' types reach the handler, the rest has defaults. */
+/** The input of `declareCommand`. The handler gets typed parameters, and most fields have defaults. */
 export interface CommandDeclaration<Shape extends z.ZodRawShape> extends CommandBasics {
-  /** Called when it is needed: to make the schemas of all commands takes longer than a command. */
+  /** Lazy, because building all schemas takes longer than running a command. Default: no parameters. */
   readonly parameters?: () => z.ZodObject<Shape>;
-  /** Absent: Identity, if it has one. */
+  /** Default: Identity, if the command has that parameter. */
   readonly positional?: readonly (keyof Shape & string)[];
   readonly aliases?: Readonly<Record<string, keyof Shape & string>>;
   readonly change?: ChangeDeclaration<z.output<z.ZodObject<Shape>>>;
-  /** Absent: it returns no objects. */
+  /** Absent if the command returns no rows. */
   readonly columns?: readonly Column[];
-  /** Absent: all of them. */
+  /** Default: all columns. */
   readonly table?: readonly string[];
   readonly defaultFormat?: Format;
   readonly needsCluster?: boolean;
@@ -135,10 +132,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> extends Command
   ) => Promise<readonly Row[]> | Promise<void>;
 }
 
-/**
- * Forgets the exact type of the parameters, once, here: the registry hands a handler only what the command's own schema
- * has parsed.
- */
+/** Erases the parameters' type. The cast is safe: a handler only gets what the command's own schema has parsed. */
 export function declareCommand<Shape extends z.ZodRawShape>(declaration: CommandDeclaration<Shape>): Command {
   const { change, handler } = declaration;
   let parameters: ParameterShape | undefined;

@@ -1,6 +1,7 @@
 /**
- * What commands need of the cluster: the port that the cluster service implements on the host that was asked. Facts
- * come in, requests go out; what the facts mean is computed by the pure functions of cluster/ and by the commands.
+ * `AdminContext` is the port through which commands reach the cluster, and the other types are the reports that it
+ * returns. The service implements it on the host that runs the command. It only fetches facts and sends requests: the
+ * commands and the pure functions of cluster/ interpret them. Points in time are milliseconds since 1970.
  */
 
 import type { TrainingCounts } from '../access/spam-trainer.ts';
@@ -26,14 +27,14 @@ import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
 import type { DescriptionReport } from './archive/description-status.ts';
 import type { InternetProbes } from './internet/internet-probes.ts';
 
-/** What a copy's own maintenance knows: damage that is not mended yet, and how it compares with the other copies. */
+/** The state of a copy's maintenance: unrepaired damage, and comparisons with the other copies. */
 export interface CopyMaintenanceReport {
   readonly damage: readonly string[];
   readonly repairedBodies: number;
-  /** Milliseconds since 1970; null before the first pass since its process started. */
+  /** Null before the first scrub since the process started. */
   readonly lastScrubMs: number | null;
   readonly comparisons: readonly CopyComparison[];
-  /** What it does now, or null; when one was finished last. */
+  /** `progress` is null while none runs. `lastMs` is when the last one finished. */
   readonly defragmentation: { readonly progress: string | null; readonly lastMs: number | null };
 }
 
@@ -42,12 +43,11 @@ export interface CopyComparison {
   readonly lsn: number;
   readonly otherLsn: number;
   readonly result: 'Equal' | 'Different' | 'NotComparable';
-  /** Ids; 0 stands for what belongs to no folder. */
+  /** Folder ids; 0 stands for data outside any folder. */
   readonly differentFolders: readonly number[];
   readonly reason: string | null;
 }
 
-/** Facts of one copy, as its host reported them a moment ago. */
 export interface CopyReport {
   readonly storageGroup: string;
   readonly host: string;
@@ -56,74 +56,65 @@ export interface CopyReport {
   readonly logs: LogMarks | null;
   readonly maintenance?: CopyMaintenanceReport | null;
   readonly upkeep?: CopyUpkeepReport | null;
-  /** Of its process. Absent: an earlier version does not say it. */
+  /** Event loop latency of the copy's process. Earlier versions omit it. */
   readonly turns?: TurnTimes | null;
-  /** What its process was to teach the spam filter. */
+  /** Messages that the copy's process submitted to train the spam filter. */
   readonly lessons?: TrainingCounts | null;
-  /** Why it does not lead although nobody does, as its host sees it. */
+  /** Why the copy is not activated although no other is active, according to its host. */
   readonly waitReason?: string;
 }
 
-/**
- * Backups of the storage group that the copy knows of, its content index, and the seed that it
- * receives. Times in milliseconds since 1970.
- */
+/** A copy's view of backups, content index, seeding, quarantine, disk space and archive. */
 export interface CopyUpkeepReport {
   readonly backups: { readonly latestFullMs: number | null; readonly latestIncrementalMs: number | null };
   readonly contentIndex: {
     readonly state: string;
     /** Messages that are not in the index yet. */
     readonly backlog: number;
-    /** Absent from a host of an earlier version. */
+    /** Earlier versions omit it. */
     readonly secondsLeft?: number | null;
     readonly indexedLsn: number;
     readonly databaseLsn: number;
     readonly failure: string | null;
   } | null;
   readonly seed?: SeedReport | null;
-  /**
-   * Committed by the active copy and, as far as it has heard in this epoch, durable on no other; null on a passive one.
-   */
+  /** Committed changes that no other copy has confirmed as durable in this epoch. Null on a passive copy. */
   readonly exposedChanges?: number | null;
   /** Null on a passive copy; absent from a host of an earlier version. */
   readonly commitTimes?: CommitTimeFacts | null;
   readonly quarantine?: QuarantineFacts;
-  /** Of its disk; absent from a host of an earlier version. */
+  /** Space on the copy's disk. Earlier versions omit it. */
   readonly room?: DiskSpaceFacts;
   /** Null without an archive; absent from a host of an earlier version. */
   readonly archive?: ArchiveFacts | null;
-  /** For how long the storage group was in service. Null on a passive copy; absent from an earlier version. */
+  /** How long the storage group has been in service. Null on a passive copy; earlier versions omit it. */
   readonly servedMs?: number | null;
 }
 
-/** Whether shared storage keeps the locks of its hosts. */
+/** The result of testing whether shared storage enforces locks between hosts. */
 export interface StorageTrial {
-  /** What was tried: the folder, and each host with the number of its start. */
+  /** Identifies the test: the folder, and each host with its start count. */
   readonly trial: string;
   readonly fault: string | undefined;
 }
 
-/** What the host that was asked sees of the rest. */
+/** A host, as seen by the host that runs the command. */
 export interface HostReport {
   readonly host: string;
-  /** Whether its cluster service answers. */
   readonly reachable: boolean;
   readonly roles: readonly string[];
-  /** What its heartbeats say; absent when it does not answer or sends none. */
+  /** Absent if the host is unreachable or sends no heartbeats. */
   readonly links?: readonly LinkStatus[];
-  /**
-   * How far its wall clock is ahead of that of the host that was asked; negative: behind. Absent when it does not say.
-   */
+  /** How far its wall clock is ahead of this host's; negative if it is behind. Absent if it is not reported. */
   readonly clockAheadMs?: number;
-  /** As its holdfast.yaml lists them. Absent when it does not answer, or runs an earlier version. */
+  /** From its holdfast.yaml. Absent if the host is unreachable or runs an earlier version. */
   readonly storageGroups?: readonly string[];
-  /** The highest format level that it reads. Absent when it does not answer, or its version is too old to say. */
+  /** The highest format level that it reads. Absent if the host is unreachable or too old to report it. */
   readonly highestLevel?: number | undefined;
 }
 
-/** A certificate that a host shows, as it lies in its files. Times in milliseconds since 1970. */
+/** A certificate that a host presents, as read from its files. */
 export interface CertificateReport {
-  /** Who sees it: the other hosts, or mail programs and browsers. */
   readonly shownTo: 'hosts' | 'clients';
   readonly subject: string;
   readonly issuer: string;
@@ -133,132 +124,127 @@ export interface CertificateReport {
   readonly validToMs: number | null;
   /** SHA-1, as other programs print it. */
   readonly thumbprint: string | null;
-  /** Why it is not taken, with what to do. */
+  /** Why the certificate is unusable, and what to do. */
   readonly fault: string | null;
 }
 
-/** Of one storage group. */
+/** A hub's queue and transport dumpster for one storage group. */
 export interface QueueTraffic {
   readonly storageGroup: string;
   readonly messages: number;
   readonly bytes: number;
-  /** Those of them that lie on no other disk within reach. Absent: an earlier version, which has no second disk. */
+  /** Queued messages that are on no other reachable disk. Absent from earlier versions, which keep no second copy. */
   readonly exposedMessages?: number;
-  /** Delivered, and kept for a takeover that loses records. */
+  /** Delivered messages that are kept for a lossy failover. */
   readonly dumpsterMessages?: number;
   readonly dumpsterBytes?: number;
-  /** Those of them that this hub took and no other one within reach keeps. Absent: an earlier version. */
+  /** Dumpster messages that this hub accepted and no other reachable hub keeps. Earlier versions omit it. */
   readonly exposedDumpsterMessages?: number;
 }
 
-/** What came in by a front end since its process started. A number that falls tells of a new process. */
+/** A front end's counters since its process started. A falling number indicates a restart. */
 export interface FrontEndTraffic {
-  /** Mail programs that are connected now. */
+  /** Mail clients that are connected now. */
   readonly sessions: number;
   readonly logins: Readonly<Record<'right' | 'wrong' | 'unavailable', number>>;
-  /** By what the sender heard; `unanswered`: nothing, so that it comes again. */
+  /** By the reply to the sender. `unanswered` messages got none, so the sender retries. */
   readonly messages: Readonly<Record<'accepted' | 'deferred' | 'refused' | 'unanswered', number>>;
-  /** From the last byte of a message to its reply: how many took at most that long, by seconds. */
+  /** A cumulative histogram of the time from a message's last byte to its reply. */
   readonly replyTimes: {
     readonly upTo: readonly (readonly [seconds: number, count: number])[];
     readonly sumSeconds: number;
   };
-  /** Messages that no copy has taken yet. */
   readonly queues: readonly QueueTraffic[];
-  /** Of a hub: how many others there are, and how many of these can keep what waits here. */
+  /** Hubs only: the number of other hubs, and how many of them can keep a shadow of this hub's queue. */
   readonly otherHubs?: { readonly known: number; readonly reached: number };
 }
 
-/** A role by which people come in. */
 export interface FrontEndReport {
   readonly role: 'hub' | 'access';
-  /** What does not answer as it should, when it is asked as a client asks: `IMAP at 192.0.2.1:143: …`. */
+  /** Listeners that failed a test connection, such as `IMAP at 192.0.2.1:143: …`. */
   readonly faults: readonly string[];
   /** Ports of POP3, ManageSieve and the self-service page that it cannot open. It serves without them. */
   readonly portFaults?: readonly string[];
-  /** Storage groups whose active copy it does not find. Null: its process does not say. */
+  /** Storage groups whose active copy it cannot find. Null if its process does not report. */
   readonly lost: readonly string[] | null;
   readonly traffic?: FrontEndTraffic;
-  /** Of its process. */
+  /** Event loop latency of the front end's process. */
   readonly turns?: TurnTimes;
-  /** Whether it tells people of troubles, if it is its turn. */
+  /** Whether it can send alerts when it is chosen as the sender. */
   readonly sendsAlerts?: boolean;
   /** The alert settings in its holdfast.yaml, without secrets. */
   readonly alertFile?: FileAlertSettings;
-  /** Why it cannot ask the directory of people; null: it can. Absent: there is none. */
+  /** Why it cannot query the LDAP directory; null if it can. Absent without a directory. */
   readonly directoryFault?: string | null;
-  /** What is wrong with single entries there. */
+  /** Problems with individual LDAP entries. */
   readonly entryFault?: string | null;
-  /** Of a hub that has one. */
   readonly spamFilter?: SpamFilterReport | undefined;
 }
 
-/** A read in a storage group through one front end. */
+/** A test read from a storage group through one front end. */
 export interface FrontEndProbe {
   readonly role: FrontEndReport['role'];
   readonly storageGroup: string;
-  /** Why it failed. Null: it has read, or was not asked to. */
+  /** Null if the read succeeded or was not requested. */
   readonly fault: string | null;
-  /** Since it last did, of a storage group that is to be served. */
+  /** The time since the last successful read from a storage group that should be online. */
   readonly unreadMs: number;
 }
 
-/** What a host finds when it tries storage groups out. */
+/** The results of a host's probes of storage groups. */
 export interface HostProbe {
   readonly host: string;
   readonly doors: readonly FrontEndProbe[];
-  /** Of copies that are active there and whose disk has not synced. */
+  /** Active copies on that host whose disk failed to sync. */
   readonly disks: readonly { readonly storageGroup: string; readonly fault: string }[];
 }
 
-/** What a host says of itself, beside its copies. */
+/** A host's report on itself, apart from its copies. */
 export interface HostCondition {
   readonly host: string;
-  /** By its own clock, milliseconds since 1970. */
   readonly wallMs: number;
-  /** Of the disk with its data folder; null when it does not tell. */
+  /** Free space on the data folder's disk; null if unknown. */
   readonly freeBytes: number | null;
-  /** Memory that programs could have. Absent: an earlier version does not say it. */
+  /** Available memory. Earlier versions omit it. */
   readonly freeMemoryBytes?: number;
   readonly certificates: readonly CertificateReport[];
   readonly doors: readonly FrontEndReport[];
-  /** What its holdfast.yaml says, and the cluster does not, each with the reason. Absent: an earlier version. */
+  /** Edits of its holdfast.yaml that the cluster has not applied, with reasons. Earlier versions omit it. */
   readonly configFaults?: readonly string[];
-  /** Why this host cannot use etcd, where the register is there. */
+  /** Why this host cannot use etcd, if the register is stored there. */
   readonly etcdFault?: string;
   /** The size of etcd, as reported by the nodes that survey it. */
   readonly etcdSpace?: EtcdSpaceReport | undefined;
-  /** Of the service. Absent: an earlier version does not say it. */
+  /** Event loop latency of the service. Earlier versions omit it. */
   readonly turns?: TurnTimes;
-  /** Why it does not have an address of a server that it should have, or not alone (Set-ClusteredMailboxServer). */
+  /** Why it lacks a floating address that it should hold, or is not its only holder (Set-ClusteredMailboxServer). */
   readonly addressFault?: string;
-  /** A line for its log has been waiting for the disk for seconds. */
+  /** True if a log line has been waiting for the disk for seconds. */
   readonly isLogHung?: boolean;
   /** Set while a node is too slow to keep its lease. */
   readonly overload?: OverloadReport | undefined;
-  /** Load balancers are to lead nobody here. */
+  /** Load balancers should send no clients here. */
   readonly isInMaintenance?: boolean;
-  /** Mailboxes that have left for a storage group that is active here, and cannot arrive: each with the reason. */
+  /** Mailbox moves that cannot complete in a storage group that is active here, each with the reason. */
   readonly stuckMoves?: readonly string[];
   readonly internet?: InternetReport;
-  /** Of a node, while there is an archive. */
+  /** The archive status of the cluster's description. Only from nodes, while an archive is enabled. */
   readonly description?: DescriptionReport | undefined;
 }
 
-/** Each is there on the host whose duty it is. */
+/** Each field is set only on the host that is responsible for it. */
 export interface InternetReport {
-  /** Of its last Test-Domain. */
+  /** From the host's last Test-Domain. */
   readonly domainFaults?: readonly string[];
   readonly acmeFaults?: readonly string[];
 }
 
-/** The networks of the cluster and the hosts that they join, as configured. */
+/** The configured networks and their hosts. */
 export interface ClusterNetworks {
   readonly networks: readonly ClusterNetwork[];
   readonly hosts: readonly NetworkHost[];
 }
 
-/** A host as the configuration names it. */
 export interface ConfiguredHost {
   readonly name: string;
   readonly roles: readonly string[];
@@ -268,11 +254,11 @@ export interface ConfiguredHost {
   readonly copyPorts: Readonly<Record<string, number>>;
 }
 
-/** What the host that was asked has in its holdfast.yaml about the cluster. */
+/** The cluster as described in this host's holdfast.yaml. */
 export interface ClusterConfiguration {
   readonly hosts: readonly ConfiguredHost[];
   readonly storageGroups: readonly string[];
-  /** It votes beside an even number of nodes. */
+  /** The witness votes only with an even number of nodes. */
   readonly witness: Witness | undefined;
 }
 
@@ -280,26 +266,25 @@ export interface ClusterConfiguration {
 export interface AcceptorReport {
   readonly name: string;
   readonly kind: 'host' | 'process' | 'share' | 'disk' | 'etcd';
-  /** Of a share or a quorum disk; of etcd, its URLs and the prefix. */
+  /** The directory of a share or quorum disk, or the URLs and prefix of etcd. */
   readonly path: string | null;
   readonly etcd?: EtcdSettings;
-  /** Null = it answered with its state; otherwise why its vote does not count now. */
+  /** Why the vote does not count now; null if it responded with its state. */
   readonly failure: string | null;
   /** Present while the vote is unverified: the votes with which it has yet to be compared. */
   readonly awaitedVotes?: readonly string[];
 }
 
-/** Who gives the command. */
 export interface CommandCaller {
-  /** Null: whoever has the token of the cluster, or its certificate for administrators. */
+  /** Null for a caller that uses the cluster's token or administrator certificate. */
   readonly name: string | null;
-  /** Canonical: his role holds for these alone (confinement/confinement.ts). Absent: for the whole cluster. */
+  /** The canonical domains that the role is bound to (confinement/confinement.ts). Absent: the whole cluster. */
   readonly domains?: readonly string[] | undefined;
-  /** Of the session over HTTP; by its hash (sessions.ts). */
+  /** The hash of the HTTP session. */
   readonly session?: string;
 }
 
-/** What is known about the cluster at one moment. */
+/** A snapshot of the cluster. */
 export interface ClusterFacts {
   readonly document: RegisterDocument;
   readonly copies: readonly CopyReport[];
@@ -309,74 +294,70 @@ export interface ClusterFacts {
 
 export interface AdminContext {
   readonly caller: CommandCaller;
-  /** The host that was asked. */
+  /** The host that runs the command. */
   readonly hostName: string;
   readonly networks: ClusterNetworks;
   readonly configuration: ClusterConfiguration;
-  /** As decided: read through a majority. Problem('NoQuorum') */
+  /** Reads the committed register through a majority. Problem('NoQuorum') */
   register(): Promise<RegisterDocument>;
   /**
    * Makes one change of the register: `change` returns the next document, or undefined when there is nothing to change.
    * True when it was changed. Problem('NoQuorum' | 'OutcomeUnknown')
    */
   changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean>;
-  /** Waits until the register is so. False when it is not within a bound that outlasts every lease. */
+  /** Waits until `isSo` holds. Returns false after a timeout that outlasts every lease. */
   untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean>;
-  /** Waits until the cluster is so. False when it is not within `adminLimits.obeyedWithinMs`. Problem('NoQuorum') */
+  /** Waits until `isSo` holds. Returns false after `adminLimits.obeyedWithinMs`. Problem('NoQuorum') */
   untilFacts(isSo: (facts: ClusterFacts) => boolean): Promise<boolean>;
   /** One for each copy that the register names, the unreachable ones included. */
   copyReports(): Promise<readonly CopyReport[]>;
   hostReports(): Promise<readonly HostReport[]>;
-  /** Of those that answer and are of a version that says it. */
+  /** Omits hosts that are unreachable or too old to report. */
   hostConditions(): Promise<readonly HostCondition[]>;
-  /** These hosts try these storage groups out, now. Of those that answer and are of a version that does. */
+  /** Has these hosts probe these storage groups now. Omits hosts that are unreachable or too old. */
   probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]>;
   acceptorReports(): Promise<readonly AcceptorReport[]>;
   /**
-   * Gives its vote back to an acceptor that is empty. Problem('CannotAdmit' | 'AcceptorOutbid' |
-   * 'VotesNotMoved' | 'VotesChanged' | 'NoQuorum')
+   * Restores the vote of an empty acceptor. Problem('CannotAdmit' | 'AcceptorOutbid' | 'VotesNotMoved' | 'VotesChanged'
+   * | 'NoQuorum')
    */
   admitAcceptor(name: string): Promise<void>;
-  /**
-   * Makes these the ones that vote. Problem('VotesSame' | 'CannotAdmit' |
-   * 'VotesNotMoved' | 'VotesChanged' | 'NoQuorum')
-   */
+  /** Replaces the set of votes. Problem('VotesSame' | 'CannotAdmit' | 'VotesNotMoved' | 'VotesChanged' | 'NoQuorum') */
   changeAcceptors(places: readonly AcceptorPlace[]): Promise<void>;
-  /** As AcceptorSet's. */
+  /** See AcceptorSet.restoreEtcd. */
   restoreEtcd(kept: RegisterDocument | undefined): Promise<void>;
-  /** Domains whose recipients are ours. */
   readonly acceptedDomains: readonly string[];
-  /** Problem('NotActive') when nobody serves it. */
+  /** Problem('NotActive') if the storage group has no active copy. */
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>): Promise<A>;
-  /** Asks a host's cluster service. Progress that it reports meanwhile goes to `onProgress`. Problem('Unreachable') */
+  /** Calls a host's service. Progress lines go to `onProgress`. Problem('Unreachable') */
   askHost<Q, A>(
     host: string,
     method: Method<Q, A>,
     request: NoInfer<Q>,
     onProgress?: (line: string) => void,
   ): Promise<A>;
-  /** False when it does not answer within a bound that lets a host start. */
+  /** Returns false after a timeout that is long enough for a host to start. */
   untilHostAnswers(host: string): Promise<boolean>;
   /**
-   * Of the certificate that a host shows now, whatever key it is known by (base/wire/callers.ts); undefined when it
-   * does not answer within the same bound.
+   * The key of the certificate that a host presents now, even if it is registered with another (base/wire/callers.ts).
+   * Undefined if it does not respond within the timeout of `untilHostAnswers`.
    */
   keyShownBy(host: string): Promise<string | undefined>;
-  /** Of the cluster; its key only where that lies in, or beside, the folder of this host. PEM. */
+  /** The cluster's CA in PEM form. The key is present only if it is in or beside this host's data folder. */
   authority(): { readonly certificate: string; readonly key: string | undefined };
-  /** By storage group: what this host has found out since it started. */
+  /** The lock tests since this host started, by storage group. */
   readonly storageTrials: Map<string, StorageTrial>;
-  /** One line for whoever runs the command, while it runs. One that begins with "Warning" is in the answer, too. */
+  /** Sends a progress line to the caller. Warnings are also added to the response (warnings.ts). */
   reportProgress(line: string): void;
   /** For the audit log: the command concerns the mailbox or group with this GUID. */
   noteRecipient?(guid: string): void;
   readonly internet: InternetProbes;
-  /** Of a mailbox: what it keeps of the password that somebody gets. */
+  /** Derives the credential that a mailbox stores for a password. */
   loginCredential(password: string | ListedHash): Promise<string>;
-  /** For the register: only hosts of the cluster can read it. Problem('KeyMissing') */
+  /** Encrypts a secret for the register, so that only the cluster's hosts can read it. Problem('KeyMissing') */
   sealSetting(text: string): string;
-  /** PHC form. */
+  /** Returns a hash in PHC format. */
   hashPassword(password: string): Promise<string>;
-  /** Wrong ones are answered later each time, for each name. Problem('Busy') */
+  /** Each wrong password for a name increases the delay of the response. Problem('Busy') */
   isPassword(password: string, of: { readonly name: string; readonly phc: string }): Promise<boolean>;
 }

@@ -1,9 +1,9 @@
-/** Questions about what each host keeps for itself. A host that does not answer is named, and stops nobody. */
+/** Sends a request to several hosts. An unreachable host causes a warning, not a failure. */
 import { isProblem } from '../base/problem.ts';
 import type { Method } from '../base/wire/method.ts';
 import type { AdminContext } from './context.ts';
 
-/** By host. `what`: what is missing without its answer, such as `the tracking log`. */
+/** Returns the responses by host. `what` names the data for the warning, such as `the tracking log`. */
 export async function askEachHost<Q, A>(
   context: AdminContext,
   { hosts, what }: { readonly hosts: readonly string[]; readonly what: string },
@@ -22,10 +22,7 @@ export async function askEachHost<Q, A>(
   return new Map((await Promise.all(hosts.map(ask))).flat());
 }
 
-/**
- * Those with one of the roles that answer now. The others are named here: a host that hangs would be waited for as long
- * as a search may take.
- */
+/** The reachable hosts with one of the roles. The others are reported now, to avoid waiting for a hung host. */
 export async function reachableWith(
   context: AdminContext,
   roles: readonly string[],

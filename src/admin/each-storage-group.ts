@@ -1,7 +1,4 @@
-/**
- * Questions that go to every storage group. One that is dismounted, or between two owners, keeps nobody from looking at
- * the others, nor from changing what they have.
- */
+/** Sends a request to every storage group. One that is dismounted or failing over does not block the others. */
 
 import { Semaphore } from '../base/async/semaphore.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
@@ -10,7 +7,7 @@ import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
 
 export interface Answers<T> {
-  /** Of those that have answered, in their order. */
+  /** The responses, in the order of the storage groups. */
   readonly answers: readonly T[];
   readonly silent: readonly { readonly group: StorageGroup; readonly problem: Problem }[];
 }
@@ -33,8 +30,8 @@ export async function askEach<T>(
 }
 
 /**
- * For lists: who has not answered is named beside them. The problem of the first when none has, or when what the others
- * have is not enough: whoever is looked for may be there.
+ * Merges the lists, and warns about storage groups that did not respond. Throws the first of their problems if none
+ * responded, or if `isEnough` is false: the wanted item may be in a missing list.
  */
 export async function listEach<T>(
   context: AdminContext,
@@ -48,7 +45,7 @@ export async function listEach<T>(
   return answers.flat();
 }
 
-/** What all storage groups list. One that does not answer is named and passed over, if `mayLack` allows it. */
+/** Merges the lists of all storage groups. One that does not respond is a warning if `mayLack`, or else an error. */
 export async function listAll<T>(
   context: AdminContext,
   listIn: (context: AdminContext, groups: readonly StorageGroup[]) => Promise<readonly T[]>,
@@ -63,7 +60,6 @@ export async function listAll<T>(
   );
 }
 
-/** Undefined for a Problem. */
 export async function orUndefinedOnProblem<T>(response: Promise<T>): Promise<T | undefined> {
   try {
     return await response;

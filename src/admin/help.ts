@@ -1,4 +1,4 @@
-/** Help texts, derived from the registry: a command that exists is documented, and nothing else is. */
+/** Help texts, derived from the registry so that they cover exactly the existing commands. */
 import { allParametersOf } from './arguments.ts';
 import type { Command } from './command.ts';
 import type { ParameterInfo } from './parameters.ts';

@@ -1,6 +1,6 @@
 /**
- * What a host's service is asked: by the host that carries a command out, by the other services, and by its own front
- * ends. service/handlers/host-handlers.ts has the handlers.
+ * The RPC methods of a host's service, which are called by the host that runs a command, by other services and by its
+ * own front ends. See also storage-methods.ts and transfer-methods.ts. The handlers are in service/handlers.
  */
 
 import * as v from 'valibot';
@@ -21,7 +21,7 @@ import type { ClusterOverview } from './monitoring/cluster-overview.ts';
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
 const ports = v.record(text, count);
-/** As the configuration names it from now on; absent leaves it. */
+/** The new witness for the configuration. If absent, it is unchanged. */
 const witness = v.optional(
   v.union([
     v.object({ share: text }),
@@ -30,18 +30,17 @@ const witness = v.optional(
   ]),
 );
 
-/** A report that a status waits for. */
+/** The timeout is short, because status commands wait for these reports. */
 const report = { callers: commandHosts, timeoutMs: 1_500 };
 export const quickCall = { callers: commandHosts, timeoutMs: 10_000 };
 /** A move drains the log to the target, which may have to catch up. */
 export const slowCall = { callers: commandHosts, timeoutMs: 60_000 };
-/** It goes on a connection of its own, on which the host tells how far it is. */
+/** A long call uses its own connection, on which the host reports progress. */
 export const LONG_CALL_MS = DAY_MS;
 export const longCall = { callers: commandHosts, timeoutMs: LONG_CALL_MS };
 
-/** About the host itself. */
 export const hostMethods = {
-  /** A command (registry.ts). The HTTP interface has checked its caller's token. Its time goes by the command. */
+  /** Runs a command (registry.ts), which determines the duration. The HTTP interface has checked the token. */
   command: defineMethod('admin', {
     ...longCall,
     callers: ['administrator', 'access'],
@@ -54,14 +53,14 @@ export const hostMethods = {
     level: 6,
     answer: unchecked<ClusterOverview>(),
   }),
-  /** One that an administrator has just shown to the HTTP interface. */
+  /** Stores a security key that an administrator has just presented to the HTTP interface. */
   keepSecurityKey: defineMethod('keep-security-key', {
     ...quickCall,
     callers: ['access'],
     level: 6,
     question: v.object({ name: text, credential: text, key: unchecked<SecurityKey>(), address: v.optional(text) }),
   }),
-  /** An earlier version says less. */
+  /** Earlier versions omit some fields. */
   ping: defineMethod('ping', {
     ...report,
     callers: [...commandHosts, 'witness'],
@@ -76,7 +75,7 @@ export const hostMethods = {
   }),
   nudge: defineMethod('nudge', { ...report, callers: ['mailbox'] }),
   copyReports: defineMethod('copy-report', { ...report, answer: unchecked<readonly CopyReport[]>() }),
-  /** While the caller has no majority (cluster/addresses/outage-hold.ts). */
+  /** Used while the caller has no majority (cluster/addresses/outage-hold.ts). */
   addressClaim: defineMethod('address-claim', {
     callers: ['mailbox'],
     timeoutMs: 1_000,
@@ -96,40 +95,40 @@ export const hostMethods = {
     level: 6,
     answer: unchecked<HostCondition>(),
   }),
-  /** Of these storage groups. Who asks adds the time that it takes. */
+  /** Probes the given storage groups. The caller extends the timeout by the probe's duration. */
   probe: defineMethod('probe', { ...report, level: 7, question: texts, answer: unchecked<HostProbe>() }),
   handOff: defineMethod('hand-off', {
     ...slowCall,
     question: v.object({ clusteredMailboxServer: text, target: text, comment: text }),
   }),
-  /** Of one storage group that is active on this host. `target` serves it when this answers. */
+  /** Moves one storage group that is active on this host. `target` serves it when the call returns. */
   handOffGroup: defineMethod('hand-off-group', {
     ...slowCall,
     level: 7,
     question: v.object({ storageGroup: text, target: text }),
   }),
-  /** `lastsMs`: how long it goes on after both clients were served. */
+  /** `lastsMs` is how long the drill continues after both test clients were served. */
   runDrill: defineMethod('run-drill', {
     ...longCall,
     level: 6,
     question: v.object({ address: text, password: text, lastsMs: number }),
     answer: v.object({ sent: number, lost: number, doubled: number, longestSendMs: number, longestReadMs: number }),
   }),
-  /** `present`: the cluster has them already, so somebody who answers there is no stranger. */
+  /** `present` lists addresses that the cluster already has, so a response from them is not a conflict. */
   checkAddresses: defineMethod('check-addresses', {
     ...quickCall,
     level: 6,
     question: v.object({ addresses: texts, command: v.nullable(text), present: texts }),
     answer: v.object({ fault: v.nullish(text) }),
   }),
-  /** Those of the addresses that its hub has last heard of in that storage group; null: it has heard nothing. */
+  /** Returns the addresses that the hub has cached for that storage group; null if it has no cache. */
   cachedAddresses: defineMethod('cached-addresses', {
     ...quickCall,
     level: 7,
     question: v.object({ storageGroup: text, addresses: texts }),
     answer: v.nullable(texts),
   }),
-  /** The storage group for a person of the directory who has no mailbox. Null: his address decides. */
+  /** Chooses the storage group for an LDAP user without a mailbox. Null means that the address decides. */
   placeMailbox: defineMethod('place-mailbox', {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.placeTimeoutMs,
@@ -137,19 +136,19 @@ export const hostMethods = {
     question: v.object({ address: text }),
     answer: v.nullable(text),
   }),
-  /** As of service/organisation/organisation-sync.ts, for all storage groups. */
+  /** Synchronises the organisation's settings to all storage groups (service/organisation/organisation-sync.ts). */
   settleOrganisation: defineMethod('settle-organisation', {
     ...slowCall,
     level: 7,
     answer: v.object({ notes: texts, behind: texts }),
   }),
-  /** `address` null: only whether it answers. */
+  /** Queries the LDAP directory. With `address` null, it only tests the connection. */
   askDirectory: defineMethod('ask-directory', {
     ...quickCall,
     level: 6,
     question: v.object({ settings: peopleSettingsSchema, address: v.nullable(text) }),
     answer: v.object({
-      /** Null: it answers, and nobody is left out by an error. */
+      /** Null if the directory responds and no entry is skipped because of an error. */
       fault: v.nullable(text),
       isInvalid: truth,
       found: v.nullable(
@@ -157,9 +156,9 @@ export const hostMethods = {
           kind: v.picklist(['person', 'group']),
           entry: v.nullable(text),
           displayName: v.nullable(text),
-          /** Of a group: the primary address of each member. */
+          /** For a group, the primary address of each member. */
           addresses: texts,
-          /** An earlier version says neither. */
+          /** Earlier versions omit these two fields. */
           isContact: v.optional(truth),
           leftOut: v.optional(texts),
         }),
@@ -168,7 +167,7 @@ export const hostMethods = {
   }),
 };
 
-/** About what a host knows of the cluster (holdfast.yaml). Given again, each changes nothing. */
+/** Methods on a host's description of the cluster (holdfast.yaml). The changes are idempotent. */
 export const descriptionMethods = {
   addHost: defineMethod('add-host', {
     ...quickCall,
@@ -184,7 +183,7 @@ export const descriptionMethods = {
       /** By network; empty where there is no list of networks. */
       addresses: v.record(text, text),
       witness,
-      /** The version of the register that the order was given over; what an older one says of the host is past. */
+      /** The register version that the request is based on. Older versions are outdated for this host. */
       version: count,
     }),
   }),
@@ -201,16 +200,16 @@ export const descriptionMethods = {
     level: 6,
     question: v.object({ what: v.picklist(['add', 'remove']), domain: text }),
   }),
-  /** From the register. `faults`: what it could not take over. */
+  /** Reloads the description from the register. `faults` lists what could not be applied. */
   learnDescription: defineMethod('learn-description', {
     ...quickCall,
     level: 6,
     answer: v.object({ acceptedDomains: texts, listsNetworks: truth, faults: texts }),
   }),
   learnHosts: defineMethod('learn-hosts', { ...quickCall, level: 6 }),
-  /** From the register. Its processes go by them when it answers. */
+  /** Reloads the settings from the register. The host's processes use them when the call returns. */
   learnSettings: defineMethod('learn-settings', { ...report, timeoutMs: 3_000, level: 7 }),
-  /** Before a front end says that there is nobody of some name, or that a domain is not ours. */
+  /** A front end calls this before it rejects a recipient or a domain as unknown. */
   mailScope: defineMethod('mail-scope', {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.catchUpTimeoutMs,

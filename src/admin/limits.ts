@@ -1,30 +1,30 @@
-/** The bounds of administration, in one place. */
+/** The limits and timeouts of administration. */
 import { DAY_MS, GIB, HOUR_MS, KIB, MIB } from '../base/units.ts';
 export const adminLimits = {
-  /** A storage group that nobody has read for longer is not pending but failed; or for so many takeover times. */
+  /** An unreadable storage group turns from pending to failed after this time, or after so many failover timeouts. */
   pendingMs: 15_000,
   pendingGraces: 4,
-  /** Clocks of two hosts that are further apart are told of. */
+  /** A larger difference between two hosts' clocks is reported. */
   clockDifferenceMs: 5_000,
-  /** A command waits so long until hosts do what it has written into the register. */
+  /** How long a command waits for the hosts to apply its change of the register. */
   obeyedWithinMs: 30_000,
-  /** Of a command that moves many things, for one of them. A failover lies between two. */
+  /** Attempts per item in a command that moves many. A failover can happen between two attempts. */
   moveAttempts: 4,
-  /** Before the second attempt to move a mailbox; twice as long before the third. */
+  /** The pause before the second attempt to move a mailbox. It doubles before the third. */
   movePauseMs: 1_000,
-  /** After so many, no further mailbox begins to move. */
+  /** After this many consecutive failures, no further mailbox move starts. */
   failedMovesInRow: 3,
-  /** At a time. A host carries out no more than the most (transfer/mailbox-moves.ts). */
+  /** Concurrent moves. A host never runs more than `most` (transfer/mailbox-moves.ts). */
   mailboxMoves: { usual: 2, most: 4 },
-  /** Certificates that end sooner are told of: who renews them by hand needs the time. */
+  /** Certificates that expire sooner are reported, which leaves time for a manual renewal. */
   certificateNoticeMs: 30 * DAY_MS,
-  /** For how long an archive can go back. */
+  /** The retention of an archive. */
   archiveKeep: { leastMs: DAY_MS, usualMs: 30 * DAY_MS, mostMs: 3_650 * DAY_MS },
-  /** An archive that lacks an older change is behind. A failure is told of when it has lasted as long. */
+  /** An archive that lacks an older change is behind. A failure is reported after the same time. */
   archiveBehindMs: 60_000,
-  /** Further behind than this it counts as no backup. */
+  /** An archive that is further behind does not count as a backup. */
   archiveUselessMs: DAY_MS,
-  /** From the start of an archive until its first base is under way, and until that is complete. */
+  /** The time allowed from enabling an archive until its first base starts, and until that is complete. */
   baseBeginsMs: HOUR_MS,
   firstBaseMs: DAY_MS,
   /** Between two drills of the archive. Whether one is due is checked once an hour. */
@@ -33,70 +33,67 @@ export const adminLimits = {
   drillGraceMs: 2 * DAY_MS,
   /** A weekly backup may be a day late. */
   backupOverdueMs: 8 * DAY_MS,
-  /** Of service, in which a new storage group needs no backup. */
+  /** The time in service during which a new storage group needs no backup. */
   backupGraceMs: DAY_MS,
-  /** Exchange 2010 and later bound the suspend comment so; the move comment has the same bound here. */
+  /** The limit of the suspend comment in Exchange 2010 and later. It also applies to the move comment. */
   commentCharacters: 512,
-  /** Storage groups that are asked at once: each question takes a turn at the register, whose line is bounded. */
+  /** Storage groups that are queried at once. Each request reads the register, whose queue is bounded. */
   groupsAtOnce: 64,
-  /** Of one clustered mailbox server. */
+  /** Floating addresses per clustered mailbox server. */
   movingAddresses: 8,
-  /** All are looked through for every recipient. */
+  /** The list is searched for every recipient. */
   acceptedDomains: 500,
   /** RFC 5321 4.5.3.1.3: a path is at most 256 octets, so an address is at most 254. */
   addressCharacters: 254,
-  /** As many as a group may have. */
+  /** Mailboxes that one Move-Mailbox names. */
   membersAtOnce: 1_000,
-  /** As many as a group may have. */
   groupMembers: 10_000,
-  /** Given at once, and more than a mailbox may have. */
+  /** Addresses in one command. This is more than a mailbox may have. */
   addressesOfMailbox: 1_000,
   passwordCharacters: 1_024,
-  /** Of one that stands in the register, where a text has 512 characters. */
+  /** For a password in the register, where a text has at most 512 characters. */
   sealedPasswordBytes: 256,
-  /** Those of Microsoft 365 have two or three thousand. */
+  /** OAuth tokens of Microsoft 365 have two or three thousand characters. */
   tokenCharacters: 8_192,
-  /** Its hash lies where the votes lie, also on the share of a witness: it has to stand up to guessing there. */
+  /** A minimum. The hash is stored with every vote, even on a witness share, and must resist guessing there. */
   administratorPasswordCharacters: 12,
   nameCharacters: 256,
-  /** Mailboxes that Get-Mailbox returns unless told otherwise. */
   defaultResultSize: 1_000,
   maxResultSize: 1_000_000,
-  /** Of the tracking log or the audit log, in one search. */
+  /** Entries per search of the tracking log or the audit log. */
   maxLogEntries: 10_000,
   /** Recipients, commands or administrators that one search names. */
   searchedNames: 100,
-  /** Deleted items that are shown or brought back at once. */
+  /** Deleted items that are listed or restored at once. */
   maxRecoverableItems: 10_000,
-  /** Records of a quarantine that a host tells at most (replication/limits.ts). */
+  /** Quarantined records that a host lists (replication/limits.ts). */
   listedChanges: 10_000,
-  /** A slower seed would take weeks, and is rather a mistake in the unit. */
+  /** A slower seed would take weeks, so a lower rate is probably a mistake in the unit. */
   leastBytesPerSecond: 65_536,
-  /** Less room than this on a copy's disk wants an administrator's eye: hours of mail, not minutes. */
+  /** Less free space on a copy's disk is reported. It should last for hours of mail, not minutes. */
   lowRoomBytes: GIB,
-  /** Over HTTP: what somebody sends who has not logged in yet. */
+  /** The body of an HTTP request before login. */
   requestBytes: 64 * KIB,
-  /** Over HTTP: a command's parameters as JSON. A list of people may be among them. */
+  /** A command's parameters as JSON over HTTP. They may include a list of users. */
   commandBytes: 16 * MIB,
-  /** Further ones are lines of progress only. */
+  /** Further warnings are sent only as progress lines. */
   warningsInAnswer: 100,
   /** Targets, users or devices that one warning names. */
   namesInWarning: 25,
   /** How often a revocation checks whether the user's sessions have closed, and the time before each check. */
   sessionEnd: { checks: 10, pauseMs: 300 },
-  /** Command-line words that are looked at. */
   maxArguments: 200,
   httpRequestTimeoutMs: 30_000,
-  /** From the connection, or from the last answer, until the next request's headers are there. */
+  /** The time from the connection, or the last response, until the next request's headers have arrived. */
   httpSilenceMs: 10_000,
-  /** Connections of those who have not shown the token (connection-bounds.ts). A program may open dozens at once. */
+  /** Unauthenticated connections (connection-bounds.ts). A program may open dozens at once. */
   httpStrangers: 200,
   httpStrangersPerAddress: 100,
-  /** Between two signs of life to whoever waits for a long command. */
+  /** The keep-alive interval while a caller waits for a long command. */
   signOfLifeMs: 10_000,
-  /** Pages that watch the cluster live, at each port, and the time between two signs of life to each. */
+  /** Pages with live updates per port, and their keep-alive interval. */
   watchers: 50,
   watcherSignMs: 5_000,
-  /** Of everybody; what the bounds of strangers leave is for administrators. */
+  /** All connections. Those beyond the limit of unauthenticated ones are reserved for administrators. */
   httpConnections: 1_000,
 };

@@ -1,9 +1,9 @@
-/** Which names somebody may have meant: for "did you mean" lines. */
+/** Finds similar names, for "did you mean" hints. */
 
 /** Longer words are not compared: the cost is the product of the lengths. */
 const MAX_COMPARED_LENGTH = 80;
 
-/** At most `limit` of `names`, the nearest first; those that begin alike count as near. */
+/** Returns at most `limit` names, the nearest first. A name that starts with `wanted` counts as near. */
 export function nearestNames(wanted: string, names: readonly string[], limit: number): readonly string[] {
   const word = wanted.toLowerCase().slice(0, MAX_COMPARED_LENGTH);
   const tolerance = Math.max(2, Math.floor(word.length / 3));

@@ -1,4 +1,4 @@
-/** What the commands say of the cluster's networks, from their description and the heartbeats that hosts report. */
+/** Derives the state of the cluster's networks from their configuration and the hosts' heartbeats. */
 import { Problem } from '../base/problem.ts';
 import {
   type ClusterNetwork,
@@ -14,7 +14,7 @@ export function heartbeatReports(hosts: readonly HostReport[]): readonly Heartbe
   return hosts.map(({ host, links = [] }) => ({ host, links }));
 }
 
-/** Of hosts that answer, about each other: a host that is down is no fault of its networks. */
+/** Only links between reachable hosts: a host that is down does not indicate a network failure. */
 export function heartbeatsAmongReachable(hosts: readonly HostReport[]): readonly HeartbeatReport[] {
   const reachable = new Set(hosts.filter((report) => report.reachable).map((report) => report.host));
   return heartbeatReports(hosts)
@@ -22,7 +22,7 @@ export function heartbeatsAmongReachable(hosts: readonly HostReport[]): readonly
     .map(({ host, links }) => ({ host, links: links.filter(({ peer }) => reachable.has(peer)) }));
 }
 
-/** Each network that is lost between some of its hosts, in words; those of hosts that are down themselves left out. */
+/** Describes each network that has failed between reachable hosts. */
 export function lostNetworks(networks: ClusterNetworks, hosts: readonly HostReport[]): readonly string[] {
   const heard = heartbeatsAmongReachable(hosts);
   return networks.networks.flatMap((network) => {
@@ -45,10 +45,7 @@ export interface ReplicationNames {
   readonly inUse: readonly string[];
 }
 
-/**
- * `HOST/NETWORK`, or the replication host name, for each network between these machines;
- * undefined while no heartbeat says anything.
- */
+/** `HOST/NETWORK` or the replication host name, per network between the machines. Undefined without heartbeats. */
 export function replicationNames(
   { networks, hosts }: ClusterNetworks,
   reports: readonly HostReport[],

@@ -1,4 +1,4 @@
-/** From the names that administrators write to the objects of the register. Names are compared without their case. */
+/** Resolves the names that administrators type to objects of the register. Names are case-insensitive. */
 import { Problem } from '../base/problem.ts';
 import {
   type ClusteredMailboxServerRecord,
@@ -10,9 +10,9 @@ import {
 import { nearestNames } from './nearest-names.ts';
 
 export interface StorageGroup {
-  /** As the register knows it. */
+  /** The key in the register. */
   readonly name: string;
-  /** As people call it: another one after Set-StorageGroup -Name. */
+  /** The display name. It differs from `name` after Set-StorageGroup -Name. */
   readonly shownName: string;
   /** The clustered mailbox server that serves it. */
   readonly server: string;
@@ -38,7 +38,7 @@ export function shownNameOf(document: RegisterDocument, storageGroup: string): s
   return member(document.storageGroups, storageGroup)?.renamedTo ?? storageGroup;
 }
 
-/** Its first name stays good, because logs and folders have it. */
+/** The original name stays valid, because logs and folders use it. */
 export function isCalled({ name, shownName, server, identity }: StorageGroup, wanted: string): boolean {
   return sameName([name, shownName, identity, `${server}\\${name}`], wanted) !== undefined;
 }
@@ -62,7 +62,7 @@ export function findStorageGroup(document: RegisterDocument, identity: string): 
   );
 }
 
-/** All of them, or the one that `identity` names, or those of `server`. */
+/** Filters the storage groups by `identity` and by `server`, where given. */
 export function selectStorageGroups(
   document: RegisterDocument,
   filter: { identity: string | undefined; server: string | undefined },
@@ -83,7 +83,7 @@ export function findServer(document: RegisterDocument, identity: string): Cluste
   throw notFound('ClusteredMailboxServerNotFound', 'clustered mailbox server', identity, names);
 }
 
-/** A name that another server or a host has would lead people astray. Problem('ServerRefused') */
+/** Refuses the name of another server or of a host, which would be confusing. Problem('ServerRefused') */
 export function refuseServerName(
   { configuration }: { readonly configuration: { readonly hosts: readonly { readonly name: string }[] } },
   document: RegisterDocument,
@@ -100,7 +100,7 @@ export function serverRefused(name: string, verb: string, state: string): Proble
   return new Problem('ServerRefused', `Cannot ${verb} clustered mailbox server ${name}: ${state}.`);
 }
 
-/** `name` as `names` spells it. */
+/** Finds `name` in any case, and returns it as `names` spells it. */
 export function sameName(names: readonly string[], name: string): string | undefined {
   return names.find((each) => each.toLowerCase() === name.toLowerCase());
 }
@@ -109,7 +109,7 @@ export function hostNotFound(identity: string, names: readonly string[]): Proble
   return new Problem('HostNotFound', `Cannot find host ${quoted(identity)}: it is none of ${names.join(', ')}.`);
 }
 
-/** The host whose copy is meant: the active one unless `server` is given. Problem('CopyNotFound'); `action`: for it. */
+/** The host of the selected copy: the active one unless `server` is given. Problem('CopyNotFound') */
 export function copyHost({ identity, record }: StorageGroup, server: string | undefined, action: string): string {
   const host = server === undefined ? record.active : sameName(record.copies, server);
   if (host !== null && host !== undefined) return host;
@@ -123,22 +123,21 @@ function notFound(code: string, kind: string, identity: string, names: readonly 
   return new Problem(code, `Cannot find ${kind} ${quoted(identity)}: there is none of this name.${next}`);
 }
 
-/** For messages that a person reads; a backslash stays single. */
+/** Quotes a text for a message. Unlike JSON, it does not double a backslash. */
 export function quoted(text: string): string {
   return `"${text.slice(0, 200).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '?')}"`;
 }
 
-/** A record's place in the log as people read it: epoch:number (log/lsn.ts). */
+/** Prints an LSN as epoch:number (log/lsn.ts). */
 export function formatPosition(lsn: number): string {
   return `${Math.floor(lsn / 2 ** 32)}:${lsn % 2 ** 32}`;
 }
 
-/** ISO 8601, or null. */
 export function isoTime(timeMs: number | null): string | null {
   return timeMs === null ? null : new Date(timeMs).toISOString();
 }
 
-/** The host that was asked, unless another one is named. Problem('ServerNotFound') */
+/** Defaults to the host that runs the command. Problem('ServerNotFound') */
 export async function hostNamed(
   context: { readonly hostName: string; hostReports(): Promise<readonly { readonly host: string }[]> },
   server: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * How commands read and change the organisation's settings (service/organisation/organisation-sync.ts). Below format
- * level 7 they have no home, and each storage group is told in turn.
+ * Reads and changes the organisation's settings (service/organisation/organisation-sync.ts). Changes go to one storage
+ * group, their home. Below format level 7 there is no home, and each storage group is changed in turn.
  */
 import { neededLevel } from '../base/format-levels.ts';
 import { temporaryProblem } from '../base/problem.ts';
@@ -21,7 +21,7 @@ export function hasHome(document: RegisterDocument): boolean {
   return formatLevelOf(document) >= neededLevel.organisation;
 }
 
-/** One answer; while each storage group has its own settings, that of each. Problem('NotActive' | …) */
+/** Returns one response, or one per storage group while each has its own settings. Problem('NotActive' | …) */
 export async function askOrganisation<Q, A>(
   context: AdminContext,
   method: Method<Q, A>,
@@ -39,7 +39,7 @@ export async function askOrganisation<Q, A>(
   return responses.slice(0, 1);
 }
 
-/** When it returns, every storage group that answers has the change. Problem('NotActive' | 'OrganisationAway' | …) */
+/** Returns when every reachable storage group has the change. Problem('NotActive' | 'OrganisationAway' | …) */
 export async function changeOrganisation<Q>(
   context: AdminContext,
   method: Method<Q, void>,
@@ -51,7 +51,7 @@ export async function changeOrganisation<Q>(
   await spreadOrganisation(context);
 }
 
-/** The home, after it was moved if it does not serve or is `leaving`. Problem('OrganisationAway') */
+/** Returns the home, after moving it if it is offline or is `leaving`. Problem('OrganisationAway') */
 export async function homeOutside(context: AdminContext, leaving?: string): Promise<string> {
   await settle(context);
   const document = await context.register();
@@ -66,19 +66,19 @@ export async function homeOutside(context: AdminContext, leaving?: string): Prom
   return home;
 }
 
-/** What does not happen now happens by itself later, and is said. */
+/** Warns about storage groups that are behind. They catch up automatically. */
 export async function spreadOrganisation(context: AdminContext): Promise<void> {
   const behind = await settle(context);
   if (behind.length === 0 || organisationOf(await context.register()).version === 0) return;
   context.reportProgress(`Warning: ${behind.join(', ')} will get the organisation's settings when served again.`);
 }
 
-/** A storage group that was away is about to be used. */
+/** Called before a storage group that was offline is used again. */
 export async function catchUpOrganisation(context: AdminContext): Promise<void> {
   if (organisationOf(await context.register()).version > 0) await settle(context);
 }
 
-/** Returns the storage groups that are behind. They have secrets, so a node carries this out. */
+/** Returns the storage groups that are behind. The settings contain secrets, so a node does the copying. */
 async function settle(context: AdminContext): Promise<readonly string[]> {
   const document = await context.register();
   const nodes = servedFromHome(document).map((name) => hostOf(document.storageGroups[name]?.active ?? ''));
@@ -101,7 +101,7 @@ async function currentGroup(
   return undefined;
 }
 
-/** Undefined: it does not answer. */
+/** Undefined if the storage group does not respond. */
 async function hasCurrent(
   context: AdminContext,
   document: RegisterDocument,
@@ -111,23 +111,23 @@ async function hasCurrent(
   return own && isCurrent(own, organisationOf(document));
 }
 
-/** When it fails in the middle, giving the command again completes it. */
+/** After a partial failure, running the command again completes the change. */
 async function sendToEach(document: RegisterDocument, tell: (name: string) => Promise<void>): Promise<void> {
   const served = servedFromHome(document);
-  // One that is known not to serve refuses before any has changed.
+  // Offline storage groups come first, so that the command fails before anything has changed.
   const names = Object.keys(document.storageGroups).sort(
     (one, other) => Number(served.includes(one)) - Number(served.includes(other)),
   );
   for (const name of names) await tell(name);
 }
 
-/** One for each clustered mailbox server, where there are several storage groups with something to share. */
+/** One check per clustered mailbox server, if several storage groups share settings. */
 export async function organisationChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
   const { document } = facts;
   const groups = storageGroupsOf(document);
   if (groups.length === 1 || organisationOf(document).version === 0) return [];
   const behind: StorageGroup[] = [];
-  // One after the other: each question looks at the register, which must stay free for leases.
+  // Sequential, because each request reads the register, which must stay available for lease renewals.
   for (const group of groups)
     if (isServing(facts, group) && (await hasCurrent(context, document, group.name)) === false) behind.push(group);
   return Object.keys(document.clusteredMailboxServers).map((server) => {

@@ -1,30 +1,28 @@
 /**
- * A command's parameters as data, taken from its schema: what the parser of the command line, the help text and the
- * OpenAPI document need to know about them. The schema stays the only place that says what is valid.
+ * Derives a description of a command's parameters from its schema, for the command-line parser, the help text and the
+ * OpenAPI document. Only the schema decides what is valid.
  */
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import type { Command } from './command.ts';
 import { FILE_FORMAT, KEY_FILE_FORMAT, SECRET_FORMAT } from './schemas.ts';
 
-/** A `switch` is off unless it is named; a `boolean` always wants its value, for without it the setting stays. */
+/** A `switch` is off unless it is named. A `boolean` needs a value, because omitting it leaves a setting unchanged. */
 export type ParameterKind = 'text' | 'number' | 'switch' | 'boolean' | 'choice' | 'list';
 
 export interface ParameterInfo {
   readonly name: string;
   readonly kind: ParameterKind;
-  /** For `choice`: the words that may be given. */
   readonly choices: readonly string[];
   readonly required: boolean;
   readonly positional: boolean;
-  /** The shell asks for it when its value is left out. */
+  /** The shell prompts for the value if it is omitted. */
   readonly isSecret: boolean;
-  /** The shell reads the file that is named, and hands on its text. */
+  /** The shell reads the named file and sends its text. */
   readonly isFile: boolean;
-  /** Such a file, which it makes if it is not there. */
+  /** The shell creates the file if it does not exist. */
   readonly isKeyFile?: boolean;
   readonly defaultValue: string | undefined;
-  /** For the shell. */
   readonly description: string;
 }
 
@@ -43,7 +41,7 @@ export interface ParametersSchema {
   readonly additionalProperties: false;
 }
 
-/** What a shell does with the formats of a value, and a form does otherwise. */
+/** Help text on how the shell treats each format. The console's forms treat them differently. */
 const shellNotes: Readonly<Record<string, string>> = {
   [SECRET_FORMAT]:
     'Without a value, it is prompted for or read from standard input; a value typed here may be seen by other users of this machine.',
@@ -51,7 +49,7 @@ const shellNotes: Readonly<Record<string, string>> = {
   [KEY_FILE_FORMAT]: 'In the shell: the path of the file, which is created if it does not exist. Over HTTP: its text.',
 };
 
-/** JSON Schema (draft 2020-12) of what goes in. */
+/** The JSON Schema (draft 2020-12) of the command's input. */
 export function parametersSchema(command: Command): ParametersSchema {
   const { $schema: _, ...schema } = z.toJSONSchema(command.parameters, { io: 'input' });
   return schema as unknown as ParametersSchema;
@@ -74,22 +72,21 @@ export function parametersOf(command: Command): readonly ParameterInfo[] {
 }
 
 /**
- * Blanks around a value come along when it is pasted, and nobody means them. They would make another name of it, which
- * nothing has. Of passwords and files they are a part. A list that is pasted from Outlook has
- * semicolons between its items.
+ * Removes the spaces that come with pasted values and would make a name unknown, except from passwords and files. Also
+ * splits list items at semicolons, as Outlook writes them.
  */
 export function trimValues(
   command: Command,
   values: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
   const trimmed = Object.entries(values).map(([name, value]) => [name, trimmedValue(value)] as const);
-  // Seldom; then the schema is asked.
+  // The common case needs no schema.
   if (trimmed.every(([name, value]) => value === values[name])) return values;
   const exact = new Set(parametersOf(command).flatMap((each) => (each.isSecret || each.isFile ? [each.name] : [])));
   return Object.fromEntries(trimmed.map(([name, value]) => [name, exact.has(name) ? values[name] : value]));
 }
 
-/** The same value where there is nothing to take away. */
+/** Returns the identical value if nothing changes. */
 function trimmedValue(value: unknown): unknown {
   if (typeof value === 'string') return value.trim();
   if (!Array.isArray(value)) return value;
@@ -100,7 +97,7 @@ function trimmedValue(value: unknown): unknown {
   return items.length === value.length && items.every((item, index) => item === value[index]) ? value : items;
 }
 
-/** Exchange has semicolons of its own: in a change, `@{add=…; remove=…}`, and before a cost, `SMTP:*;1`. */
+/** Keeps the semicolons of Exchange's syntax: in `@{add=…; remove=…}`, and before a cost, as in `SMTP:*;1`. */
 function itemsIn(text: string, isChange: boolean): readonly string[] {
   if (isChange || !text.includes(';')) return [text];
   const items = text.split(/;(?!\d+(?:;|$))/).map((item) => item.trim());

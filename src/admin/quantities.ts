@@ -1,7 +1,6 @@
 /**
- * Sizes, durations and times as people write them, so that each command understands the same: what
- * another program, an old habit from Exchange or our own tables print can be typed back. A number without
- * a unit is what the parameter says it is.
+ * Parses and prints sizes, durations and times, in the same way for all commands. Common notations, Exchange's and the
+ * output of our own tables are all accepted. The parameter determines the unit of a bare number.
  */
 import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS, SECOND_MS } from '../base/units.ts';
 import { UNLIMITED } from '../settings/setting.ts';
@@ -11,10 +10,10 @@ const SIZE = /^(\d{1,12}(?:\.\d{1,6})?) ?([KMGT]?)(?:i?B)?$/i;
 
 const TIME_UNITS: Readonly<Record<string, number>> = { s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS };
 const AMOUNT = /^(\d{1,6}(?:\.\d{1,6})?) ?(s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)$/i;
-/** As .NET prints a time span: days, then hours, minutes and seconds. */
+/** A .NET time span: days, then hours, minutes and seconds. */
 const SPAN = /^(?:(\d{1,5})\.)?(\d{1,2}):([0-5]\d)(?::([0-5]\d))?$/;
 
-/** `900MB`, `1.5 GB`, `15M`, `2GiB` or a number of bytes; K is 1,024. undefined: it is none of these. */
+/** Parses `900MB`, `1.5 GB`, `15M`, `2GiB` or a number of bytes. K is 1,024. */
 export function parseSize(text: string): number | undefined {
   const [, count, unit = ''] = SIZE.exec(text.trim()) ?? [];
   if (count === undefined) return undefined;
@@ -22,7 +21,7 @@ export function parseSize(text: string): number | undefined {
   return Number.isSafeInteger(sizeBytes) ? sizeBytes : undefined;
 }
 
-/** `7d`, `12h`, `2 weeks`, `7.00:00:00`, or a number of `unitMs`. undefined: it is none of these. */
+/** Parses `7d`, `12h`, `2 weeks`, `7.00:00:00`, or a number of `unitMs`. */
 export function parseDuration(text: string, unitMs: number): number | undefined {
   const trimmed = text.trim();
   if (/^\d{1,6}$/.test(trimmed)) return Number(trimmed) * unitMs;
@@ -36,7 +35,7 @@ export function parseDuration(text: string, unitMs: number): number | undefined 
   return Number(days) * DAY_MS + Number(hours) * HOUR_MS + Number(minutes) * MINUTE_MS + Number(seconds) * SECOND_MS;
 }
 
-/** As Exchange does, `1.02:30:00`; `parseDuration` reads it. Whole seconds. */
+/** Prints whole seconds in Exchange's format, `1.02:30:00`, which `parseDuration` accepts. */
 export function printDuration(durationMs: number): string {
   const days = Math.floor(durationMs / DAY_MS);
   const time = new Date(durationMs % DAY_MS).toISOString().slice(11, 19);
@@ -51,8 +50,8 @@ export function printSeconds(durationMs: number): string {
 const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d\d:?\d\d)$/i;
 
 /**
- * ISO 8601, also with a space as our tables print it. Refused are a time without a zone, which may be the caller's, the
- * host's or UTC, and a day alone, which may mean its beginning or its end. Milliseconds since 1970, or undefined.
+ * Parses ISO 8601, also with a space as our tables print it, to milliseconds since 1970. A time without a zone is
+ * refused, because it could be the caller's, the host's or UTC. So is a bare day, which could mean its start or end.
  */
 export function parseTime(text: string): number | undefined {
   const [, day, time, zone = 'Z'] = TIME.exec(text.trim()) ?? [];
@@ -61,7 +60,6 @@ export function parseTime(text: string): number | undefined {
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
-/** Null where nothing is set. */
 export function printSize(sizeBytes: number | null): string | null {
   if (sizeBytes === null) return null;
   if (sizeBytes === UNLIMITED) return 'unlimited';

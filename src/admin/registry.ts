@@ -31,7 +31,7 @@ import { isUnanswered, withNextStep } from './unreachable-errors.ts';
 
 const MAX_NAME_CHARACTERS = 80;
 
-/** What comes over the wire: the RPC method `admin`, and the body of an HTTP request with its path. */
+/** A request from the RPC method `admin`, or from the path and body of an HTTP request. */
 export const adminRequestSchema = z.strictObject({
   command: z.string().max(100),
   parameters: z.record(z.string(), z.unknown()),
@@ -42,7 +42,7 @@ export interface AdminResponse {
   readonly rows: readonly Row[];
   /** With -WhatIf: what would have been done. */
   readonly whatIf?: string;
-  /** Absent without any (warnings.ts). */
+  /** Absent if there are none (warnings.ts). */
   readonly warnings?: readonly string[];
 }
 
@@ -87,19 +87,19 @@ export const registry: Catalog = new Registry([
   testReplicationHealth,
 ]);
 
-/** What the caller may hear of. */
+/** The commands that are visible to the caller. */
 export function catalogFor(caller: CommandCaller): Catalog {
   return caller.domains === undefined ? registry : new Registry(commandsFor(caller, registry.commands));
 }
 
-/** Every role that a caller with `permission` has: whoever may change may also look. */
+/** Whether the role `held` includes `needed`. Every role includes viewing. */
 export function isAllowed(needed: Permission, held: Permission): boolean {
   return held === 'Server Administrator' || needed === 'View-Only Administrator' || needed === held;
 }
 
 /**
- * Runs one command. Problem('RequestInvalid' | 'CommandUnknown' | 'PermissionDenied' | 'ParameterInvalid'), or what the
- * command's handler says.
+ * Runs one command. `whole` is the unconfined context, and `held` is the caller's role. Problem('RequestInvalid' |
+ * 'CommandUnknown' | 'PermissionDenied' | 'ParameterInvalid'), or whatever the handler throws.
  */
 export async function execute(whole: AdminContext, request: unknown, held: Permission): Promise<AdminResponse> {
   const { name, values } = readRequest(request);
@@ -137,7 +137,7 @@ async function whatWouldBeDone(
   return consequence === undefined ? done : `${done}: ${consequence}`;
 }
 
-/** For the commands that need no cluster: they look at nothing but the caller. */
+/** Runs a command that needs no cluster. Such commands read only the caller from the context. */
 export async function executeLocally(request: AdminRequest): Promise<AdminResponse> {
   assert(!registry.find(request.command).needsCluster, `${request.command} needs a cluster`);
   return await execute({ caller: { name: null } } as AdminContext, request, 'View-Only Administrator');

@@ -1,4 +1,4 @@
-/** Parameters that several commands have, so that they mean and accept the same everywhere. */
+/** Parameter schemas that several commands share, so that they accept the same values everywhere. */
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { z } from 'zod';
@@ -21,17 +21,17 @@ export function name(description: string): z.ZodString {
   return lineOfText(adminLimits.nameCharacters).min(1, 'it is empty').describe(description);
 }
 
-/** As hosts, and addresses of theirs, are called. */
+/** A host name or a replication host name. */
 export function nameOfHost(description: string): z.ZodString {
   return name(description).regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, 'letters, digits and hyphens');
 }
 
-/** Where a machine is: what no system would take for an address of one is refused before anybody is told of it. */
+/** A machine's address. An invalid one is refused here, before it is sent to any host. */
 export function addressOfMachine(description: string): z.ZodString {
   return name(description).refine(isAddressOfMachine, 'the address of a machine is expected, such as 192.0.2.13');
 }
 
-/** Or its name in DNS, whose last part is no number (RFC 3696, 2). */
+/** An IP address, or a DNS name whose last label is not numeric (RFC 3696, 2). */
 function isAddressOfMachine(text: string): boolean {
   const labels = text.replace(/\.$/, '').split('.');
   return (
@@ -80,10 +80,10 @@ export function fenceOf(command: string): string | null {
   return command.trim() === '' || command.toLowerCase() === NO_COMMAND ? null : command;
 }
 
-/** Of parameters that nobody else should see; OpenAPI's word. */
+/** OpenAPI's format for secret parameters. */
 export const SECRET_FORMAT = 'password';
 
-/** Of a text that the shell reads from a file. */
+/** The format of a text that the shell reads from a file. */
 export const FILE_FORMAT = 'file';
 const FILE_CHARACTERS = 4_000_000;
 
@@ -96,7 +96,7 @@ export function fileText(description: string): z.ZodString {
     .describe(description);
 }
 
-/** Of a file with an archive's key, which the shell makes if it is not there. */
+/** The format of an archive's key file, which the shell creates if it does not exist. */
 export const KEY_FILE_FORMAT = 'key-file';
 
 export function keyFileText(description: string): z.ZodString {
@@ -112,27 +112,27 @@ export const password = z
 
 export const groupIdentity = name('The group: its mail address, local part, display name or GUID.');
 
-/** Of a group, by any of their names. */
+/** Members of a group, each by any of its names. */
 export const memberList = z
   .array(lineOfText(adminLimits.nameCharacters).min(1, 'a name is empty'))
   .max(adminLimits.groupMembers, `at most ${adminLimits.groupMembers} at once`);
 
-/** As spreadsheets, mail programs and Exchange dress an address up. */
+/** Removes the prefixes that spreadsheets, mail clients and Exchange add to an address. */
 export function plainAddress(text: string): string {
   return text.replace(/^\s*(mailto|smtp):/i, '').trim();
 }
 
-/** The mail address of a mailbox; what else it must be, the store says. */
+/** Checks only the basic form. The store validates the rest. */
 export const mailAddress = lineOfText(adminLimits.addressCharacters)
   .overwrite(plainAddress)
   .regex(/^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u, 'a mail address is expected, such as user1@example.test');
 
-/** A name in DNS; a dot at its end means nothing. */
+/** A trailing dot is ignored. */
 export function isDomain(text: string): boolean {
   return !text.startsWith('[') && parseAddress(`x@${text.replace(/\.$/, '')}`) !== undefined;
 }
 
-/** As DNS and certificates have it: in lower case and ASCII, without a final dot. Undefined: it is no such name. */
+/** Normalises a host name to lower-case ASCII without a trailing dot. Undefined if it is invalid. */
 export function hostNameOf(text: string): string | undefined {
   const name = /[/?#\\]/.test(text) ? '' : domainToASCII(text).replace(/\.$/, '');
   return isFullName(name) && isIP(name) === 0 ? name : undefined;

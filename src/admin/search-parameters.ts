@@ -1,4 +1,4 @@
-/** What the searches of the tracking log and of the audit log share: a period, and a bound. */
+/** The period and result size parameters that the tracking log and audit log searches share. */
 
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
@@ -7,7 +7,7 @@ import { adminLimits } from './limits.ts';
 import { parseDay, parseDuration, parseTime } from './quantities.ts';
 import { lineOfText, resultSize } from './schemas.ts';
 
-/** A day alone is its beginning or its end in UTC; a duration counts back from now. */
+/** A bare day means its start or end in UTC. A duration counts back from now. */
 function timeOf(text: string, side: 'start' | 'end', nowMs: number): number | undefined {
   const dayMs = parseDay(text);
   if (dayMs !== undefined) return side === 'start' ? dayMs : dayMs + DAY_MS - 1;

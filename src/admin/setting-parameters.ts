@@ -1,6 +1,5 @@
 /**
- * Settings (settings/setting.ts) as administrators write and read them. The console's forms and the reference come from
- * the parameters and columns that are made here.
+ * Derives parameters and columns from settings (settings/setting.ts). The console's forms and the reference use them.
  */
 
 import { isIP } from 'node:net';
@@ -25,11 +24,11 @@ import type { Column, Row } from './command.ts';
 import { parseDuration, parseSize, printDuration, printSize } from './quantities.ts';
 import { hostNameOf, lineOfText } from './schemas.ts';
 
-/** `G`: what is given; `V`: what is stored. */
+/** Converts between a parameter of type `G` and a stored value of type `V`. */
 interface Form<G, V> {
   readonly column: Column['type'];
   parameter(setting: Setting): z.ZodType<G>;
-  /** Null takes the setting back. */
+  /** Null resets the setting. */
   read(given: G, setting: Setting): V | null;
   show(value: V, setting: Setting): Row[string];
 }
@@ -190,7 +189,7 @@ export function shownSettings<S extends Settings>(settings: S, values: ChangeOf<
   return Object.fromEntries(cells);
 }
 
-/** Those among the parameters of a command, by the names under which they are stored. */
+/** Picks the settings from a command's parameters, keyed by their stored names. */
 export function givenSettings<S extends Settings>(settings: S, parameters: object): ChangeOf<S> {
   const given = Object.entries(settings).flatMap(([key, setting]) => {
     const value: unknown = Reflect.get(parameters, setting.name);
@@ -200,8 +199,8 @@ export function givenSettings<S extends Settings>(settings: S, parameters: objec
 }
 
 /**
- * Without what needs a higher format level and is as by default: a form sends back all that it was shown.
- * Problem('FormatLevelTooLow') for the rest of those.
+ * Drops settings that need a higher format level and have their default value, because a form sends back every field.
+ * Problem('FormatLevelTooLow') if such a setting has another value.
  */
 export function allowedSettings<S extends Settings>(
   document: RegisterDocument,

@@ -7,7 +7,7 @@ import { longCall, quickCall, slowCall } from './host-methods.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
-/** `copy` absent: the host's first one. */
+/** Without `copy`, the host's first copy is meant. */
 const copy = { storageGroup: text, copy: v.optional(text) };
 const ofCopy = v.object(copy);
 const backupType = v.picklist(['Full', 'Incremental']);
@@ -15,13 +15,13 @@ const backupType = v.picklist(['Full', 'Incremental']);
 export const storageMethods = {
   release: defineMethod('release-copy', { ...quickCall, level: 7, question: ofCopy }),
   kill: defineMethod('kill-copy', { ...quickCall, level: 6, question: ofCopy }),
-  /** In the register, and at the copy's host. */
+  /** Suspends the copy both in the register and on its host. */
   suspend: defineMethod('suspend-copy', {
     ...quickCall,
     question: v.object({ storageGroup: text, host: text, comment: text }),
   }),
   resume: defineMethod('resume-copy', { ...quickCall, question: v.object({ storageGroup: text, host: text }) }),
-  /** `comment` null: it was resumed. */
+  /** `comment` is null if the copy was resumed. */
   suspended: defineMethod('copy-suspended', {
     ...quickCall,
     question: v.object({ ...copy, comment: v.nullable(text) }),
@@ -30,9 +30,9 @@ export const storageMethods = {
     ...quickCall,
     question: v.object({
       ...copy,
-      /** The point to which it goes back before: a time, or an LSN. Absent: it leads with everything that it has. */
+      /** The time or LSN to roll back to first. If absent, the copy is activated with all its data. */
       restorePoint: v.optional(text),
-      /** Of the register, in which the owner before has given up. */
+      /** The register version in which the previous owner released the storage group. */
       version: v.optional(count),
     }),
   }),
@@ -45,7 +45,7 @@ export const storageMethods = {
       maxBytesPerSecond: v.nullable(number),
       /** Absent from a host of an earlier version. */
       network: v.nullish(text),
-      /** Only where there is an archive, and so from format level 7 on. */
+      /** Sent only with an archive, which needs format level 7. */
       fromArchive: v.optional(truth),
     }),
   }),
@@ -55,27 +55,27 @@ export const storageMethods = {
     question: v.object({
       storageGroup: text,
       copy: text,
-      /** Absent: in the data folder of this host. */
+      /** Default: in this host's data folder. */
       folder: v.optional(text),
-      /** All hosts of the storage group reach the folder: who comes first writes this there, and the others find it. */
+      /** For shared storage: the first host writes this token to the folder, and the others must find it. */
       sharedToken: v.optional(text),
-      /** The files are there and in use: a host that reaches them leaves the token, and one more is to find it. */
+      /** For files that are in use: a host that has access leaves the token, and the new host must find it. */
       inUse: v.optional(v.picklist(['leave', 'find'])),
       /**
-       * The folder is on a file system that one host mounts at a time. With `detach`, the command for that: people have
-       * mounted it here, and it is marked and unmounted. Without: it must not be mounted here.
+       * The folder is on a file system that one host mounts at a time. With the `detach` command, the administrator has
+       * mounted it here, and the host marks and unmounts it. Without, it must not be mounted here.
        */
       attached: v.optional(v.object({ detach: v.optional(text) })),
       /** Folders of other copies on this host. */
       others: v.optional(texts),
     }),
     answer: v.object({
-      /** As it is from the root on. */
+      /** The absolute path. */
       folder: text,
       port: count,
-      /** The disk that has the host's first copy, too: what it dies of, both die of. */
+      /** True if the host's first copy is on the same disk, so that both would fail together. */
       isSameDisk: truth,
-      /** Of shared storage: another host has left its token there. */
+      /** True if another host's token was found there. */
       isShared: truth,
     }),
   }),
@@ -85,12 +85,12 @@ export const storageMethods = {
     question: v.object({
       storageGroup: text,
       copy: text,
-      /** Null: the usual folder, in the host's data folder. Absent in `tidy`: where the files in `to` came from. */
+      /** Null is the default folder in the data folder. If absent in `tidy`, it is the origin of the files in `to`. */
       from: v.nullish(text),
       to: v.nullable(text),
       /**
-       * `begin`: while it runs, what may be copied then. `finish`: its process ends, and everything is there. `tidy`:
-       * the files that the register does not name any more are deleted.
+       * `begin` copies what it can while the copy runs. `finish` stops its process and transfers the rest. `tidy`
+       * deletes the files that the register no longer names.
        */
       step: v.picklist(['begin', 'finish', 'tidy']),
     }),
@@ -102,7 +102,7 @@ export const storageMethods = {
     question: v.object({ folder: text, step: v.picklist(['hold', 'try', 'release']) }),
     answer: v.object({ isHeld: truth }),
   }),
-  /** `path`: absolute, on this host; the backups lie in a folder of the storage group's name in it. */
+  /** `path` is absolute, on this host. The backups go to a subfolder named after the storage group. */
   backUp: defineMethod('back-up-copy', {
     ...longCall,
     question: v.object({ ...copy, path: text, type: backupType }),
@@ -158,6 +158,6 @@ export const storageMethods = {
       }),
     ),
   }),
-  /** How many folders of the quarantine. */
+  /** Returns the number of quarantine folders. */
   returnQuarantined: defineMethod('return-quarantined', { ...quickCall, question: ofCopy, answer: count }),
 };

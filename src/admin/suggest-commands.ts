@@ -1,12 +1,12 @@
 /**
- * "Did you mean": from a command that does not exist to those that do what was wanted. People know the thing and guess
- * the verb (`Remove-StorageGroupCopy`, `List-Mailboxes`), so the noun leads; a mistyped word is found by its letters.
+ * Suggests commands for an unknown name. Users tend to know the noun and guess the verb (`Remove-StorageGroupCopy`,
+ * `List-Mailboxes`), so the noun is matched first. Typing errors are found by edit distance.
  */
 import { nearestNames } from './nearest-names.ts';
 
 const SUGGESTIONS = 3;
 
-/** Verbs that people take for each other. */
+/** Verbs that users confuse. */
 const FAMILIES: readonly (readonly string[])[] = [
   ['get', 'show', 'list', 'find', 'view', 'test', 'check'],
   ['new', 'add', 'create', 'make', 'enable', 'install'],
@@ -32,7 +32,7 @@ export function suggestCommands(wanted: string, commands: readonly string[]): re
   return [...new Set([...sameNoun, ...near])].slice(0, SUGGESTIONS);
 }
 
-/** Verb and noun in small letters, the noun in the singular. */
+/** Splits a name into its verb and singular noun, in lower case. */
 function halves(name: string): readonly [verb: string, noun: string] {
   const [verb = '', ...noun] = name.toLowerCase().split('-');
   return [verb, noun.join('').replace(/(?<=[xs])es$|(?<!s)s$/, '')];

@@ -5,36 +5,35 @@ import { count } from '../base/wire/schemas.ts';
 import { longCall, slowCall } from './host-methods.ts';
 
 const [text, number, truth] = [v.string(), v.number(), v.boolean()];
-/** `targetFolder` null: every message into the folder that it was in. */
+/** With `targetFolder` null, each message goes to its original folder. */
 const mergeTarget = { address: text, guid: v.optional(text), targetFolder: v.nullable(text) };
 
 export const imapAccount = v.object({
   host: text,
   port: count,
-  /** TLS from the first byte; otherwise STARTTLS, which only a server on this machine may lack. */
+  /** Implicit TLS. Otherwise STARTTLS is required, except from a server on this machine. */
   isTls: truth,
   user: text,
   password: v.optional(text),
   /** In place of the password: for OAUTHBEARER (RFC 7628) or XOAUTH2, whichever the server offers. */
   accessToken: v.optional(text),
-  /** A certificate that nobody vouches for is good enough. */
   acceptsAnyCertificate: truth,
 });
 
 export const transferMethods = {
-  /** `source`: the mailbox as the backup calls it. `path`: as Backup-StorageGroup was given. */
+  /** `source` is the mailbox's name in the backup. `path` is the one given to Backup-StorageGroup. */
   restoreMailbox: defineMethod('restore-mailbox', {
     ...longCall,
-    /** `path` null: the cluster's archive, and so from format level 7 on. */
+    /** With `path` null, the source is the cluster's archive, which needs format level 7. */
     question: v.object({
       ...mergeTarget,
       source: text,
       /** In place of `source`, for a host that knows the field. */
       sourceGuid: v.optional(text),
-      /** Whose backups are searched if that of `storageGroup` lacks the mailbox. */
+      /** Storage groups whose backups are searched if that of `storageGroup` lacks the mailbox. */
       otherGroups: v.optional(v.array(text)),
       storageGroup: text,
-      /** In the archive; absent: `storageGroup`. */
+      /** The storage group in the archive. Default: `storageGroup`. */
       sourceGroup: v.optional(text),
       path: v.nullable(text),
       until: v.nullable(text),
@@ -52,7 +51,7 @@ export const transferMethods = {
       ids: v.optional(v.object({ uidlFormat: text, reusesXUidl: v.boolean(), mirrors: v.boolean() })),
     }),
     answer: v.object({
-      /** Not told by a host of an earlier version. */
+      /** Earlier versions omit it. */
       inSource: v.optional(number),
       imported: number,
       alreadyThere: number,
@@ -60,7 +59,7 @@ export const transferMethods = {
       report: v.array(v.object({ place: text, why: text })),
     }),
   }),
-  /** `path`: not there, or an empty folder. `format` absent: a Maildir. */
+  /** `path` must be new or an empty folder. The default `format` is Maildir. */
   exportMailbox: defineMethod('export-mailbox', {
     ...longCall,
     level: 6,
@@ -73,14 +72,14 @@ export const transferMethods = {
     }),
     answer: v.object({ folders: count, messages: count, keywordsLost: count }),
   }),
-  /** Of a message that waits. `path`: not there yet. */
+  /** Exports a queued message. `path` must not exist. */
   exportMessage: defineMethod('export-message', {
     ...slowCall,
     level: 6,
     question: v.object({ storageGroup: text, messageId: text, path: text }),
     answer: v.object({ sizeBytes: count }),
   }),
-  /** `from`, `to`: storage groups. `endsTies`: what only reaches within one may end. `pauseMs`: nobody served it. */
+  /** `endsTies` allows ending what works only within one storage group. `pauseMs` is the mailbox's downtime. */
   moveMailbox: defineMethod('move-mailbox', {
     ...longCall,
     level: 6,

@@ -1,6 +1,6 @@
 /**
- * A list that is cut says so, or a script takes its first thousand for all. It says it by a line that becomes a warning
- * of the answer (warnings.ts): the objects keep their shape, and a shell's standard output holds nothing else.
+ * A truncated list must be reported, or a script takes the first page for the whole. The report is a warning
+ * (warnings.ts), so the rows keep their shape and standard output holds nothing else.
  */
 import type { AdminContext } from './context.ts';
 import { adminLimits } from './limits.ts';
@@ -12,7 +12,7 @@ interface Cut {
   readonly limit: number;
 }
 
-/** The first `limit` of a list of `total`, of which at least these are known. */
+/** Returns the first `limit` items. `total` is the length of the whole list, if `all` is only its start. */
 export function firstOf<T>(
   context: AdminContext,
   all: readonly T[],
@@ -27,8 +27,8 @@ export function firstOf<T>(
 }
 
 /**
- * The first `limit` of a list of which copies tell only as much as they are asked for. One more is asked for, to know
- * whether there are more; at the most that a copy tells, nobody knows.
+ * For lists whose total the copies do not report. Requests one extra item to detect truncation. At the copies' own
+ * maximum that is impossible, so the warning only says that there may be more.
  */
 export async function askFirst<T>(
   context: AdminContext,

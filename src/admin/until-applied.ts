@@ -1,6 +1,6 @@
 /**
- * A command writes a wish into the register, and the hosts obey at their next look. It returns when they have: the next
- * command of a script counts on that. The wish stands whatever comes of the wait.
+ * A command writes the desired state to the register, and the hosts apply it at their next poll. These functions wait
+ * for that, because the next command of a script relies on it. The change stays in effect even if the wait fails.
  */
 import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
@@ -14,7 +14,7 @@ import { type StorageGroup, storageGroupsOf } from './objects.ts';
 import { catchUpOrganisation } from './organisation.ts';
 import { isUnanswered } from './unreachable-errors.ts';
 
-/** `warning`: it is not as it was wished, or nobody knows, and waiting will not change that. */
+/** `warning` means that the desired state is not reached or is unknown, and that waiting will not help. */
 type WaitState = { readonly waitsFor: string } | { readonly warning?: string };
 type StateCheck = (facts: ClusterFacts, group: StorageGroup) => WaitState;
 
@@ -25,15 +25,15 @@ export async function untilDismounted(context: AdminContext, names: readonly str
   failIfPending(await untilSettled(context, names, dismounting), 'dismounted');
 }
 
-/** What cannot be served without somebody's help is a warning. Problem('NotObeyed' | 'NoQuorum') */
+/** A storage group that needs manual intervention causes a warning. Problem('NotObeyed' | 'NoQuorum') */
 export async function untilMounted(context: AdminContext, names: readonly string[]): Promise<void> {
   failIfPending(await untilSettled(context, names, mounting), 'mounted');
   await catchUpOrganisation(context);
 }
 
 /**
- * After a command that has done its own work, and has made or interrupted these storage groups on the way. `before`:
- * the change ends the epochs that this document has. What takes too long is a warning.
+ * For commands that create or interrupt storage groups as a side effect, so a timeout is only a warning. With `before`,
+ * it also waits for the end of the epochs in that document.
  */
 export async function untilServed(
   context: AdminContext,
@@ -49,7 +49,7 @@ export async function untilServed(
   for (const state of await untilSettled(context, names, look)) context.reportProgress(`Warning: ${state}. ${NEXT}`);
 }
 
-/** After a change of settings: front ends and copies go by them. A host that does not say so learns them by itself. */
+/** Makes the hosts apply changed settings now. A host that does not confirm reads them later by itself. */
 export async function untilSettingsApplied(context: AdminContext): Promise<void> {
   const hosts = context.configuration.hosts.filter(({ roles }) => roles.some((role) => role !== 'witness'));
   const tell = async ({ name }: ConfiguredHost): Promise<void> => {
@@ -66,7 +66,7 @@ export async function untilSettingsApplied(context: AdminContext): Promise<void>
   await Promise.all(hosts.map(tell));
 }
 
-/** Returns what was still waited for at the bound. */
+/** Returns what was still pending at the timeout. */
 async function untilSettled(
   context: AdminContext,
   names: readonly string[],
@@ -113,7 +113,7 @@ function offlineReason({ document }: ClusterFacts, { name, record }: StorageGrou
   return record.mounted ? undefined : 'it is dismounted. Mount-Database mounts it';
 }
 
-/** A host answers, and has no process for its copy yet. */
+/** True if a reachable host has no process for its copy yet. */
 function isStarting(facts: ClusterFacts, { name, record }: StorageGroup): boolean {
   const reachable = reachableHosts(facts);
   return record.copies.some((copy) => reachable.has(hostOf(copy)) && viewOf(facts, name, copy) === undefined);

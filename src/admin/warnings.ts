@@ -1,6 +1,6 @@
 /**
- * What a command warns of is a line of its progress, and a program that waits for the answer alone hears none: it would
- * take a part of a list for the whole. So these lines stand in the answer as well.
+ * Warnings are progress lines, which a program that only reads the response would miss: it would take a partial list
+ * for the whole. So they are copied into the response.
  */
 import { adminLimits } from './limits.ts';
 import type { AdminResponse } from './registry.ts';
@@ -9,7 +9,7 @@ const WARNING = /^(Warning|Not shown|Not used)\b/;
 
 type Report = (line: string) => void;
 
-/** `onProgress` hears every line all the same. */
+/** `onProgress` still receives every line. */
 export async function withWarnings(
   onProgress: Report,
   run: (report: Report) => Promise<AdminResponse>,

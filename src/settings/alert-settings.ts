@@ -29,7 +29,7 @@ export interface FileAlertSettings {
 
 export const alertSettingLimits = {
   recipients: 20,
-  /** Of a password, a URL or a command. Signed webhook URLs and session passwords are long. */
+  /** The limit for a password, URL or command. Signed webhook URLs and session passwords are long. */
   secretBytes: 2_000,
   /** The same after encryption, in base64. */
   sealedCharacters: 3_000,

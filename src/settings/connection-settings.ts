@@ -1,4 +1,4 @@
-/** How many clients a front end has at once. It stands in the register, once for each protocol. */
+/** A front end's connection limits. They are stored in the register, once for each protocol. */
 import { neededLevel } from '../base/format-levels.ts';
 import type { Settings } from './setting.ts';
 

@@ -1,13 +1,13 @@
 /**
- * What a domain may have (Set-AcceptedDomain). Space is the sum of its mailboxes' quotas, and not what they hold: so no
- * delivery asks other storage groups, and nobody's mail is refused because a colleague has too much.
+ * A domain's limits (Set-AcceptedDomain). Space is the sum of its mailboxes' quotas, not of their sizes. So a delivery
+ * never queries other storage groups, and no user's mail is refused because a colleague has too much.
  */
 
 /** What is absent has no limit. */
 export interface DomainLimits {
   readonly mailboxes?: number;
   readonly spaceBytes?: number;
-  /** Of a mailbox that is given no quota. It is there whenever `spaceBytes` is. */
+  /** The quota of a mailbox that is given none. It is set whenever `spaceBytes` is. */
   readonly defaultQuotaBytes?: number;
 }
 

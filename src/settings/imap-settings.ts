@@ -1,10 +1,10 @@
-/** What is set for all hosts with the role access (Set-ImapSettings). It stands in the register. */
+/** The IMAP settings of all access hosts (Set-ImapSettings). They are stored in the register. */
 import { neededLevel } from '../base/format-levels.ts';
 import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings } from './setting.ts';
 
 export const imapSettings = {
-  // After a takeover everybody may come to one host.
+  // After a failover, all users may connect to one host.
   ...connectionSettings(10_000, 200),
   offersScram: {
     name: 'ScramLogin',

@@ -1,4 +1,4 @@
-/** How the internet sees the cluster (Set-InternetConfig). It stands in the register. */
+/** How the internet sees the cluster (Set-InternetConfig). The settings are stored in the register. */
 import { neededLevel } from '../base/format-levels.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 
@@ -64,7 +64,7 @@ export interface AcmeSettings {
   readonly directory: string;
   /** A mail address; '': none. */
   readonly contact: string;
-  /** Of the account's key (RFC 7638). It is public, and all that a host needs to answer a challenge. */
+  /** The thumbprint of the account key (RFC 7638). It is public, and all that a host needs to answer a challenge. */
   readonly thumbprint: string;
 }
 

@@ -1,8 +1,8 @@
-/** What can be set for one mailbox (Set-Mailbox). It is a fact of its storage group's log, and moves with it. */
+/** The settings of one mailbox (Set-Mailbox). They are stored in its storage group's log, and move with it. */
 import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
 import type { Settings } from './setting.ts';
 
-/** Each is a row of the table `mailbox_setting`. Whoever acts on one reads it by `queries.settings.of(mailboxId)`. */
+/** Each is a row of the table `mailbox_setting`, and is read with `queries.settings.of(mailboxId)`. */
 export const mailboxSettings = {
   recipientsPerHour: {
     name: 'ExternalRecipientsPerHour',

@@ -1,4 +1,4 @@
-/** How a storage group takes mailboxes for which nobody names one (Set-MailboxDatabase). They stand in the register. */
+/** A storage group's settings for automatic mailbox placement (Set-MailboxDatabase), stored in the register. */
 
 import { neededLevel } from '../base/format-levels.ts';
 import { GIB } from '../base/units.ts';

@@ -1,4 +1,4 @@
-/** The page on which users manage their own mailboxes (Set-SelfServiceSettings). It stands in the register. */
+/** The settings of the self-service page (Set-SelfServiceSettings). They are stored in the register. */
 import { neededLevel } from '../base/format-levels.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 

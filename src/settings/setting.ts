@@ -1,11 +1,11 @@
 /**
- * A setting is one value. Its type, its default and the check of what is stored follow from it here; its parameter,
- * form field, column and line of the reference follow in admin/setting-parameters.ts.
+ * A setting is one declarative value. Its type, default and stored-value check are derived here, and its parameter,
+ * form field, column and reference entry in admin/setting-parameters.ts.
  */
 import * as v from 'valibot';
 import { count, list, text } from '../base/wire/schemas.ts';
 
-/** Of a limit: there is none. */
+/** The value of a limit that does not apply. */
 export const UNLIMITED = Number.MAX_SAFE_INTEGER;
 export const MAX_LISTED_ADDRESSES = 100;
 
@@ -41,7 +41,7 @@ interface Stored {
 export type SettingKind = keyof Stored;
 
 export interface Setting {
-  /** Of its parameter and its column. */
+  /** The name of its parameter and its column. */
   readonly name: string;
   readonly kind: SettingKind;
   readonly description: string;
@@ -49,10 +49,10 @@ export interface Setting {
   readonly level: number;
   /** Absent: it has no value until it is set. */
   readonly byDefault?: Stored[SettingKind];
-  /** Of a count, a size or a duration. */
+  /** Applies to a count, a size or a duration. */
   readonly least?: number;
   readonly most?: number;
-  /** Of a word; of a choice those for false and for true. */
+  /** The values of a `word`. For a `choice`, the names of false and true. */
   readonly words?: readonly [string, ...string[]];
 }
 

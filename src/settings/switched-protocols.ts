@@ -1,7 +1,6 @@
 /**
- * POP3, ManageSieve and the self-service page, which are turned on and off for all hosts with the role access. That
- * stands in the register and not in a host's file: one command is enough, and a file stays one that the release before
- * can read.
+ * POP3, ManageSieve and the self-service page, which are turned on and off for all access hosts. The switches are in
+ * the register, not in the hosts' files: one command is enough, and the previous release can still read the files.
  */
 import { neededLevel } from '../base/format-levels.ts';
 import { connectionSettings } from './connection-settings.ts';
@@ -42,7 +41,7 @@ const HIGHEST_PORT = 65_535;
 /** Ports may be shifted so far that 4190 has no room. Then it is 190. */
 const BACK_INTO_RANGE = 4_000;
 
-/** Of a host: those that its file names, or else as far from the well-known ones as its IMAP port is. */
+/** A host's ports: those in its file, or else the well-known ones with the same offset as its IMAP port. */
 export function switchedPortsOf(own: { readonly imap: number } & Partial<SwitchedPorts>): SwitchedPorts {
   const port = (name: keyof SwitchedPorts): number => {
     const shifted = own.imap - IMAP_PORT + wellKnownSwitchedPorts[name];

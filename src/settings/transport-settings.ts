@@ -1,4 +1,4 @@
-/** What is set for all hubs (Set-TransportConfig), with Exchange's names and defaults. It stands in the register. */
+/** The settings of all hubs (Set-TransportConfig), with Exchange's names and defaults. They are in the register. */
 
 import { neededLevel } from '../base/format-levels.ts';
 import { DAY_MS, GIB, MIB } from '../base/units.ts';
@@ -8,7 +8,6 @@ import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 
 /** The copies recognise a message that comes again for a day longer. */
 export const MAX_DUMPSTER_MS = 7 * DAY_MS;
-/** Of one message that a hub takes. */
 export const LARGEST_MESSAGE_BYTES = 50 * MIB;
 
 export const hubSettings = {
@@ -119,7 +118,7 @@ export const sendingLimitSettings = {
 
 export type SendingLimits = ValuesOf<typeof sendingLimitSettings>;
 export const noSendingLimits: SendingLimits = { recipientsPerHour: 0, recipientsPerDay: 0 };
-/** Of a new cluster: more than a person writes, and too few for a thief to get a domain onto a block list. */
+/** For a new cluster: more than a person sends, but too few for an attacker to get a domain onto a block list. */
 export const advisedSendingLimits: SendingLimits = { recipientsPerHour: 1_000, recipientsPerDay: 2_500 };
 
 export interface TransportSettings extends ValuesOf<typeof hubSettings> {
@@ -127,7 +126,7 @@ export interface TransportSettings extends ValuesOf<typeof hubSettings> {
   readonly connections?: Partial<ConnectionLimits>;
   /** Absent: nobody has decided yet, and there are none. */
   readonly sendingLimits?: SendingLimits;
-  /** Of the spam filter's controller, locked with a key of the hosts; '': none. */
+  /** The password of the spam filter's controller, encrypted with the hosts' key; '' if there is none. */
   readonly sealedSpamPassword: string;
   /** Accepted domains whose unknown recipients go on by a send connector (Set-AcceptedDomain). */
   readonly relayDomains?: readonly string[];

@@ -1,9 +1,9 @@
-/** How a storage group stands in the archive. Only its active copy knows of bases and drills, so its word counts. */
+/** A storage group's archive status. It comes from the active copy, which alone knows of bases and drills. */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import { type ClusterFacts, reportOf } from '../cluster-facts.ts';
 import type { StorageGroup } from '../objects.ts';
 
-/** Undefined: there is no archive, or the copy does not answer, or it has not heard of this history yet. */
+/** Undefined without an archive, or if the copy does not respond or does not know this history yet. */
 export function archiveFactsOf(
   facts: ClusterFacts,
   { name, record }: StorageGroup,

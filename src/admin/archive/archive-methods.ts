@@ -1,6 +1,6 @@
 /**
- * What a node is asked about the archive (service/handlers/archive-handlers.ts). Stores are tried by the nodes, since
- * they are the ones that will write there: the host that takes a command may have neither the share nor the route.
+ * The RPC methods for the archive (service/handlers/archive-handlers.ts). The nodes test a store, because they will
+ * write to it: the host that runs the command may have neither the share nor the route.
  */
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -47,9 +47,9 @@ export const archiveMethods = {
   }),
   /** Whether this node finds the history there, and can write beside it. */
   reach: defineMethod('reach-history', { ...order, question: ofHistory }),
-  /** Of a history that the register has never named. */
+  /** Only for a history that the register has never named. */
   abandon: defineMethod('abandon-history', { ...order, question: ofHistory }),
-  /** Of the active copy. `copy` absent: the host's first one. */
+  /** Sent to the active copy's host. Without `copy`, the host's first copy is meant. */
   drill: defineMethod('drill-archive', {
     ...order,
     question: v.object({ storageGroup: text, copy: v.optional(text) }),

@@ -1,4 +1,4 @@
-/** How the cluster's description stands in the archive, by the nodes' reports. One that gets through will do. */
+/** The archive status of the cluster's description, from the nodes' reports. One successful node is enough. */
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import type { HostCondition } from '../context.ts';
 

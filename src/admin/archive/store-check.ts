@@ -1,6 +1,6 @@
 /**
- * Any node may have to send to the archive or restore from it, so each one tries the store before the register names
- * it. To find the same history there proves that a folder is one share, and not a local disk of the same name.
+ * Any node may have to write to or restore from the archive, so each tests the store before the register names it.
+ * Finding the same history there proves that a folder is one share, and not a local disk with the same path.
  */
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';

@@ -1,7 +1,6 @@
 /**
- * Planned moves of single storage groups, one after the other. A node may die in the middle of them, and a failover may
- * do half of the work. So a plan is not followed to its end: after a move that has failed, a new one is made from the
- * facts of that moment.
+ * Planned moves of single storage groups, one at a time. A node may fail meanwhile, and a failover may do part of the
+ * work, so after a failed move the plan is recomputed from current facts.
  */
 import { isProblem, type Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -45,7 +44,7 @@ export function movableGroups(facts: ClusterFacts): readonly ServedGroup[] {
 
 export interface MovesDone {
   readonly rows: readonly Row[];
-  /** Of the last move, if it has failed and there is no further attempt. */
+  /** Set if the last move failed and no attempt is left. */
   readonly failure: Problem | undefined;
 }
 

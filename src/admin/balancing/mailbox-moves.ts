@@ -1,7 +1,7 @@
 /**
- * Many moves of mailboxes, a few at a time. One that a failover interrupts is ordered again, from the host that serves
- * its target then: that also finishes a move whose mailbox had left already. One that cannot move holds up no other.
- * But when several fail in a row, something is broken, and no further mailbox is put on its way.
+ * Moves many mailboxes, a few at a time. A move that a failover interrupts is requested again from the target's new
+ * host, which also completes it if the mailbox has left its source. One failure does not block the other moves, but
+ * after several in a row no further move starts.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { isProblem, type Problem } from '../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** What the commands on maintenance have in common, and the check that keeps such a node from being forgotten. */
+/** Helpers of the maintenance commands, and the check that reminds of nodes in maintenance. */
 import { Problem } from '../../base/problem.ts';
 import type { NodeMaintenance, RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';

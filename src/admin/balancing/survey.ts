@@ -1,6 +1,4 @@
-/**
- * What the plan of Optimize-Cluster is made from: room and load, who could serve what, and the size of every mailbox.
- */
+/** Gathers the input of Optimize-Cluster's plan: free space, load, copy availability and mailbox sizes. */
 
 import { isProblem } from '../../base/problem.ts';
 import { type GroupContents, type Survey, whyLeftOut } from '../../cluster/placement/optimization.ts';

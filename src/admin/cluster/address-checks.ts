@@ -1,4 +1,4 @@
-/** May these addresses move between the machines of a server? Asked before anything is changed, of each machine. */
+/** Checks on each machine of a server that it can hold the floating addresses, before anything is changed. */
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import type { AddressOwner } from '../../cluster/addresses/address-owners.ts';

@@ -1,6 +1,6 @@
 /**
- * A change of the cluster's networks, judged before anybody is told. Their settings go into the register; addresses,
- * and everything below format level 5, are told to every host.
+ * Validates and applies a change of the cluster's networks. Their settings go into the register. Addresses, and
+ * everything below format level 5, are sent to every host.
  */
 import { Problem } from '../../base/problem.ts';
 import { checkNetworks } from '../../cluster/networks/check-networks.ts';

@@ -1,4 +1,4 @@
-/** What a host is asked about etcd. service/handlers/host-handlers.ts has the handlers. */
+/** The RPC methods for etcd. service/handlers/host-handlers.ts has the handlers. */
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';

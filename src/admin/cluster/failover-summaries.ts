@@ -1,4 +1,4 @@
-/** The story of each of the last takeovers in sentences, for the command and for the console. */
+/** Describes the recent failovers in sentences, for Get-FailoverHistory and the console. */
 import type { PastFailover } from '../../cluster/register/past-failovers.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { lossCauses } from '../storage/loss.ts';

@@ -1,4 +1,4 @@
-/** A test of a takeover as rows: for Test-Failover, and for Get-FailoverTest later. */
+/** The result rows of a failover test, for Test-Failover and Get-FailoverTest. */
 import type { FailoverTestEvent } from '../../cluster/register/failover-tests.ts';
 import type { Column, Row } from '../command.ts';
 

@@ -1,4 +1,4 @@
-/** Addresses that move, of a clustered mailbox server or of the cluster: the same parameters, checks and change. */
+/** The parameters, checks and change of floating addresses, for a clustered mailbox server or the cluster. */
 import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** What Start-ClusterNode -ForceQuorum asks the surviving hosts. service/register/forced-quorum.ts responds. */
+/** The RPC methods of Start-ClusterNode -ForceQuorum. service/register/forced-quorum.ts has the handlers. */
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';
@@ -15,7 +15,7 @@ export const forcedQuorumMethods = {
     timeoutMs: 75_000,
     answer: v.object({
       hasMajority: v.boolean(),
-      /** Of the newest set of votes that it knows. */
+      /** From the newest set of votes that the host knows. */
       incarnation: count,
       /** The newest register that it knows, or null. */
       document: unchecked<unknown>(),

@@ -1,6 +1,6 @@
 /**
- * The plan of a forced quorum: who survives, what they know, and what that costs, in words. Making it changes nothing,
- * so -WhatIf and the confirmation show the same plan that the command then carries out.
+ * Plans a forced quorum: the surviving hosts, their state and the possible loss. Planning changes nothing, so -WhatIf
+ * and the confirmation show the same plan that the command then carries out.
  */
 import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -102,7 +102,7 @@ function risksOf(survivors: Survivors, forced: RegisterDocument): readonly strin
   ];
 }
 
-/** Of a storage group in a forced register. Without a full stop. */
+/** Describes a storage group's possible loss in a forced register, without a full stop. */
 export function describeLoss({ record }: StorageGroup): string {
   const { sharedStorage, openedBy = [], copies, lossy, active } = record;
   if (sharedStorage) {

@@ -1,6 +1,6 @@
 /**
- * Hubs and access hosts without copies announce no format level in the register, so they are asked. One that was left
- * behind would sign, forward and let people in by the rules of the level before.
+ * Hubs and access hosts without copies announce no format level in the register, so they are queried. One that was not
+ * upgraded would sign, forward and authenticate by the rules of the previous level.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { membersOf } from '../../cluster/register/format-level.ts';

@@ -1,7 +1,4 @@
-/**
- * A host is known by its key (cluster/register/host-keys.ts). One whose folder was recreated has another one, and an
- * administrator's word for that host makes it known by it.
- */
+/** Registers the key that identifies a host (cluster/register/host-keys.ts). Recreating its folder changes the key. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
@@ -10,8 +7,8 @@ import type { AdminContext } from '../context.ts';
 import { descriptionMethods } from '../host-methods.ts';
 
 /**
- * From now on it is known by the key that it shows: an earlier one of this name, perhaps of a machine that was stolen,
- * opens nothing. False when the host does not answer.
+ * Registers the key that the host presents. This revokes any earlier key of that name, such as that of a stolen
+ * machine. Returns false if the host does not respond.
  */
 export async function registerHostKey(context: AdminContext, host: string): Promise<boolean> {
   const key = await context.keyShownBy(host);
@@ -24,8 +21,8 @@ export async function registerHostKey(context: AdminContext, host: string): Prom
 }
 
 /**
- * Every host would find it in the register within seconds. But that takes a majority, and if another host dies first,
- * the majority needs the very host whose key is not known yet. Then nobody would ever learn it.
+ * Every host would read the key from the register within seconds, but that needs a majority. If another host fails
+ * first, the majority needs the very host whose key is still unknown, and no host could ever read it.
  */
 async function spreadKey(context: AdminContext, owner: string): Promise<void> {
   const others = context.configuration.hosts.filter(({ name }) => name !== owner);

@@ -1,4 +1,4 @@
-/** The planned move of a clustered mailbox server: whether it may take place, and the orders by which it does. */
+/** The planned move of a clustered mailbox server: its preconditions, and the requests that perform it. */
 import { Problem } from '../../base/problem.ts';
 import { decideHandOff } from '../../cluster/decisions/hand-off.ts';
 import { type ClusterFacts, copyStatusAt } from '../cluster-facts.ts';

@@ -1,6 +1,4 @@
-/**
- * What the commands on the set of votes have in common: the set as it is, and a witness as an administrator names it.
- */
+/** Shared by the commands that change votes: the witness parameters, and descriptions of the current votes. */
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';

@@ -1,7 +1,7 @@
 /**
- * Whether people are served, and why not. `Online` is no conclusion from what processes said a while ago: a front end
- * has just read in the storage group, and the disk of its active copy has just synced. What is not online is pending
- * while it may come right by itself, and that has a bound. Beyond it, it has failed, with the cause and the next step.
+ * Determines whether users are served, and if not, why. `Online` rests on a fresh probe: a front end has just read from
+ * the storage group, and its active copy's disk has just synced. Any other state is pending for a limited time, while
+ * it may recover automatically. After that it is failed, with the cause and the next step.
  */
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -98,10 +98,7 @@ function frontEndFault(facts: ServiceFacts, group: StorageGroup): string | undef
   return faults.length === 0 ? undefined : faults.join('; ');
 }
 
-/**
- * Of each role of which no front end has read. A host of an earlier version is not asked to, and counts as one that
- * has.
- */
+/** Covers each role of which no front end could read. A host of an earlier version is not probed, and passes. */
 function readFaults(facts: ServiceFacts, group: StorageGroup, holder: string | undefined): readonly string[] {
   const used = facts.hosts.filter(({ host, reachable }) => reachable && (holder ?? host) === host);
   const probes = frontEndProbes(facts, group);
@@ -142,7 +139,7 @@ function isOverdue(facts: ServiceFacts, group: StorageGroup): boolean {
 
 // ── no copy serves ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Why nobody can lead it without help; undefined when somebody may yet. */
+/** Why no copy can be activated without intervention; undefined if one still may be. */
 export function blockedReason(facts: ClusterFacts, group: StorageGroup): string | undefined {
   const { mode, inSync, copies, openedBy = [], fenceCommand } = group.record;
   const silent = openedBy.map(hostOf).find((host) => !reachableHosts(facts).has(host));

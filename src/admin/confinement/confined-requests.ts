@@ -1,6 +1,6 @@
 /**
- * Every question that a command may ask a copy or a host for an administrator who is bound to domains, each with what
- * keeps it to them (confinement.ts). One that is not listed is refused.
+ * The allowlist of requests to copies and hosts for an administrator who is bound to domains (confinement.ts). Each has
+ * a rule that restricts it to the caller's domains. Any other request is refused.
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
@@ -41,7 +41,7 @@ import { connectRemoved } from '../recipients/removed-mailboxes.ts';
 import { auditMethods } from '../security/audit-methods.ts';
 import { type Ask, mustRespectLock } from './operator-lock.ts';
 
-/** `to`: the storage group or host that is asked. */
+/** `to` is the storage group or host that gets the request. */
 type ConfinedCall<Q, A> = (request: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
 type Rule = readonly [Method, ConfinedCall<unknown, unknown>];
 
@@ -49,13 +49,13 @@ function rule<Q, A>(method: Method<Q, A>, way: ConfinedCall<Q, NoInfer<A>>): Rul
   return [method, way as ConfinedCall<unknown, unknown>];
 }
 
-/** Null stands for a whole storage group, or the organisation. Problem('PermissionDenied') */
+/** Null means a whole storage group or the organisation, and is always refused. Problem('PermissionDenied') */
 function mustBeOwn({ domains }: DomainView, ...addresses: readonly (string | null)[]): void {
   if (!addresses.every((address) => isInDomains(domains, address ?? '')))
     throw notForDomains('Cannot go on with the command');
 }
 
-/** About the one mailbox or group at `address`, and nothing else. */
+/** For requests that concern only the mailbox or group at `address`. */
 function ownAddressOnly<Q extends { readonly address: string | null }, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask, view) => {
     mustBeOwn(view, request.address);
@@ -70,7 +70,7 @@ function ownScriptsOnly<Q extends { readonly owner: string | null }, A>(method: 
   });
 }
 
-/** Whoever answers keeps to the `domains` of the question. */
+/** For requests whose handler restricts itself to the `domains` in the request. */
 function withDomains<Q extends { readonly domains?: readonly string[] | undefined }, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask, view) => {
     if ('address' in request) mustBeOwn(view, String(request.address));
@@ -78,7 +78,7 @@ function withDomains<Q extends { readonly domains?: readonly string[] | undefine
   });
 }
 
-/** Commands decide by the answer, and show nothing of it. */
+/** For requests whose response commands use for decisions, but never show. */
 function unshown<Q, A>(method: Method<Q, A>): Rule {
   return rule(method, (request, ask) => ask(method, request));
 }
@@ -97,7 +97,7 @@ const listRules: readonly Rule[] = [
     ownRemoved(view, await ask(recipients.removedMailboxes, undefined)),
   ),
   rule(recipients.groups, async (_, ask, view) => ownAmong(view, await ask(recipients.groups, undefined))),
-  // Only for his own references. He sees where that mail goes, as he does within one storage group.
+  // Used only for the caller's own references. The target address is visible, as it is within one storage group.
   rule(referenceMethods.find, async (request, ask, { domains }) =>
     (await ask(referenceMethods.find, request)).map((each) =>
       each === null || isInDomains(domains, each.address) ? each : { ...each, displayName: '', isGroup: false },
@@ -109,9 +109,9 @@ const listRules: readonly Rule[] = [
   }),
   // A loop may lead through another customer's mailbox.
   unshown(referenceMethods.targets),
-  // Only GUIDs, by which his own groups are picked.
+  // The response has only GUIDs, which select among the caller's own groups.
   withDomains(recipients.groupsWith),
-  // He sees where the mail of his group goes, as he does of any external member.
+  // A member in another domain is shown by address only, like any external member.
   rule(recipients.groupMembers, async (request, ask, view) => {
     mustBeOwn(view, request.address);
     return (await ask(recipients.groupMembers, request)).map((member) =>
@@ -127,7 +127,7 @@ const listRules: readonly Rule[] = [
   ),
 ];
 
-/** What the cluster's administrator has granted to others, or given in other domains, is not shown, and stays. */
+/** Rights and aliases that the cluster's administrator gave in other domains are hidden, and survive changes. */
 const sharedRules: readonly Rule[] = [
   rule(recipients.renameMailbox, async (request, ask, view) => {
     const { address, change } = request;
@@ -203,7 +203,7 @@ const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
 
 const { queues, queuesOfSenders, messages, change } = outgoingMethods;
 
-/** Selects the mail that his users have submitted since the domains are his. */
+/** Selects the mail that the caller's users have submitted since the domains were added. */
 async function ownMail({ whole, domains }: DomainView) {
   return { senders: domains, ...addedTimes(await whole.register(), domains) };
 }
@@ -290,14 +290,14 @@ const hostRules = new Map<Method, Rule[1]>([
   rule(lastLoginsMethod, async (names, ask, view) => {
     mustBeOwn(view, ...names.filter((name) => name.includes('@')));
     const isOwn = (address = '') => isInDomains(view.domains, address);
-    // A GUID does not tell its domain, so the address in the response decides.
+    // A GUID does not reveal its domain, so the address in the response decides.
     return (await ask(lastLoginsMethod, names)).map((login, index) =>
       isOwn(login?.address ?? names[index]) && (login?.delegate === undefined || isOwn(login.delegate)) ? login : null,
     );
   }),
 ]);
 
-/** As AdminContext.askActiveCopy. Problem('PermissionDenied') */
+/** The confined form of AdminContext.askActiveCopy. Problem('PermissionDenied') */
 export function askCopyWithin<Q, A>(
   view: DomainView,
   storageGroup: string,
@@ -312,13 +312,13 @@ export function askCopyWithin<Q, A>(
   return applyRule(copyRules.get(method), request, ask, view, storageGroup) as Promise<A>;
 }
 
-/** As AdminContext.askHost. Problem('PermissionDenied') */
+/** The confined form of AdminContext.askHost. Problem('PermissionDenied') */
 export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, request: Q): Promise<A> {
   const ask: Ask = (asked, body) => view.whole.askHost(host, asked, body);
   return applyRule(hostRules.get(method), request, ask, view, host) as Promise<A>;
 }
 
-/** A copy that refuses an address says who has it, and that may be somebody of another domain. */
+/** Also redacts errors: a copy that refuses an address names its owner, who may be in another domain. */
 async function applyRule(way: Rule[1] | undefined, request: unknown, ask: Ask, view: DomainView, to: string) {
   if (way === undefined) throw notForDomains('Cannot go on with the command');
   try {

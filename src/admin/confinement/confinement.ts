@@ -1,13 +1,10 @@
 /**
- * An administrator may be bound to domains, and then learns nothing of others. Forty commands that each remember to
- * filter would leak by the one that forgets. So there are two gates, and both are shut unless somebody opens them:
+ * An administrator who is bound to domains must learn nothing about other domains. If each command filtered its own
+ * results, one omission would leak. So there are two gates, both closed by default. First, a command runs for such a
+ * caller only if it declares `confinedTo`. Second, it runs in a context that has only the caller's domains, only the
+ * members listed here, and only the requests that confined-requests.ts allows.
  *
- *   1. A command runs for him only if its declaration says `confinedTo`.
- *   2. It then runs in a context that has his domains and no others. Of that context only what stands here exists, and
- *      copies and hosts are asked only what confined-requests.ts lists.
- *
- * A mailbox of another domain is thus not hidden by a command: the command never hears of it, and says what it says of
- * any that is not there.
+ * A command therefore never sees a mailbox of another domain, and reports it like one that does not exist.
  */
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
@@ -16,7 +13,7 @@ import type { AdminContext, CommandCaller, CopyReport } from '../context.ts';
 import { notForDomains } from '../hosting/domain-view.ts';
 import { askCopyWithin, askHostWithin } from './confined-requests.ts';
 
-/** Those that the caller's binding leaves him, with the parameters that it leaves him. */
+/** The commands, and their parameters, that the caller may use. */
 export function commandsFor({ domains }: CommandCaller, commands: readonly Command[]): readonly Command[] {
   if (domains === undefined) return commands;
   return commands.filter(({ confinedTo }) => confinedTo !== undefined).map(withoutUnboundOnly);
@@ -31,7 +28,10 @@ function withoutUnboundOnly(command: Command): Command {
   };
 }
 
-/** In which `command` runs for the caller. `given`: the names of its parameters. Problem('PermissionDenied') */
+/**
+ * The context in which `command` runs for the caller. `given` has the names of its parameters.
+ * Problem('PermissionDenied')
+ */
 export function contextFor(context: AdminContext, command: Command, given: readonly string[]): AdminContext {
   const { domains } = context.caller;
   if (domains === undefined) return context;
@@ -66,14 +66,14 @@ function confinedContext(whole: AdminContext, domains: readonly string[]): Admin
   }) as AdminContext;
 }
 
-/** Whether it serves and has room, by which his mailboxes are placed. */
+/** Keeps only the copy's state and free space, which the placement of mailboxes needs. */
 function confinedReport({ storageGroup, host, view, upkeep }: CopyReport): CopyReport {
   const backups = { latestFullMs: null, latestIncrementalMs: null };
   const room = upkeep?.room && { backups, contentIndex: null, room: upkeep.room };
   return { storageGroup, host, view: view && { ...view, failedMessage: null }, logs: null, upkeep: room ?? null };
 }
 
-/** Where mailboxes are and how they may be changed, without administrators, addresses or other domains. */
+/** Keeps what is needed to find and change mailboxes. Omits administrators, addresses and other domains. */
 function confinedRegister(document: RegisterDocument, domains: readonly string[]): RegisterDocument {
   const { clusterId, version, nodes, storageGroups, formatLevel, organisation, imap, internet } = document;
   const servers = Object.entries(document.clusteredMailboxServers).map(([name, record]) => {

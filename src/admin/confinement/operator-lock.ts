@@ -37,7 +37,7 @@ const bypasses = new Map([
   bypass(ruleMethods.setScript, ({ owner, text, isActive }) => (text !== undefined || isActive === true) && owner),
 ]);
 
-/** `ask`: the copy that would get the request. Problem('PermissionDenied') */
+/** `ask` reaches the copy that would get the request. Problem('PermissionDenied') */
 export async function mustRespectLock(view: DomainView, method: Method, request: unknown, ask: Ask): Promise<void> {
   const address = await bypasses.get(method)?.(request, ask);
   if (!address || formatLevelOf(await view.whole.register()) < neededLevel.lockOwners) return;

@@ -1,6 +1,6 @@
 /**
- * The domains whose recipients are ours. The register has them, and every host's holdfast.yaml follows. Below format
- * level 5 only the files have them, so every host hears of a change, or none does.
+ * The domains whose recipients are local. They are stored in the register, and every host's holdfast.yaml follows it.
+ * Below format level 5 only the files have them, so a change goes to all hosts or to none.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * The tracking log for an administrator who is bound to domains. One message may be for several customers, and may be
- * sent on by any of them, so he sees no message whole. He sees what its sender was told, if that is a user of his, and
- * what happened to his own recipients. A user is known by his login: a sender's address can be forged.
+ * The tracking log for an administrator who is bound to domains. A message may concern several customers, and any of
+ * them may forward it, so no message is shown whole. Shown are the replies to a sender who is the caller's user, and
+ * the events of the caller's recipients. Users are identified by login, because a sender address can be forged.
  */
 import { canonicalAddress } from '../../mail/address.ts';
 import { type AddedTimes, domainsAt, isInDomains } from '../../mail/domains.ts';
@@ -12,14 +12,14 @@ import { withoutOthers } from './domain-view.ts';
 /** What befalls mail in the outbox. */
 const LEAVING: readonly TrackingEvent['kind'][] = ['SEND', 'DEFER', 'FAIL', 'DSN'];
 
-/** As far as one event tells by itself; hosts search in this. Undefined: it is none of his business. */
+/** The visible part of one event, judged in isolation, which is what hosts search. Undefined if none is visible. */
 export function eventWithin<E extends TrackingEvent>(domains: readonly string[], event: E): E | undefined {
   const isOwn = (address = ''): boolean => isInDomains(domains, address);
   if (isOwn(event.login)) return event;
   const recipients = event.recipients.filter((recipient) => isOwn(recipient));
   if (recipients.length === 0) {
     const via = addressedTo(event) ?? '';
-    // Where to is not told: a member of his group may be another customer, who forwards it.
+    // The target is hidden: a member of the caller's group may be another customer, who forwards the mail.
     return event.kind === 'REDIRECT' && isOwn(via) ? { ...event, recipients: [via], detail: 'sent on' } : undefined;
   }
   const detail = event.detail && withoutOthers(domains, event.detail, event.sender);
@@ -38,7 +38,7 @@ function folderWithin(domains: readonly string[], folder: string): string {
   return owner.includes('@') && !isInDomains(domains, owner) ? `${OTHER_USERS}/(outside your domains)` : folder;
 }
 
-/** Of all events of some messages, from all hosts. */
+/** The visible parts of all events of some messages, from all hosts. */
 export function eventsWithin<E extends TrackingEvent>(
   own: readonly string[],
   events: readonly E[],
@@ -57,7 +57,7 @@ export function eventsWithin<E extends TrackingEvent>(
   });
 }
 
-/** Whom a user of his has named, and who is on another server. */
+/** Recipients on other servers that one of the caller's users has addressed. */
 function leavingRecipients(domains: readonly string[], events: readonly TrackingEvent[]): ReadonlySet<string> {
   const of = (some: readonly TrackingEvent[]) =>
     new Set(some.flatMap(({ recipients }) => recipients.map(canonicalAddress)));

@@ -1,4 +1,4 @@
-/** What the domains with limits have, as commands ask for it before they let one grow (copy-api/domain-methods.ts). */
+/** Queries the usage of domains with limits, before a command lets one grow (copy-api/domain-methods.ts). */
 import {
   type DomainCapacity,
   type DomainUse,
@@ -33,7 +33,7 @@ async function askAll(context: AdminContext, groups: readonly StorageGroup[], do
   return answers;
 }
 
-/** To be added to a question for a storage group about a mailbox. Empty without limits. */
+/** Is added to a request about a mailbox. Empty if the domain has no limits. */
 export interface CapacityField {
   readonly room?: DomainCapacity;
 }

@@ -1,4 +1,4 @@
-/** What of mailboxes and of sentences an administrator sees who is bound to domains (admin/confinement). */
+/** Filters mailboxes and message texts for an administrator who is bound to domains (admin/confinement). */
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
@@ -12,7 +12,7 @@ import { isOfPresentOwner } from './domain-owners.ts';
 export interface DomainView {
   /** With all domains. No command gets it. */
   readonly whole: AdminContext;
-  /** His, canonical. */
+  /** The caller's domains, in canonical form. */
   readonly domains: readonly string[];
 }
 
@@ -42,7 +42,10 @@ export async function ownRemoved<T extends Addressed>(view: DomainView, removed:
   return ownAmong(view, removed).filter((mailbox) => isOfPresentOwner(document, mailbox));
 }
 
-/** Those of his mailboxes, removed ones included. Problem('NotActive' | …) while a silent copy may have one. */
+/**
+ * The GUIDs of the caller's mailboxes, including removed ones. Problem('NotActive' | …) if a copy that may have one
+ * does not respond.
+ */
 export async function ownGuids(view: DomainView, guids: readonly string[]): Promise<readonly string[]> {
   if (guids.length === 0) return [];
   const { whole } = view;
@@ -66,7 +69,7 @@ export async function ownGuids(view: DomainView, guids: readonly string[]): Prom
 /** It begins at a word's first letter, so a long word is scanned once. */
 const ADDRESS = /(?<![^\s<>()",;:])[^\s<>()",;:@]+@[\p{L}\p{M}\p{N}.-]*[\p{L}\p{M}\p{N}]/gu;
 
-/** `text` without the addresses that are neither in his domains nor among those of `known`, which he wrote himself. */
+/** Redacts the addresses in `text` that are neither in `domains` nor in `known`, the caller's own input. */
 export function withoutOthers(domains: readonly string[], text: string, known = ''): string {
   const given = new Set(known.match(ADDRESS)?.map(canonicalAddress));
   const isKnown = (address: string): boolean => isInDomains(domains, address) || given.has(canonicalAddress(address));

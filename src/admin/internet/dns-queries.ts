@@ -1,4 +1,4 @@
-/** DNS questions for code that cannot continue without the answer, and the facts that several checks read from them. */
+/** DNS queries for code that cannot continue without a response, and the facts that several checks derive from them. */
 import { AddressSet } from '../../base/wire/address-set.ts';
 import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup, RecordType } from './internet-probes.ts';

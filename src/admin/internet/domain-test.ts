@@ -11,7 +11,7 @@ import { checkRecord } from './record-checks.ts';
 
 export interface DomainResult extends Omit<DnsRecord, 'type' | 'purpose'> {
   readonly domain: string;
-  /** Of a port: its service. */
+  /** For a port, the name of its service. */
   readonly purpose: string;
   readonly type: DnsRecord['type'] | 'Port';
   readonly result: 'Passed' | 'Warning' | 'Unknown' | '*FAILED*';

@@ -27,7 +27,7 @@ export interface Sender {
 
 export interface InternetFacts {
   readonly settings: InternetSettings;
-  /** Of the public name. */
+  /** The addresses of the public name. */
   readonly addresses: readonly string[];
   /** The hosts' own ones and the floating ones: what a DNS server inside the firm may answer. */
   readonly ownAddresses: readonly string[];

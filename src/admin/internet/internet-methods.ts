@@ -1,4 +1,4 @@
-/** What hosts ask each other about DNS and certificates. service/internet answers. */
+/** The RPC methods for DNS and certificates. service/internet has the handlers. */
 import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';

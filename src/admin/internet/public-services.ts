@@ -27,7 +27,7 @@ export function publicPorts({ publicAddresses }: InternetSettings, own: PublicPo
 /** The first labels of the names that each domain has for HTTPS. */
 export const webLabels = ['mta-sts', 'autoconfig', 'autodiscover'] as const;
 
-/** Of `autoconfig.example.org`: `example.org`. Undefined for any other name. */
+/** Returns `example.org` for `autoconfig.example.org`, and undefined for a name that is not a web name. */
 export function domainOfWebName(name: string): string | undefined {
   const [label, ...rest] = name.toLowerCase().replace(/\.$/, '').split('.');
   return webLabels.some((each) => each === label) ? rest.join('.') : undefined;

@@ -1,7 +1,4 @@
-/**
- * Holds what DNS answers against a wanted record. It goes by the meaning and not by the letter: an SPF record with
- * further senders or a stricter DMARC policy passes.
- */
+/** Compares DNS with a wanted record by meaning: an SPF record with more senders or a stricter DMARC policy passes. */
 import { AddressSet } from '../../base/wire/address-set.ts';
 import { dkimName, isPublished } from '../../mail/transit/dkim-key.ts';
 import { checkDmarc, checkSpf } from './authentication-checks.ts';

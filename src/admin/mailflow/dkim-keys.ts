@@ -1,7 +1,4 @@
-/**
- * DKIM keys as administrators make and see them. They are among the organisation's settings. Their secret half is never
- * shown.
- */
+/** Creates and shows DKIM keys, which are organisation settings. The private key is never shown. */
 import { generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -25,7 +22,7 @@ import { askOrganisation, changeOrganisation, hasHome } from '../organisation.ts
 import { lineOfText, name } from '../schemas.ts';
 
 const RSA_BITS = 2_048;
-/** Of an Ed25519 key in its frame, the part that DNS wants (RFC 8463 4, RFC 8410). */
+/** The length of the raw Ed25519 key, which is the part of its encoding that DNS gets (RFC 8463 4, RFC 8410). */
 const ED25519_BYTES = 32;
 const DOMAIN_CHARACTERS = 255;
 
@@ -44,7 +41,7 @@ export async function listKeys(context: AdminContext): Promise<readonly DkimKey[
   return [...byName.values()].sort((left, right) => right.createdMs - left.createdMs);
 }
 
-/** Of several keys of the domain, `selector` says which. Problem('DkimKeyNotFound' | 'NameAmbiguous') */
+/** `selector` chooses among several keys of the domain. Problem('DkimKeyNotFound' | 'NameAmbiguous') */
 export async function findKey(context: AdminContext, domain: string, selector: string | undefined): Promise<DkimKey> {
   const all = await listKeys(context);
   const own = all.filter((key) => key.domain === canonicalDomain(domain));
@@ -111,7 +108,7 @@ export const keyColumns: readonly Column[] = [
   { name: 'DnsLine', type: 'text', description: 'Both, in zone file format.' },
 ];
 
-/** Of each key whether DNS has its line; null when DNS does not answer. */
+/** Whether each key's DNS record is published; null if DNS does not respond. */
 type Published = ReadonlyMap<DkimKey, boolean | null>;
 
 export async function publishedKeys(context: AdminContext, keys: readonly DkimKey[]): Promise<Published> {

@@ -1,4 +1,4 @@
-/** Mail for other domains that waits, as administrators see it, and the questions about it to the active copies. */
+/** Lists and changes the queued mail for other domains, by requests to the active copies. */
 import { Problem } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
@@ -15,7 +15,7 @@ type Queue = ResponseOf<typeof outgoingMethods.queues>[number];
 type Message = ResponseOf<typeof outgoingMethods.messages>[number];
 
 export const queueIdentity = name('The destination domain.');
-/** Of a queue that may be empty yet: mail for people here has queues too, and nobody holds those. */
+/** Names a queue that may still be empty. Only a domain is valid: the queues for local mail cannot be suspended. */
 export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is expected, such as example.org');
 export const messageIdentity = name('The id of the message, as in Get-Message and the logs.');
 

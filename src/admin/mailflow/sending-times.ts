@@ -1,6 +1,6 @@
 /**
- * When senders hear that their mail takes long, and when it is given up. Both are among the organisation's
- * settings. Mail to other domains keeps those with which it was sent.
+ * The times of delay notification and expiry. They are organisation settings, and a queued message keeps the values
+ * that applied when it was sent.
  */
 
 import { Problem } from '../../base/problem.ts';

@@ -22,7 +22,7 @@ interface Found<E> {
 
 export interface TrackingLogs<E> {
   readonly search: (query: TrackingQuery) => Promise<Found<E>>;
-  /** For a domain administrator: reduces all events of some messages to those that he may see. */
+  /** For a domain administrator: reduces all events of some messages to the visible ones. */
   readonly confine?: ((events: readonly E[]) => readonly E[]) | undefined;
 }
 
@@ -54,7 +54,7 @@ function partsOf({ sender, subject, messageId, recipients, kind, startMs, endMs 
   return [{ ...parts.at(-1), startMs, endMs }, ...parts.slice(0, -1)];
 }
 
-/** Only other hosts know whether an attempt concerns a domain administrator, so his search covers all kinds. */
+/** Only other hosts know whether an attempt concerns a domain administrator, so that search covers all kinds. */
 function searchOneEvent<E>({ search, confine }: TrackingLogs<E>, query: TrackingQuery): Promise<Found<E>> {
   return search(confine && query.kind !== undefined ? { ...query, kind: undefined, limit: MOST } : query);
 }

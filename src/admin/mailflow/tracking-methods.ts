@@ -1,4 +1,4 @@
-/** How a host is asked for events of its tracking log. service/tracking answers. */
+/** The RPC method that searches a host's tracking log. service/tracking has the handler. */
 import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';

@@ -1,4 +1,4 @@
-/** Mail for people here that waits in the queues of hubs, because no copy takes it or a mailbox has no room. */
+/** Local mail that is queued on hubs, because no copy accepts it or a mailbox is full. */
 import { isProblem } from '../../base/problem.ts';
 import type { Row } from '../command.ts';
 import type { AdminContext, QueueTraffic } from '../context.ts';

@@ -1,10 +1,7 @@
 /**
- * What a person is told of without looking: each trouble that lasts, once, and its end. Pure: pictures of the cluster
- * come in, alerts go out.
- *
- * Every host that has somewhere to send keeps this book, and only the first one that answers sends. So when that one
- * dies, the next goes on where it was, and nobody is told twice of what he knows. Hosts that do not see each other both
- * send: twice is better than never.
+ * Decides which alerts to send: one for each lasting problem, and one when it ends. Pure: overviews in, alerts out.
+ * Every host with a destination keeps this state, but only the first reachable one sends. If it fails, the next
+ * continues without repeating alerts. Hosts that cannot reach each other both send, since twice is better than never.
  */
 import type { ClusterOverview, HealthIssue } from './cluster-overview.ts';
 

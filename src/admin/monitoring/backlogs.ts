@@ -1,6 +1,6 @@
 /**
- * How far a copy is with what it works off by itself, as after a repair: log to fetch and replay, messages to index.
- * Where a copy knows only what is left, the pace is taken from one look to the next.
+ * Tracks a copy's backlogs, for example after a repair: log to fetch and replay, and messages to index. Where a copy
+ * reports only what is left, the rate is computed from successive polls.
  */
 import type { BacklogOverview } from './cluster-overview.ts';
 

@@ -1,10 +1,8 @@
 /**
- * The checks of what would be left if the site were lost: ArchiveLag, ArchiveDrill, ArchiveSuccessor, Backup. Pure.
- *
- * Scripts take any failed check for a sick cluster. So what is not known passes (a storage group that is not served
- * fails other checks), and so does what is usual for a moment: after a mount, a takeover or new settings, and in the
- * first day of a storage group. That day is counted in time of service, which no wrong clock and no folder that lay
- * unused for a year makes longer.
+ * The checks of what would survive the loss of the site: ArchiveLag, ArchiveDrill, ArchiveSuccessor, Backup. Pure.
+ * Scripts treat any failed check as an unhealthy cluster. So unknown states pass (an offline storage group fails other
+ * checks), as do transient ones: after a mount, a failover or new settings, and on a storage group's first day. That
+ * day is counted in service time, which neither a wrong clock nor a long-unused folder can inflate.
  */
 import { MINUTE_MS } from '../../base/units.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';

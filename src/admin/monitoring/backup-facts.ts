@@ -1,15 +1,15 @@
-/** What the copies of a storage group tell of its archive and its backups: the one source of checks and picture. */
+/** The archive and backup status of a storage group, from its copies. Checks and overview share this one source. */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import { archiveFactsOf } from '../archive/archive-facts.ts';
 import { type ClusterFacts, isServing, reportOf } from '../cluster-facts.ts';
 import type { StorageGroup } from '../objects.ts';
 
 export interface BackupFacts {
-  /** Null without an archive, while no copy serves, and until the one that does has heard of this archive. */
+  /** Null without an archive, while no copy is active, and until the active copy knows this archive. */
   readonly archive: ArchiveFacts | null;
   /** What the other copies say. The archive goes on without them, until one of them takes over. */
   readonly passives: readonly (ArchiveFacts & { readonly copy: string })[];
-  /** Of Backup-StorageGroup, full or incremental. A copy that was away has missed some, so the newest of all counts. */
+  /** The last full or incremental backup. A copy that was offline may have missed some, so the newest counts. */
   readonly lastBackupMs: number | null;
   /** For how long it was in service, in all. Null while no copy serves, or that one does not say. */
   readonly servedMs: number | null;

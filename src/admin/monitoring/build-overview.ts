@@ -1,4 +1,4 @@
-/** From the facts of one moment to the picture of the cluster. Pure. */
+/** Builds the cluster overview from a snapshot of facts. Pure. */
 
 import { MIB } from '../../base/units.ts';
 import { hostOf } from '../../cluster/copy-name.ts';

@@ -1,7 +1,4 @@
-/**
- * What to do when a check of Test-ReplicationHealth fails, in one sentence, and the page of docs/ that says more. For
- * the console, and for whoever is woken by an alert.
- */
+/** One sentence of advice and a page of docs/ for each failed check, for the console and for alerts. */
 
 export interface Advice {
   readonly title: string;

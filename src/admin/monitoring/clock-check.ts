@@ -1,7 +1,6 @@
 /**
- * Are the clocks of the hosts right? No decision of the cluster depends on it, but dates that people
- * read do, certificates, and a restore to a point in time. Nobody can tell which clock is right; the one
- * that most hosts agree with is believed.
+ * Checks the hosts' clocks. No cluster decision depends on them, but displayed dates, certificates and point-in-time
+ * restores do. The right time is unknown, so the clock that most hosts agree with is trusted.
  */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { HostReport } from '../context.ts';
@@ -15,7 +14,7 @@ export function clockFault(hosts: readonly HostReport[]): string | undefined {
   const inOrder = clocks.toSorted((one, other) => one.aheadMs - other.aheadMs);
   const [first, last] = [inOrder[0], inOrder.at(-1)];
   if (first === undefined || last === undefined || !isApart(first.aheadMs, last.aheadMs)) return undefined;
-  // Of two that disagree nobody knows which is wrong.
+  // With only two clocks, it is unknown which one is wrong.
   if (clocks.length === 2)
     return `the clock of ${last.host} is ${printed(last.aheadMs - first.aheadMs)} ahead of that of ${first.host}: ${NEXT_STEP}`;
   const middleMs = inOrder[Math.floor(inOrder.length / 2)]?.aheadMs ?? 0;

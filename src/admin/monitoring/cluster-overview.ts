@@ -1,6 +1,6 @@
 /**
- * The cluster at one moment, for whoever watches it: the console, and `GET /metrics`. Plain JSON; times in milliseconds
- * since 1970. Everything that it says is computed once, here beside it, so that page and metrics cannot disagree.
+ * A snapshot of the cluster for the console and `GET /metrics`. It is plain JSON, with times in milliseconds since
+ * 1970. Every value is computed once, in this folder, so that the console and the metrics cannot disagree.
  */
 import type { TrainingCounts } from '../../access/spam-trainer.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
@@ -22,7 +22,7 @@ export interface ClusterOverview {
   readonly hosts: readonly HostOverview[];
   readonly votes: readonly Pick<AcceptorReport, 'name' | 'kind' | 'failure'>[];
   readonly networks: readonly NetworkOverview[];
-  /** Of Test-ReplicationHealth. */
+  /** The checks of Test-ReplicationHealth. */
   readonly checks: readonly CheckOverview[];
   /** The same for people: what is wrong, once each, the cause before what follows from it. */
   readonly troubles: readonly HealthIssue[];
@@ -33,7 +33,7 @@ export interface ClusterOverview {
 export interface HealthIssue {
   readonly title: string;
   readonly next: string;
-  /** Of docs/. */
+  /** A page of docs/. */
   readonly page: string;
   readonly details: readonly string[];
   /** Where it is, for the command that `next` names. */
@@ -65,14 +65,14 @@ export interface GroupOverview {
   readonly state: 'served' | 'waiting' | 'blocked' | 'offline';
   readonly blocked: string | null;
   readonly exposedChanges: number | null;
-  /** Of the copy that leads, since it began to. */
+  /** From the active copy, since its activation. */
   readonly commitTimes: CommitTimeFacts | null;
   /** For other domains, as they wait. */
   readonly outgoingMessages: number | null;
   readonly copies: readonly CopyOverview[];
   /** Null without one, and while no active copy tells of it. */
   readonly archive: Pick<ArchiveFacts, 'behindSeconds' | 'base' | 'drill'> | null;
-  /** Of Backup-StorageGroup, full or incremental. */
+  /** The last full or incremental run of Backup-StorageGroup. */
   readonly lastBackupMs: number | null;
 }
 
@@ -90,7 +90,7 @@ export interface CopyOverview {
   /** A host's first copy is called like the host, a further one has its place behind it. */
   readonly name: string;
   readonly host: string;
-  /** It replays late on purpose, and leads only when somebody says so. */
+  /** A standby copy replays with a deliberate lag, and is only activated manually. */
   readonly isStandby: boolean;
   readonly status: 'Active' | SummaryCopyStatus;
   readonly isInSync: boolean;
@@ -99,7 +99,7 @@ export interface CopyOverview {
   readonly replayQueueLength: number | null;
   readonly lastLogMs: number | null;
   readonly freeBytes: number | null;
-  /** Of a seed that runs. */
+  /** Set while a seed runs. */
   readonly seedPercent: number | null;
   readonly seedSecondsLeft: number | null;
   readonly backlogs: readonly BacklogOverview[];
@@ -128,7 +128,7 @@ export interface HostOverview {
   readonly sendsAlerts: boolean;
   /** Its holdfast.yaml has alert settings. */
   readonly hasAlertFile?: boolean;
-  /** Of its service. */
+  /** Reported by the host's service. */
   readonly turns: TurnTimes | null;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Looks at the cluster for everybody who watches it. However many pages are open, there is one look at a time, and a
- * picture is good for a second. The checks ask every vote to write and every front end to greet: they run beside it,
- * every few seconds, and at once when a host or a copy has changed its state.
+ * Polls the cluster on behalf of all viewers: one poll runs at a time, and an overview is reused for a second. The
+ * checks make every vote write and every front end greet, so they run separately: every few seconds, and immediately
+ * when a host or a copy changes state.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -23,7 +23,7 @@ export const watchLimits = {
   checkIntervalMs: 5_000,
   /** While one fails: its end is news, too. */
   failedCheckIntervalMs: 2_000,
-  /** Nobody is shown older ones: whoever asks now waits for new ones. */
+  /** Older results are not shown: a caller waits for new ones. */
   oldestChecksMs: 12_000,
   /** The same where hosts and copies are as they were at the last look: then nobody is in a hurry. */
   oldestQuietChecksMs: 8_000,

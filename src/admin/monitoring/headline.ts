@@ -1,7 +1,4 @@
-/**
- * The sentence that an administrator who was woken reads first: can people get at their mail? Only then: what else is
- * wrong?
- */
+/** The first sentence that an administrator reads: whether users can reach their mail, and then what else is wrong. */
 import { abbreviatedList } from '../../base/problem.ts';
 import type { ClusterOverview, Headline } from './cluster-overview.ts';
 

@@ -1,7 +1,7 @@
 /**
- * One failure makes many checks fail. People want to read what has happened, once, and what to do: a host that does not
- * answer comes first and takes with it what follows from it; the rest is told by kind. A node in maintenance is one
- * trouble from beginning to end, whether it runs or not, so that switching it off wakes nobody.
+ * Groups failed checks into issues, because one failure makes many checks fail. An unreachable host comes first and
+ * absorbs its consequences, and the rest is grouped by kind. A node in maintenance is one issue throughout, running or
+ * not, so that switching it off raises no alert.
  */
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';

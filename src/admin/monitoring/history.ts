@@ -1,8 +1,7 @@
 /**
- * What a host remembers of the cluster's pictures, for plots: an hour by the minute, a day by five minutes, a month by
- * two hours. The present point of each grows with every reading, so a restart loses no more than the time it takes.
- *
- * Beside them the takeovers. The register has the last few; here are more, and they are there when no register answers.
+ * A host's history of overviews, for plots: an hour by the minute, a day by five minutes, a month by two hours. The
+ * current point of each is updated with every reading, so a restart loses only its own duration. It also keeps more
+ * failovers than the register does, and has them when the register is unavailable.
  */
 
 import { z } from 'zod';
@@ -26,7 +25,7 @@ const measures = {
   sessions: 'most',
   /** Log files, of the copy that is furthest behind; standby copies are so on purpose. */
   behind: 'most',
-  /** Of the host that has the least. */
+  /** The minimum over all hosts. */
   freeBytes: 'least',
   freeMemoryBytes: 'least',
 } as const;
@@ -91,7 +90,7 @@ export type History = Readonly<Record<Period, readonly HistoryPoint[]>> & {
 
 export const noHistory: History = { hour: [], day: [], month: [], takeOvers: [] };
 
-/** `known`, and what a picture tells of them now. The order is the register's: clocks may disagree about it. */
+/** Merges the failovers of an overview into `known`. The order is the register's, because clocks may disagree. */
 export function mergeFailovers(
   known: readonly FailoverSummary[],
   told: readonly FailoverSummary[],
@@ -182,7 +181,7 @@ export class OverviewSampler {
     };
   }
 
-  /** Of the changes that were timed since the picture before. */
+  /** Covers the changes that were timed since the previous overview. */
   #readCommits({ groups }: ClusterOverview): number | null {
     const before = this.#committed;
     this.#committed = new Map(groups.flatMap(({ name, commitTimes }) => (commitTimes ? [[name, commitTimes]] : [])));

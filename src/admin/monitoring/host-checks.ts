@@ -1,7 +1,4 @@
-/**
- * The checks of what a host says of itself: can people come in there, do its certificates last, has the disk of its
- * queue room? Pure functions; undefined = nothing is wrong.
- */
+/** Checks of a host's own report, such as front ends, certificates and disk space. Each is pure; undefined passes. */
 import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { overloadLimits } from '../../cluster/ownership/overload-watch.ts';
@@ -45,7 +42,7 @@ export function hostChecks(
   });
 }
 
-/** Where people are kept by somebody else. */
+/** Only with an LDAP directory. */
 function directoryChecks(server: string, frontEnds: readonly FrontEndReport[]): readonly CheckResult[] {
   const heard = frontEnds.flatMap(({ directoryFault }) => (directoryFault === undefined ? [] : [directoryFault]));
   const error = heard.find((fault) => fault !== null) ?? undefined;

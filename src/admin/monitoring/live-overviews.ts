@@ -1,8 +1,7 @@
 /**
- * The pictures for pages that are open. To look costs every host something, and a cluster at rest is to pay nothing for
- * being watched. So while nothing happens, pages get the looks that this host takes anyway, for its plots and alerts.
- * They get one every second while something happens, and at once when this host notices something by itself. However
- * many pages are open, they share the looks.
+ * Feeds overviews to open pages, which all share the same polls. Polling costs every host, and watching an idle cluster
+ * should be free. So while nothing happens, pages get the polls that this host makes anyway for plots and alerts. They
+ * get one per second while something happens, and one immediately when this host notices a change.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { ClusterOverview, CopyOverview } from './cluster-overview.ts';
@@ -10,7 +9,7 @@ import type { ClusterOverview, CopyOverview } from './cluster-overview.ts';
 export const liveLimits = {
   /** Between the beginnings of two looks while something happens, also right after news. */
   busyMs: 1_000,
-  /** While something is wrong: somebody may be mending it, and the host does not notice every end by itself. */
+  /** The interval while something is wrong: a repair may be under way, and the host does not notice every recovery. */
   troubledMs: 2_000,
   /** While all is well: a little longer than between two looks for the plots. */
   quietMs: 65_000,
@@ -37,7 +36,7 @@ export class LiveOverviews {
     this.#options = options;
   }
 
-  /** The host has heard of something. Without a page nobody looks because of it. */
+  /** Called when the host notices a change. It causes a poll only if a page is open. */
   noticed(): void {
     this.#beWatchful();
     for (const wake of this.#resting) wake();

@@ -1,10 +1,10 @@
 /**
- * `GET /metrics`, in the text format of Prometheus 0.0.4. Every host tells of the whole cluster as it sees it, so one
- * living host is enough for a dashboard, and a query takes `max by (...)` over the hosts that it asks.
+ * `GET /metrics`, in the Prometheus text format 0.0.4. Every host reports the whole cluster as it sees it, so one
+ * running host is enough for a dashboard, and queries take `max by (...)` over the scraped hosts.
  *
- * By hand, because the format is a page and nothing is counted here: each scrape prints the picture of that moment.
- * prom-client keeps values of its own, which would have to be set and cleared at every scrape. Labels are names of
- * hosts, storage groups, votes, networks and checks: as many as the cluster has, never what a client sends.
+ * The format is written by hand, because each scrape only prints the current overview: prom-client keeps its own
+ * values, which would have to be set and cleared every time. Labels are names of hosts, storage groups, votes, networks
+ * and checks, so their number is bounded by the cluster and never depends on client input.
  */
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { FrontEndReport, QueueTraffic } from '../context.ts';

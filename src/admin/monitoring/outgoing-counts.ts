@@ -1,7 +1,4 @@
-/**
- * How much mail for other domains waits in each storage group. The active copy counts it, and there may be 100,000
- * messages: so it is asked once in a while, and whoever looks meanwhile is told what it said last.
- */
+/** Caches the number of queued outgoing messages per storage group, since the active copy may have to count 100,000. */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -20,7 +17,7 @@ export class OutgoingCounts {
     this.#logger = logger;
   }
 
-  /** As it was said last; null: not yet, or no copy says it. Nobody waits for the next answer. */
+  /** Returns the cached count without waiting for a refresh; null if there is none yet, or no copy reports it. */
   of(context: AdminContext, storageGroup: string): number | null {
     const atMs = this.#clock.monotonicMs();
     const { messages = null, atMs: askedMs = Number.NEGATIVE_INFINITY } = this.#counts.get(storageGroup) ?? {};

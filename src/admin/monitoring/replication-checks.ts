@@ -1,4 +1,4 @@
-/** The checks of Test-ReplicationHealth, each a pure function from facts to what is wrong; undefined = nothing. */
+/** The checks of Test-ReplicationHealth. Each is a pure function from facts to an error; undefined passes. */
 
 import { MIB } from '../../base/units.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -189,7 +189,7 @@ const copyChecks: readonly { readonly check: string; readonly fault: CopyFault }
   { check: 'SGReplayQueueLength', fault: replayQueueFault },
 ];
 
-/** Of every copy, the active one too. */
+/** Checks every copy, including the active one. */
 const fileChecks: readonly { readonly check: string; readonly fault: CopyFault }[] = [
   { check: 'SGCopyDamage', fault: damageFault },
   { check: 'SGCopyQuarantine', fault: quarantineFault },

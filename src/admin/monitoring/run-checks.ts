@@ -1,4 +1,4 @@
-/** Every check that there is, on the facts of this moment. */
+/** Runs all health checks on the current facts. */
 
 import { isProblem } from '../../base/problem.ts';
 import { maintenanceChecks } from '../balancing/nodes-in-maintenance.ts';

@@ -1,6 +1,6 @@
 /**
- * A host's answer to its front ends when a person of the directory needs a mailbox. The first mail to a group may make
- * thousands, so measures are shared for some seconds, and each choice is added to them.
+ * Chooses a storage group when a front end needs a mailbox for an LDAP user. The first mail to a group may create
+ * thousands, so measurements are shared for some seconds, and each choice is added to them.
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
@@ -64,7 +64,7 @@ export class DirectoryPlaces {
     return claimed!.group.name;
   }
 
-  /** Of all storage groups: mail can wait for a failover, and a domain should not be split by one. */
+  /** Needs all storage groups: mail can wait for a failover, and a domain should not be split because of one. */
   async #measured(context: AdminContext, document: RegisterDocument): Promise<{ measures: Measures }> {
     const nowMs = this.#clock.monotonicMs();
     if (this.#shared === undefined || this.#shared.untilMs <= nowMs)

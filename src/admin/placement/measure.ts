@@ -1,4 +1,4 @@
-/** Room and load of nodes and storage groups, once for a command: what the choices of cluster/placement go by. */
+/** Measures the free space and load of nodes and storage groups, once per command, for cluster/placement. */
 import type { GroupMeasure, Measures } from '../../cluster/placement/measures.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';

@@ -1,4 +1,4 @@
-/** What commands have to do with the number of copies: nodes for a new storage group, and copies that are owed. */
+/** The number of copies in commands: choosing nodes for a new storage group, and copies that are still to be added. */
 import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';

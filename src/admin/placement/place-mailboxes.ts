@@ -21,14 +21,14 @@ import { type Measured, measureGroups } from './measure.ts';
 export interface NewRecipient {
   readonly address: string;
   readonly staysWithDomain?: boolean;
-  /** The one that somebody has named. */
+  /** The storage group that the caller has named. */
   readonly group?: StorageGroup | undefined;
 }
 
 export interface Place {
   readonly address: string;
   readonly group: StorageGroup;
-  /** By measures: somebody else may have chosen another one. */
+  /** Chosen by measurements. A concurrent caller may have chosen another one. */
   readonly isChosen: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Many mailboxes by one command. The whole list is looked at before anything is made. Who is there already stays as he
- * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
+ * Creates many mailboxes. The whole list is validated first. Existing mailboxes only gain the addresses that they lack,
+ * so a list can be run again after a failure or with new users.
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
@@ -38,7 +38,7 @@ const AT_ONCE = 4;
 
 interface Plan extends Place {
   readonly person: ListedUser;
-  /** Who is there already. */
+  /** Set if the mailbox already exists. */
   readonly known: ListedMailbox | undefined;
   /** Further addresses that are missing. */
   readonly added: readonly string[];

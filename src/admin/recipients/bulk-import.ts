@@ -1,6 +1,6 @@
 /**
- * The old mail of many people by one command. The whole list is looked at before anything comes; then one who cannot be
- * helped, because his password is wrong, say, keeps nobody else's mail.
+ * Imports the mail of many users. The whole list is validated first. After that, one user's failure, such as a wrong
+ * password, does not stop the others.
  */
 
 import { isProblem } from '../../base/problem.ts';
@@ -13,7 +13,7 @@ import { addressesOf, mailboxNamesIn, selectNamed } from './mailboxes.ts';
 import { ADDRESS_NAMES, addressAmong, addressFault } from './user-list.ts';
 
 export interface OldAccount {
-  /** Of the mailbox here. */
+  /** The address of the local mailbox. */
   readonly address: string;
   /** On the old server; undefined: as the command says. */
   readonly user: string | undefined;
@@ -60,7 +60,7 @@ export async function readAccounts(context: AdminContext, text: string, common: 
     return { address, user: cell('user') || undefined, password, token, from };
   });
   if (accounts.length === 0) faults.push('it contains no users');
-  // A path without variables may be meant for everybody.
+  // A path without variables may be meant for all users.
   const patterned = accounts.filter(({ from = '' }) => hasUserVariables(from));
   refuseList('import the mail of the list', [...faults, ...sharedPaths(patterned)]);
   return accounts;

@@ -1,6 +1,6 @@
 /**
- * Two owners of one address would get each other's mail. A storage group that cannot be asked gets no new addresses
- * either, so the lists that the hubs have kept of it say which it has.
+ * Keeps addresses unique while a storage group is unreachable, since two owners would get each other's mail. Such a
+ * storage group gets no new addresses either, so the hubs' cached lists show which ones it has.
  */
 import { Problem } from '../../base/problem.ts';
 import type { AdminContext } from '../context.ts';

@@ -61,7 +61,7 @@ export async function withAddresses<T>(
   }
 }
 
-/** Everybody asks the same storage group first and stops if it has lost there, so one of two rivals succeeds. */
+/** Every command claims in the same storage group first and stops if it loses, so one of two rivals succeeds. */
 async function claimEverywhere(context: AdminContext, claim: Claim, needed: readonly string[], survey: Survey) {
   const document = await context.register();
   const [first] = servedFromHome(document);

@@ -1,6 +1,6 @@
 /**
- * The cells of a CSV text (RFC 4180, with any delimiter), each row with the line on which it begins: a person looks for
- * a mistake by its line. A quote counts where a cell begins and nowhere else, so that an inch in a name does no harm.
+ * Parses CSV (RFC 4180, with any delimiter). Each row has its first line number, for error messages. A quote is special
+ * only at the start of a cell, so that an inch sign in a name does no harm.
  */
 import { Problem } from '../../base/problem.ts';
 

@@ -1,6 +1,6 @@
 /**
- * A table as spreadsheets save it: with commas, semicolons or tabs, with a title above the names of the columns, with
- * columns in any order and more of them than are wanted. What is wrong with a row is told by its line, all at once.
+ * Reads a table as spreadsheets save it: with commas, semicolons or tabs, a title above the header row, and extra
+ * columns in any order. All faulty rows are reported at once, by line number.
  */
 import { Problem } from '../../base/problem.ts';
 import { type CsvRow, csvRows } from './csv-rows.ts';
@@ -12,7 +12,7 @@ import { type CsvRow, csvRows } from './csv-rows.ts';
 export type ColumnNames<C extends string> = Readonly<Record<C, readonly string[]>>;
 
 export interface TitledCell {
-  /** Of its column, as it was written. */
+  /** The column's title, as written. */
   readonly title: string;
   readonly text: string;
 }
@@ -21,7 +21,7 @@ export interface TableRow<C extends string> {
   readonly line: number;
   /** '' where there is none. */
   readonly cell: (column: C) => string;
-  /** Of all columns that have one of its names, in the order of those. */
+  /** The cells of all columns that have one of its names, in the order of those names. */
   readonly every: (column: C) => readonly TitledCell[];
   /** As it was written: in a password every blank counts. */
   readonly exact: (column: C) => string;
@@ -87,7 +87,7 @@ export function refuseList(action: string, faults: readonly string[]): void {
   );
 }
 
-/** What is wrong with many lines alike is said once. */
+/** Merges errors that have the same reason in many lines. */
 export function groupByReason(faults: readonly string[]): readonly string[] {
   const byReason = Map.groupBy(faults, (fault) => fault.replace(/^line \d+: /, ''));
   return [...byReason].map(([reason, [first = reason, ...others]]) => {

@@ -20,7 +20,7 @@ export interface AddressChange {
 
 export const addressList = z.array(mailAddress).min(1, 'it is empty').max(adminLimits.addressesOfMailbox);
 
-/** Of -EmailAddresses; what it may be, parseEmailAddresses says. */
+/** The value of -EmailAddresses. parseEmailAddresses validates it. */
 export const emailAddresses = z
   .array(z.string().max(adminLimits.addressCharacters * 2))
   .max(adminLimits.addressesOfMailbox);

@@ -1,4 +1,4 @@
-/** Who may open a mailbox with his own password: Exchange's mailbox permission FullAccess. */
+/** Exchange's mailbox permission FullAccess, which lets users open another mailbox with their own passwords. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
@@ -75,7 +75,7 @@ export async function revokeAccess(
   const opened = await findMailbox(context, change.Identity);
   const { address } = opened.mailbox;
   const [delegates, senders] = [await delegatesOf(context, opened), await sendersOf(context, opened)];
-  // Of a user who was removed only the GUID is left.
+  // A removed user is known only by GUID.
   const guid = delegates.includes(change.User) ? change.User : (await findMailbox(context, change.User)).mailbox.guid;
   if (!delegates.includes(guid)) {
     const state = `${change.User} has no full access. See Get-MailboxPermission.`;

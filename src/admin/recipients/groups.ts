@@ -1,4 +1,4 @@
-/** Groups as administration shows them, and the questions about them to an active copy. */
+/** Finds groups in the active copies, and formats them as rows. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';

@@ -1,6 +1,5 @@
 /**
- * The directory of people as administrators write and see it. How it is reached is among the organisation's settings.
- * Its password is never shown.
+ * The parameters and rows of the LDAP directory's settings, which are organisation settings. The password is hidden.
  */
 import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
@@ -74,7 +73,7 @@ export async function setDirectory(context: AdminContext, settings: DirectorySet
   await changeOrganisation(context, settingsMethods.setPeopleSettings, { settings });
 }
 
-/** As `host` hears it; without an address only whether it answers. Problem('Unreachable' | …) */
+/** Queries the directory from `host`. Without an address, it only tests the connection. Problem('Unreachable' | …) */
 export async function askDirectoryFrom(
   context: AdminContext,
   host: string,
@@ -126,7 +125,7 @@ function readPem(text: string): string {
   }
 }
 
-/** Of the first certificate in it. Throws where that cannot be read. */
+/** Reads the first certificate in the text. Throws if that is unreadable. */
 function authorityName(pem: string): string {
   // Node gives undefined for an empty subject, despite its types.
   const { subject, subjectAltName, fingerprint } = new X509Certificate(pem);

@@ -1,7 +1,7 @@
 /**
- * The further addresses of a person in a list. Directories export them in one cell, each with its kind in front:
- * `SMTP:` is the primary one, `smtp:` another, and `X500:`, `X400:` or `sip:` are no mail addresses. Semicolons,
- * commas, blanks or, from Microsoft 365, plus signs stand between them, and also within X.500 and X.400 names.
+ * Parses a user's aliases in a list. Directories export them in one cell, each with a prefix: `SMTP:` is the primary
+ * address, `smtp:` an alias, and `X500:`, `X400:` or `sip:` are not mail addresses. The separators are semicolons,
+ * commas, spaces or, from Microsoft 365, plus signs. They also occur within X.500 and X.400 names.
  */
 import { plainAddress } from '../schemas.ts';
 import { columnName, type TitledCell } from './csv-table.ts';

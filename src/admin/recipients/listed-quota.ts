@@ -1,6 +1,6 @@
 /**
- * The quota of a person in a list, as systems write it: `2 GB (2,147,483,648 bytes)`, `1,5 GB`, `Unlimited`, 0 for the
- * same, or a number whose unit is in the name of its column.
+ * Parses a user's quota in a list: `2 GB (2,147,483,648 bytes)`, `1,5 GB`, `Unlimited` or its synonym 0, or a number
+ * whose unit is in the column's name.
  */
 import { UNLIMITED } from '../../settings/setting.ts';
 import { quoted } from '../objects.ts';

@@ -1,4 +1,4 @@
-/** How a host is asked when accounts last logged in at its front ends. */
+/** The RPC methods that report when accounts last logged in at a host's front ends. */
 import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
@@ -15,7 +15,7 @@ const loginSchema = v.object({
   passkey: v.optional(v.string()),
   /** As people call it, such as IMAP. */
   protocol: v.optional(v.string()),
-  /** Of the mailbox: its address may be somebody else's later. */
+  /** Identifies the mailbox, because its address may be reassigned later. */
   guid: v.optional(v.string()),
   /** The mailbox's primary address at the time. */
   address: v.optional(v.string()),

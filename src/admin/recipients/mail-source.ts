@@ -1,4 +1,4 @@
-/** Where old mail comes from, as Import-Mailbox is told: a path of a host, or the address of an IMAP server. */
+/** Parses the source of Import-Mailbox: a path on a host, or the address of an IMAP server. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';

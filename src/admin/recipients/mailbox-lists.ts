@@ -1,7 +1,4 @@
-/**
- * How an active copy is asked for many mailboxes: a page at a time, or for those of certain names. A copy of an earlier
- * version knows neither question, and tells all of them at once.
- */
+/** Lists an active copy's mailboxes by page or by name. Earlier versions support neither, and return all at once. */
 import { isProblem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
@@ -21,7 +18,7 @@ interface Wanted {
 export interface FirstMailboxes {
   /** In the order of their addresses. */
   readonly mailboxes: Listed;
-  /** Of the storage group. */
+  /** Counts the whole storage group. */
   readonly total: number;
 }
 

@@ -1,4 +1,4 @@
-/** The questions to an active copy about how mailboxes are called, and about those that were removed. */
+/** Requests to an active copy about the names and forwarding of mailboxes, and about removed ones. */
 
 import { neededLevel } from '../../base/format-levels.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';

@@ -1,4 +1,4 @@
-/** Mailboxes as administration shows them, and the questions about them to an active copy. */
+/** Finds and changes mailboxes by requests to the active copies, and formats them as rows. */
 
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
@@ -23,7 +23,7 @@ import { firstMailboxes, mailboxesAmong } from './mailbox-lists.ts';
 type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
 
 export type ListedMailbox = ResponseOf<typeof recipientMethods.createMailbox> & {
-  /** Of one that was removed. */
+  /** Set for a removed mailbox. */
   readonly removedMs?: number;
 };
 
@@ -31,7 +31,7 @@ export async function createMailbox(
   context: AdminContext,
   group: StorageGroup,
   mailbox: { address: string; displayName: string; credential: string | null },
-  /** Of a list, whose room was measured once. The limits of the domain are held against the quota that it is to get. */
+  /** For a list, whose domain capacity was measured once. The domain's limits are checked against the future quota. */
   listed?: CapacityField & { readonly quotaBytes: number | null | undefined },
 ): Promise<ListedMailbox> {
   const { room } = listed ?? (await domainCapacityFor(context, group, mailbox.address));
@@ -183,7 +183,7 @@ export function addressesOf({ address, otherAddresses = [] }: FoundMailbox['mail
   return [address, ...otherAddresses];
 }
 
-/** Of mailboxes and groups. */
+/** The columns that mailboxes and groups share. */
 export const recipientColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The mail address.' },
   { name: 'Name', type: 'text', description: 'The display name, or the alias if there is none.' },

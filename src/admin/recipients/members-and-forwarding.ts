@@ -1,7 +1,6 @@
 /**
- * Whom an administrator names as members of a group, or for a forwarding. They may be of any storage group, or of
- * another domain. A copy knows its own people only: it is told who is elsewhere, and a circle that leads through others
- * is found here.
+ * Resolves group members and forwarding targets, which may be in any storage group or another domain. A copy knows only
+ * its own recipients, so it is sent the ones that are elsewhere, and loops across storage groups are found here.
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
@@ -151,7 +150,7 @@ async function undoIfCircle(
   }
 }
 
-/** By any name that a member has now. The group may know him by one that he had before. */
+/** Accepts any current name of a member. The group may have stored a former one. */
 async function membersNamed(
   context: AdminContext,
   { group, mailbox }: FoundGroup,
@@ -267,7 +266,7 @@ class PeopleOfAll {
     throw unclear(identity, 'there is no such mailbox or group');
   }
 
-  /** Who gets mail to it besides. */
+  /** The further recipients of its mail. */
   async recipientsOf({ group, mailbox }: FoundMailbox): Promise<readonly FoundMailbox[]> {
     const forwarded = mailbox.forwarding === undefined || mailbox.forwarding === null ? [] : [mailbox.forwarding.to];
     const addresses =
@@ -304,7 +303,7 @@ class PeopleOfAll {
   }
 }
 
-/** As lists show them, in their order; undefined: nobody has the address any more. */
+/** The recipients of these addresses, in order; undefined where an address no longer exists. */
 export async function recipientsAt(
   context: AdminContext,
   addresses: readonly string[],

@@ -1,4 +1,4 @@
-/** How mailboxes and groups are called: the parameters that Set-Mailbox and Set-DistributionGroup share. */
+/** The name and address parameters that Set-Mailbox and Set-DistributionGroup share. */
 import type { z } from 'zod';
 import { adminLimits } from '../limits.ts';
 import { lineOfText, mailAddress } from '../schemas.ts';

@@ -1,7 +1,6 @@
 /**
- * The configured postmaster, and whether somebody can read what is sent to postmaster. Mail for it is always taken
- * (mail/transit/recipient-names.ts), so nobody else notices when it lies in a mailbox that has no password: senders
- * who report a fault hear nothing, and no answer comes.
+ * The configured postmaster, and the check that postmaster mail can be read. That mail is always accepted
+ * (mail/transit/recipient-names.ts), so problem reports in a mailbox without a password would go unnoticed.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -87,7 +86,7 @@ async function postmasterFault(context: AdminContext, facts: ClusterFacts): Prom
   }
 }
 
-/** Whether one of them has his password in the LDAP directory. While that does not answer, nobody is blamed. */
+/** Whether one of them has a password in the LDAP directory. The check passes while the directory is unreachable. */
 async function isReadBySomebodyElse(context: AdminContext, names: readonly string[]): Promise<boolean> {
   const settings = await directorySettings(context);
   if (settings === null) return false;

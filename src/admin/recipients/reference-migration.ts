@@ -70,7 +70,7 @@ async function resolverOf(context: AdminContext): Promise<Resolve> {
   const live = new Map<string, string>();
   for (const { mailbox } of answers.flatMap((each) => each.live))
     for (const address of addressesOf(mailbox)) live.set(canonicalAddress(address), mailbox.guid);
-  // Of several removed mailboxes with one address, the last one got the mail.
+  // If several removed mailboxes had one address, the last one got the mail.
   const byRemoval = answers.flatMap((each) => each.removed).sort((a, b) => a.mailbox.removedMs - b.mailbox.removedMs);
   const removed = new Map(byRemoval.map(({ mailbox }) => [canonicalAddress(mailbox.address), mailbox.guid]));
   const bound = Object.entries(document.domainAdministrators ?? {});

@@ -1,4 +1,4 @@
-/** Who may send as a mailbox or a group, beside its owner: Exchange's extended right Send As. */
+/** Exchange's extended right Send As, which lets a user send as another mailbox or a group. */
 import { Problem } from '../../base/problem.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { Column, Row } from '../command.ts';

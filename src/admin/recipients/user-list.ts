@@ -1,6 +1,6 @@
 /**
- * The list of people for New-Mailbox -FromCsv, as somebody has typed it or as the old system has exported it. An export
- * has things in it that mean nothing here, and nobody should have to edit them out: they are left out and told of.
+ * Reads the user list of New-Mailbox -FromCsv, typed by hand or exported by another system. Irrelevant entries of an
+ * export are skipped and reported, so that the file needs no editing.
  */
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { columnHolds, type FieldSource } from '../../mail/passwords/password-field.ts';
@@ -161,7 +161,7 @@ function addressesOf(
   const own = row.every('address').filter((cell) => !isLogin(cell));
   const listed = addressesIn([...row.every('others'), ...more.map((text) => ({ title: '', text }))], note);
   const named = addressAmong(own);
-  // Who has a column for mail and nothing in it has no mail, whatever he logs in with.
+  // A user with an empty mail column has no mail, whatever the login name is.
   const login = own.length > 0 && own.every(({ text }) => text === '') ? '' : addressAmong(row.every('address'));
   const address = named.includes('@') ? named : (listed.primary ?? login);
   const others = new Map(listed.all.map((each) => [canonicalAddress(each), each]));

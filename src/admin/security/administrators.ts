@@ -1,4 +1,4 @@
-/** Administrators as commands show and name them: Exchange's words outside, the register's inside. */
+/** Shows and finds administrators, and maps Exchange's role names to those of the register. */
 
 import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';

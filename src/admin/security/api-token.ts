@@ -1,4 +1,4 @@
-/** The token by which programs may give every command: a host knows only its hash. */
+/** Verifies the API token, which allows every command. A host stores only its hash. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 
 /** `sha256`: hex. */

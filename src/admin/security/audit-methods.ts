@@ -1,11 +1,11 @@
-/** What hosts ask each other about the audit log. service/audit answers. */
+/** The RPC methods of the audit log. service/audit has the handlers. */
 import * as v from 'valibot';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
 import { adminLimits } from '../limits.ts';
 
-/** Of a name, of the value of a parameter, of an error. Longer ones are cut. */
+/** The limit for a name, a parameter value or an error. Longer ones are truncated. */
 export const AUDIT_TEXT_CHARACTERS = 1_000;
 export const AUDIT_RECORDS_AT_ONCE = 500;
 /** The most GUIDs in one record. A command on more mailboxes is also found by the text of its parameters. */

@@ -27,7 +27,7 @@ export async function noteNamedRecipients(
   for (const { mailbox } of names.flatMap((name) => selectNamed(live, name))) context.noteRecipient?.(mailbox.guid);
 }
 
-/** A name of -ObjectIds means whoever has it now. If nobody does, it means the removed mailboxes that had it. */
+/** A name in -ObjectIds means its current owner or, if there is none, the removed mailboxes that had it. */
 export async function recipientsAmong(
   context: AdminContext,
   names: readonly string[],

@@ -4,7 +4,7 @@ import type { JoinRecord } from '../../cluster/join/join-records.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { Column, Row } from '../command.ts';
 
-/** Of the hash by which the register knows a token: enough for a person. */
+/** A prefix of the token's hash in the register, long enough to identify it. */
 const SHOWN_CHARACTERS = 8;
 
 export const tokenColumns: readonly Column[] = [

@@ -1,7 +1,6 @@
 /**
- * The authority's key, locked with the secret of a token. So any host can sign for the newcomer that shows the token,
- * also when the one that made it is dead, and none has the key before or after: what lies in the register is worth
- * nothing without the secret, and only a hash of that is kept.
+ * Encrypts the CA key with a join token's secret. Any host can then sign for the machine that presents the token, even
+ * if the issuing host is down, and none has the key before or after: the register stores only the secret's hash.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, X509Certificate } from 'node:crypto';
 import { sha256 } from '../../base/checksum.ts';

@@ -1,6 +1,6 @@
 /**
- * Where the register says that the files of a copy lie, while they are moved. A command and the copy's host may both be
- * at the same move, so each change holds only over what its maker has seen.
+ * The register's record of a copy's folder during a move. A command and the copy's host may work on the same move, so
+ * each change applies only to the state that its author has read.
  */
 import { setTraits } from '../../cluster/register/configuration-changes.ts';
 import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';

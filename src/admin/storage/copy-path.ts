@@ -1,8 +1,7 @@
 /**
- * The files of a copy go to another folder of their host (service/supervision/move-copy-files.ts). The register says
- * first that they are on their way, so that nobody starts the copy, and then where they are. If the command is killed
- * in between, the host ends the move by itself (service/supervision/copy-moves.ts), unless the command is given again
- * first.
+ * Moves a copy's files to another folder of its host (service/supervision/copy-move.ts). The register first records the
+ * move, so that the copy is not started, and then the new folder. If the command is killed in between, the host ends
+ * the move (service/supervision/copy-moves.ts), unless the command is run again first.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -101,7 +100,7 @@ async function carryOut(context: AdminContext, { group, copy, traits }: Moved, t
   try {
     await ask('finish');
   } catch (error) {
-    // Who does not answer may still be at it, and ends the move by itself.
+    // A host that does not respond may still be moving the files, and ends the move by itself.
     if (!isProblem(error) || error.temporary) throw error;
     if (await advance(context, move, 'at-start')) await ask('tidy', { ...move, from: to, to: move.from });
     if (!isActive) await context.askHost(hostOf(copy), storageMethods.resume, suspension);
@@ -115,7 +114,7 @@ async function carryOut(context: AdminContext, { group, copy, traits }: Moved, t
   context.reportProgress(`${copy} has ${group.identity} in ${to ?? 'its data folder'}`);
 }
 
-/** True when the move is there afterwards, whoever has brought it there. */
+/** True if the move has reached that state afterwards, by this call or another. */
 async function advance(context: AdminContext, move: CopyMove, next: Exclude<MoveState, 'elsewhere'>): Promise<boolean> {
   const isChanged = await context.changeRegister((document) => advanceMove(document, move, next));
   return isChanged || moveState(await context.register(), move) === next;
@@ -168,7 +167,7 @@ function refused(group: StorageGroup, copy: string, state: string): Problem {
   return new Problem('PathRefused', `Cannot move the files of ${group.identity} on ${copy}: ${state}.`);
 }
 
-/** Of a file's name at its end only the folder counts: here all files of a copy lie in one. */
+/** A trailing file name is dropped, because all files of a copy are in one folder. */
 export function folderOfDatabase(path: string): string {
   return path.replace(/\/[^/]+\.(edb|sqlite)$/i, '');
 }

@@ -1,7 +1,6 @@
 /**
- * A second copy of a storage group on a host that has one: on another disk of it (Local Continuous Replication). The
- * host says where it may lie and at which port its process can listen; every host hears of the port, and the register
- * keeps the folder.
+ * Prepares a second copy on another disk of a host (Local Continuous Replication). The host validates the folder and
+ * chooses the port. Every host is notified of the port, and the register stores the folder.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
@@ -51,14 +50,14 @@ export async function prepareLocalCopy(context: AdminContext, order: LocalCopyRe
   return { copy, traits: activatesItself ? { folder } : { folder, isManual: true } };
 }
 
-/** Of all copies on this host that do not lie in its data folder. */
+/** The folders of this host's copies that are outside its data folder. */
 export function localFolders(document: RegisterDocument, host: string): readonly string[] {
   return Object.values(document.storageGroups)
     .flatMap(({ traits = {} }) => Object.entries(traits))
     .flatMap(([copy, { folder }]) => (folder !== undefined && isOn(copy, host) ? [folder] : []));
 }
 
-/** Who does not answer learns it from the register, like the place of a new node. */
+/** An unreachable host reads it from the register later, like the address of a new node. */
 async function tellPort(context: AdminContext, host: string, name: string, port: number): Promise<void> {
   const { hosts } = context.configuration;
   const present = hosts.find((each) => each.name === host);

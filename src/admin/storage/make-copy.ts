@@ -1,6 +1,6 @@
 /**
- * One more copy of a storage group. It enters the register suspended, so that it does not begin to follow a log whose
- * beginning is gone; it is seeded, and then it joins the in-sync set by itself.
+ * Adds a copy of a storage group. It enters the register suspended, so that it does not follow a log whose start no
+ * longer exists. After seeding, it joins the in-sync set automatically.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { neededLevel } from '../../base/format-levels.ts';

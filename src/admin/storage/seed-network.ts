@@ -1,8 +1,7 @@
 /**
- * From the names of -DataHostNames to the cluster network that a seed takes. A name is one of those that the status
- * shows (`mbx01-node2/Private`, or a replication host name), or the address of a host on a network: either says which
- * host and which network is meant. It is refused here, with what could be written instead, rather than found out by a
- * connection that does not come about.
+ * Resolves -DataHostNames to the network for a seed. Each name identifies a host and a network: a name from the status
+ * (`mbx01-node2/Private`, or a replication host name) or an address. An invalid one is refused here with the
+ * alternatives, instead of ending in a failed connection.
  */
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { addressOn, type ClusterNetwork, mayCarry, replicationName } from '../../cluster/networks/cluster-network.ts';

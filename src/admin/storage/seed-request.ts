@@ -1,4 +1,4 @@
-/** An order to seed a copy, as the commands that give it have it in common. */
+/** The parameters and the request that the commands which seed a copy share. */
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';

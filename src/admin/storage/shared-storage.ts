@@ -1,4 +1,4 @@
-/** What the commands that make a storage group are told about shared storage, and what they refuse of it. */
+/** The shared storage parameters of the commands that create a storage group, and their validation. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';

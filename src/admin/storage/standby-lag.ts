@@ -1,4 +1,4 @@
-/** The lags of a standby copy as administrators write them; values and bounds are those of 2007. */
+/** Parses the lags of a standby copy. The defaults and limits are those of Exchange 2007. */
 
 import type { z } from 'zod';
 import { present } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
- * The storage groups with the port of each copy. The register has them, and every host's holdfast.yaml follows. Below
- * format level 5 only the files have the ports, so every host hears of a change, or none does.
+ * The storage groups and the port of each copy. They are stored in the register, and every host's holdfast.yaml follows
+ * it. Below format level 5 only the files have the ports, so a change goes to all hosts or to none.
  */
 import { randomUUID } from 'node:crypto';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -30,7 +30,7 @@ import { mustKeepLocks } from './storage-locks.ts';
 
 export type StorageGroupList = RequestOf<typeof descriptionMethods.changeStorageGroups>;
 
-/** Problem('HostsSilent') when somebody does not answer, before any is told. */
+/** Problem('HostsSilent') if a host is unreachable, before any is notified. */
 async function tellStorageGroups(context: AdminContext, list: StorageGroupList): Promise<void> {
   const names = context.configuration.hosts.map(({ name }) => name);
   await notifyHosts(context, names, descriptionMethods.changeStorageGroups, list);
@@ -155,8 +155,8 @@ export interface SharedStorage {
 type Change = (document: RegisterDocument) => RegisterDocument | undefined;
 
 /**
- * The register decides that it is there, together with `changes`. Hosts that cannot learn it there hear of it first: a
- * hub that did not know it would refuse the mail of its first mailbox.
+ * Creates it in the register, together with `changes`. Hosts that cannot read it from there are notified first: a hub
+ * that did not know it would refuse the mail of its first mailbox.
  */
 export async function makeStorageGroup(
   context: AdminContext,

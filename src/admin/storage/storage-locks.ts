@@ -1,6 +1,6 @@
 /**
- * Storage that several hosts reach may forget their locks: some network file systems keep them on each host alone. Then
- * only a fence command holds two hosts back from writing there at once.
+ * Tests whether shared storage enforces locks: some network file systems keep them per host. In that case only a fence
+ * command prevents two hosts from writing at once.
  */
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -35,9 +35,9 @@ export async function mustKeepLocks(context: AdminContext, place: SharedPlace, f
 }
 
 /**
- * One for each storage group without a fence command. Storage that a new cluster was formed on is tried here first: the
- * other hosts did not run yet. It is tried once for each start of a host, because nothing is mounted otherwise while
- * its files are open; and only while all is well, because dead storage holds whoever asks it.
+ * One check per storage group without a fence command. A new cluster's storage is first tested here, because the other
+ * hosts were not running before. It is tested once per host start, because it is not remounted while its files are
+ * open, and only while all is healthy, because dead storage blocks its callers.
  */
 export async function storageLockChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
   const groups = storageGroupsOf(facts.document).filter(
@@ -79,7 +79,7 @@ async function forgetfulStorage(
     return fault;
   } catch (error) {
     if (!isProblem(error)) throw error;
-    // Somebody else tries it at this moment, or a host has just gone: the next check tries again.
+    // Another test is running, or a host has just failed. The next check tries again.
     return error.temporary ? undefined : error.message;
   }
 }

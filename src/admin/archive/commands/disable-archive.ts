@@ -1,4 +1,4 @@
-/** Disable-Archive: nothing more is sent. The store is not asked, so this works when it is gone for good. */
+/** Disable-Archive: stops archiving. It does not contact the store, so it works even if that no longer exists. */
 import { withArchive } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { untilSettingsApplied } from '../../until-applied.ts';

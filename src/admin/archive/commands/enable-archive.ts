@@ -1,6 +1,6 @@
 /**
- * Enable-Archive: from now on every storage group goes to a bucket or a share. The key comes from the administrator,
- * whose shell makes the file before it asks: so nothing is ever encrypted with a key that only the cluster has.
+ * Enable-Archive: starts archiving all storage groups to a bucket or share. The shell creates the key file before it
+ * sends the command, so nothing is ever encrypted with a key that only the cluster has.
  */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';

@@ -1,4 +1,4 @@
-/** Get-Archive: where the archive lies, and what could be restored from it now. The store itself is not asked. */
+/** Get-Archive: the archive's location, and what could be restored now. It does not contact the store. */
 import { z } from 'zod';
 import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
 import type { ArchiveFacts } from '../../../replication/archive/archive-facts.ts';

@@ -1,4 +1,4 @@
-/** Set-Archive: how the store is reached, and for how long things stay there. Its place and key are for good. */
+/** Set-Archive: changes access to the store and its retention. The location and key cannot be changed. */
 import { z } from 'zod';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
 import { declareCommand } from '../../command.ts';

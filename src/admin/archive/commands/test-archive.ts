@@ -1,7 +1,4 @@
-/**
- * Test-Archive: the regular drill, now. Storage groups take turns: each drill needs room on its node, and the
- * administrator sees one bar at a time.
- */
+/** Test-Archive: runs the drills now, one at a time, since each needs disk space and shows a progress bar. */
 import { z } from 'zod';
 import { isProblem } from '../../../base/problem.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';

@@ -1,6 +1,6 @@
 /**
- * Optimize-Cluster: carries out the plan of cluster/placement/optimization.ts. It keeps no state: each step is whole by
- * itself, and a command that is given again plans from what is so then.
+ * Optimize-Cluster: carries out the plan of cluster/placement/optimization.ts. It keeps no state: each step is complete
+ * in itself, and a rerun plans from the current state.
  */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';

@@ -1,7 +1,7 @@
 /**
- * Start-NodeMaintenance: empties a node, so that it can be switched off unnoticed. The mark comes first, in the same
- * change of the register that judges it: of two administrators who each take one node of a pair, one is refused. With
- * the mark nothing comes back while the rest leaves, and what an interrupted command has left, leaves by itself.
+ * Start-NodeMaintenance: empties a node so that it can be switched off. The maintenance mark is checked and set first,
+ * in one change of the register, so two administrators cannot each take one node of a pair. The mark keeps work from
+ * returning to the node, and makes the rest leave automatically if the command is interrupted.
  */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';

@@ -1,7 +1,7 @@
 /**
- * Stop-NodeMaintenance: the node is in service again, and gets back what it served. It returns when its copies have
- * caught up, so a script can go on to the next node. The mark goes only after that wait: it holds the list of what goes
- * back, which a command that is interrupted would lose.
+ * Stop-NodeMaintenance: returns a node to service and moves its storage groups back. It waits for the copies to catch
+ * up, so a script can continue with the next node. The mark is removed only after that wait, because it holds the list
+ * of what moves back, which an interrupted command would lose.
  */
 import { z } from 'zod';
 import { temporaryProblem } from '../../../base/problem.ts';

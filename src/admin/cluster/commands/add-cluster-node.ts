@@ -1,8 +1,7 @@
 /**
- * Add-ClusterNode: a machine that is ready (its folder, its certificate, its service running) belongs to the cluster
- * while everything runs: every host learns where it is, now or from the register when it is back. With the role mailbox
- * it gets a vote, and may serve; a copy it gets by Enable-StorageGroupCopy. Every step may be repeated, so an
- * interrupted command is simply given again.
+ * Add-ClusterNode: adds a prepared machine to the running cluster. Every host gets its address, now or later from the
+ * register. With the mailbox role it gets a vote, but no copy until Enable-StorageGroupCopy. Every step is idempotent,
+ * so an interrupted command can be run again.
  */
 
 import { z } from 'zod';

@@ -1,6 +1,4 @@
-/**
- * Disable-ContinuousReplicationHostName: takes back an address that Enable-ContinuousReplicationHostName gave a node.
- */
+/** Disable-ContinuousReplicationHostName: undoes Enable-ContinuousReplicationHostName. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { hostCalled } from '../../../cluster/networks/network-changes.ts';

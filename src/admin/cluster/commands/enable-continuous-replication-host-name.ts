@@ -1,7 +1,6 @@
 /**
- * Enable-ContinuousReplicationHostName: one more address of a node for what nodes say to each other, the
- * log and seeds above all, and a name for it. Given once for each node and network. The name is the
- * cluster's own: no directory and no DNS knows it.
+ * Enable-ContinuousReplicationHostName: adds a named address to a node for traffic between nodes, mainly log shipping
+ * and seeding. It is run once per node and network. The name exists only in the cluster, not in DNS or a directory.
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

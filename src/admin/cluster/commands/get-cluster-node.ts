@@ -1,8 +1,4 @@
-/**
- * Get-ClusterNode: the machines that may serve and those that vote, one row each: does it run, may it
- * take over, does its vote count, where is it. A node that was evicted is shown until it is added again,
- * so that nobody wonders why it stays away.
- */
+/** Get-ClusterNode: one row per node. An evicted node is listed until it is added again, to explain its absence. */
 
 import { z } from 'zod';
 import { isOn } from '../../../cluster/copy-name.ts';
@@ -113,7 +109,7 @@ function voteOf(report: AcceptorReport | undefined): string {
   return report.failure ?? 'Counts';
 }
 
-/** Without a list of networks, the one address that everybody knows it by. */
+/** Without a list of networks, a host has only one address. */
 function addressesOf(host: string, { networks }: ClusterFacts, address: string | undefined): readonly string[] {
   const listed = networks.networks.flatMap((network) => {
     const there = addressOn(network, host);

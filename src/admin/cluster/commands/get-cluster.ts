@@ -1,4 +1,4 @@
-/** Get-Cluster: what holds for the whole cluster, and who does not obey it yet. */
+/** Get-Cluster: the cluster-wide settings, and the nodes that have not applied them yet. */
 import { formatLevelOf, membersOf } from '../../../cluster/register/format-level.ts';
 import { obeyedTimes, slowToObey } from '../../../cluster/register/takeover-times.ts';
 import { usualTimes } from '../../../cluster/timing.ts';

@@ -1,7 +1,4 @@
-/**
- * Get-ClusteredMailboxServerStatus: whether a clustered mailbox server is served, by
- * which machine, and by which it could be.
- */
+/** Get-ClusteredMailboxServerStatus: whether a server is online, its active machine, and the available ones. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { findServer } from '../../objects.ts';

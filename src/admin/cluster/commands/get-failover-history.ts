@@ -1,4 +1,4 @@
-/** Get-FailoverHistory: the last takeovers as the register has them, so it needs no copy that serves. */
+/** Get-FailoverHistory: the recent failovers. They come from the register, so no active copy is needed. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { isoTime, selectStorageGroups } from '../../objects.ts';

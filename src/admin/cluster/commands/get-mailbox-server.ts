@@ -1,4 +1,4 @@
-/** Get-MailboxServer: how far a clustered mailbox server may go by itself, as Set-MailboxServer set it. */
+/** Get-MailboxServer: the settings of Set-MailboxServer. */
 import { z } from 'zod';
 import { DIAL_LOG_FILES } from '../../../cluster/decisions/estimate-loss.ts';
 import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';

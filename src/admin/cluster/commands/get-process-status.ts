@@ -1,7 +1,4 @@
-/**
- * Get-ProcessStatus: how long people wait for each process while it does something for somebody else. It is what an
- * administrator looks at when everything seems slow and no check fails.
- */
+/** Get-ProcessStatus: event loop latency per process, for when everything seems slow and no check fails. */
 import { z } from 'zod';
 import type { TurnTimes } from '../../../base/async/turns.ts';
 import { hostOf } from '../../../cluster/copy-name.ts';

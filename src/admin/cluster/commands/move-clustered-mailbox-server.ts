@@ -1,7 +1,6 @@
 /**
- * Move-ClusteredMailboxServer: a planned move, which loses nothing and interrupts for less than a second. Whether it
- * may take place is decided by the cluster's own rule (cluster/decisions/hand-off.ts), here before anything is touched
- * and once more by the host that does it.
+ * Move-ClusteredMailboxServer: a planned move, which loses nothing and interrupts for less than a second. The rule in
+ * cluster/decisions/hand-off.ts is checked here before any change, and again by the host that performs the move.
  */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';

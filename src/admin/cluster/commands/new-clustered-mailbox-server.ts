@@ -1,7 +1,4 @@
-/**
- * New-ClusteredMailboxServer: one more server on the same machines, with its first storage group. Each server moves and
- * stops by itself, so that several can be active on different machines.
- */
+/** New-ClusteredMailboxServer: adds a server, with its first storage group, that moves and stops independently. */
 import { z } from 'zod';
 import { MAX_CLUSTERED_MAILBOX_SERVERS } from '../../../cluster/limits.ts';
 import { addServer } from '../../../cluster/register/configuration-changes.ts';

@@ -1,7 +1,7 @@
 /**
- * Remove-ClusterNode: evicts a host, dead or alive. Its copies go first, so that nothing waits for it; then its vote;
- * then every host forgets where it is. The register remembers that it was evicted, for when a dead one comes back. What
- * it knew of ballots and epochs is worth nothing from then on: to come back it is added again, with an empty folder.
+ * Remove-ClusterNode: evicts a host, running or not. Its copies are removed first, so that nothing waits for it, then
+ * its vote, then its address. The register records the eviction, in case the host returns. Its ballots and epochs are
+ * void from then on, so it can only be added again with an empty folder.
  */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
@@ -173,8 +173,8 @@ function lastGoodCopy(host: string, group: string): Problem {
 }
 
 /**
- * Those that answer: who is down learns it from the register, and does no harm until then. The node itself hears of it
- * before the others forget where it is, or last of all when it is the one that was asked.
+ * Notifies the reachable hosts. The others read the register later, and do no harm until then. The evicted node is
+ * notified before the others forget its address, or last if it runs this command.
  */
 async function forget(context: AdminContext, host: string, witness: Witness | undefined): Promise<void> {
   const reports = await context.hostReports();

@@ -1,4 +1,4 @@
-/** Remove-ClusteredMailboxServer: takes a server out of the cluster that serves nothing any more. */
+/** Remove-ClusteredMailboxServer: removes a server that has no storage groups. */
 import { z } from 'zod';
 import { removeServer } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';

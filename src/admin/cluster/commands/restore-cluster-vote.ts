@@ -1,7 +1,7 @@
 /**
- * Restore-ClusterVote: an acceptor that lost its state, or was replaced by an empty one, votes again (C10). Only by an
- * administrator's word, because a vote that forgot what it promised could let two copies lead; so a majority of the
- * others has to say what it knows, and the set of acceptors as a whole moves on (cluster/register/vote-set.ts).
+ * Restore-ClusterVote: restores the vote of an acceptor that lost its state or was replaced (C10). This is manual,
+ * because a vote that forgot its promises could allow two active copies. So a majority of the others must report their
+ * state, and the set of acceptors advances as a whole (cluster/register/vote-set.ts).
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
@@ -52,7 +52,7 @@ export const restoreClusterVote = declareCommand({
     if (reports[0]?.kind === 'etcd') return await restoreEtcd(context, acceptsLoss);
     if (acceptsLoss)
       throw new Problem('ParameterInvalid', 'Cannot use -AcceptDataLoss: it is for etcd only. Leave it out.');
-    // Of a node whose folder was recreated. Who does not answer gets no vote, and is told why.
+    // A node whose folder was recreated has a new key. If it does not respond, the next step fails with the reason.
     if (context.configuration.hosts.some(({ name: host }) => host === acceptor))
       await registerHostKey(context, acceptor);
     await context.admitAcceptor(acceptor);

@@ -1,4 +1,4 @@
-/** Set-ClusterNetwork: what a network is for, how much it is preferred, and its heartbeats, while everything runs. */
+/** Set-ClusterNetwork: changes a network's role, priority and heartbeats while the cluster runs. */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -16,7 +16,7 @@ import { networkCalled } from '../../network-facts.ts';
 import { name } from '../../schemas.ts';
 import { setNetwork } from '../cluster-networks.ts';
 
-/** Of silence until a network counts as lost. */
+/** The allowed range of the time without heartbeats after which a network counts as down. */
 const LEAST_SILENCE_MS = 500;
 const MOST_SILENCE_MS = 30_000;
 

@@ -1,4 +1,4 @@
-/** Set-ClusterNode: where a node stands, so that the copies of a storage group are chosen apart. */
+/** Set-ClusterNode: sets a node's site and rack, so that copies are placed apart. */
 
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';

@@ -1,7 +1,6 @@
 /**
- * Set-ClusterQuorum: who votes, while everything runs: another witness, a quorum disk, etcd, or the nodes alone. The
- * set of votes moves as a whole (cluster/register/vote-set.ts); the old witness has no vote from then on, whatever
- * becomes of it.
+ * Set-ClusterQuorum: switches the running cluster to another witness, a quorum disk, etcd or node majority. The set of
+ * votes changes as a whole (cluster/register/vote-set.ts), so the old witness never counts again.
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,4 +1,6 @@
-/** Set-ClusterVersion: the end of an update. From then on records are written that the version before does not read. */
+/**
+ * Set-ClusterVersion: completes an upgrade. From then on, records are written that the previous version cannot read.
+ */
 
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';

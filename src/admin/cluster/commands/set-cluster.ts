@@ -1,6 +1,6 @@
 /**
- * Set-Cluster: what holds for the whole cluster. The hosts come to a new takeover time by themselves, each as far as
- * the others allow (cluster/register/takeover-times.ts); the command only says it, and watches.
+ * Set-Cluster: changes cluster-wide settings. It only records a new failover timeout and waits: each host adopts the
+ * timeout as far as the others allow (cluster/register/takeover-times.ts).
  */
 
 import { z } from 'zod';
@@ -63,7 +63,7 @@ function isInRange(timeMs: number | undefined): boolean {
   return timeMs !== undefined && timeMs >= MIN_GRACE_MS && timeMs <= MAX_GRACE_MS;
 }
 
-/** Who is down is not waited for. */
+/** Hosts that are down are not waited for. */
 async function watchHosts(context: AdminContext, takeoverMs: number): Promise<void> {
   const reports = await context.hostReports();
   const slow = slowToObey(await context.register());

@@ -1,6 +1,4 @@
-/**
- * Set-ClusteredMailboxServer: the addresses that lead people to a clustered mailbox server, whichever host serves it.
- */
+/** Set-ClusteredMailboxServer: sets the floating addresses of a clustered mailbox server. */
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';

@@ -1,7 +1,4 @@
-/**
- * Set-MailboxServer: how far a clustered mailbox server may go by itself when records
- * may be missing, and who is its postmaster.
- */
+/** Set-MailboxServer: sets when a server mounts a copy that may lack records, its failback and its postmaster. */
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

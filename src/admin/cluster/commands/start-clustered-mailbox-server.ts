@@ -1,4 +1,4 @@
-/** Start-ClusteredMailboxServer: takes Stop-ClusteredMailboxServer back. */
+/** Start-ClusteredMailboxServer: undoes Stop-ClusteredMailboxServer. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { startServer } from '../../../cluster/register/configuration-changes.ts';

@@ -1,4 +1,4 @@
-/** Stop-ClusteredMailboxServer: taken down cleanly, and down until somebody starts it, whatever restarts meanwhile. */
+/** Stop-ClusteredMailboxServer: shuts a server down cleanly. It stays offline through restarts until it is started. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { stopServer } from '../../../cluster/register/configuration-changes.ts';

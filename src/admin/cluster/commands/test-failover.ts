@@ -1,7 +1,4 @@
-/**
- * Test-Failover: a drill. Clients of its own send and read mail while the server moves to another machine and back, and
- * the rows say what they noticed.
- */
+/** Test-Failover: moves a server to another machine and back while test clients send and read mail. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
@@ -98,7 +95,7 @@ export const testFailover = declareCommand({
   },
 });
 
-/** Whoever has waited for the result gets it, also when the register does not take the report. */
+/** The caller gets the result even if the register does not accept the report. */
 async function keep(context: AdminContext, report: FailoverTest): Promise<void> {
   try {
     await context.changeRegister((document) => keepFailoverTest(document, report));

@@ -1,4 +1,4 @@
-/** Add-AcceptedDomain: from now on mail to a further domain is taken. */
+/** Add-AcceptedDomain: starts accepting mail for a domain. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';

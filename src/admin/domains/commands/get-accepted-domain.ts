@@ -1,4 +1,4 @@
-/** Get-AcceptedDomain: whose mail is taken. */
+/** Get-AcceptedDomain: the domains for which mail is accepted. */
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
+/** Remove-AcceptedDomain: stops accepting mail for a domain in which no recipient has an address. */
 
 import { z } from 'zod';
 import { abbreviatedList } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** Set-AcceptedDomain: whether a domain is shared with another server, and what it may have. */
+/** Set-AcceptedDomain: sets a domain's limits, and whether it is shared with another server. */
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** Disable-AcmeCertificate: certificates are the administrator's own affair again. */
+/** Disable-AcmeCertificate: returns to manually managed certificates. */
 import { setInternet } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';
 import { untilSettingsApplied } from '../../until-applied.ts';

@@ -1,4 +1,4 @@
-/** Get-AcmeCertificate: the certificates that come by ACME, and how their renewal stands. */
+/** Get-AcmeCertificate: the certificates obtained by ACME, and their renewal status. */
 import { declareCommand } from '../../command.ts';
 import { acmeColumns, acmeHost, acmeRow } from '../acme-certificates.ts';
 import { internetMethods } from '../internet-methods.ts';

@@ -1,4 +1,4 @@
-/** Get-InternetConfig: the public name, and what stands between the cluster and the internet. */
+/** Get-InternetConfig: the public name, and the settings for NAT, load balancers and DNS. */
 import { internetSettings } from '../../../settings/internet-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';

@@ -1,4 +1,4 @@
-/** Set-InternetConfig: the public name, and what stands between the cluster and the internet. */
+/** Set-InternetConfig: sets the public name, and the settings for NAT, load balancers and DNS. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { AddressSet } from '../../../base/wire/address-set.ts';

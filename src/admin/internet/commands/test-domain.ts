@@ -37,7 +37,7 @@ export const testDomain = declareCommand({
     if (!quiet) for (const doubt of doubtsAbout(facts)) context.reportProgress(`Warning: ${doubt}`);
     const results = await testDomains(context, facts, domains);
     const host = internetHost(await context.register());
-    // If it does not hear of them, its own next test finds the same.
+    // If that host misses these results, its own next test finds the same.
     if (host !== undefined)
       await orUndefinedOnProblem(context.askHost(host, internetMethods.noteDomains, domainFaults(results)));
     return results

@@ -1,4 +1,4 @@
-/** Export-Message: a message that waits, as a file that mail programs open. */
+/** Export-Message: writes a queued message to an .eml file. */
 import { z } from 'zod';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';

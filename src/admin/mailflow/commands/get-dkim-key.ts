@@ -1,4 +1,4 @@
-/** Get-DkimKey: by which keys mail is signed, and what DNS must say of them. */
+/** Get-DkimKey: the signing keys and their DNS records. */
 import { z } from 'zod';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Get-ImapSettings: what is set for all front ends of mail programs. */
+/** Get-ImapSettings: the IMAP settings of all access hosts. */
 import { imapSettings } from '../../../settings/imap-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { settingColumns, shownSettings } from '../../setting-parameters.ts';

@@ -1,4 +1,4 @@
-/** Get-Message: messages for other domains that wait. */
+/** Get-Message: queued messages for other domains. */
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';

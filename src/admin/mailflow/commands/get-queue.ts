@@ -1,4 +1,4 @@
-/** Get-Queue: mail that waits: for other domains, by domain, and for people here, by hub. */
+/** Get-Queue: queued mail, by domain for external recipients and by hub for local ones. */
 import { z } from 'zod';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand, type Row } from '../../command.ts';
@@ -16,7 +16,7 @@ export const getQueue = declareCommand({
   columns: queueColumns,
   examples: [{ line: 'Get-Queue', what: 'Lists them.' }],
   handler: async (context, { Identity: identity }) => {
-    // Hubs count by storage group, whoever the mail is for.
+    // Hubs count by storage group, not by recipient.
     const waiting = context.caller.domains === undefined ? await waitingMail(context) : [];
     const leaving = await unlessNoneServes(context, waiting, async () => (await listQueues(context)).map(queueRow));
     const isMeant = (row: Row): boolean =>

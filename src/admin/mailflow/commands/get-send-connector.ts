@@ -1,4 +1,4 @@
-/** Get-SendConnector: which mail leaves, and by which way. */
+/** Get-SendConnector: the routes of outgoing mail. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { connectorColumns, connectorName, connectorRow, findConnector, listConnectors } from '../send-connectors.ts';

@@ -1,4 +1,4 @@
-/** New-DkimKey: makes a key by which mail of a domain is signed. */
+/** New-DkimKey: creates a signing key for a domain. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { canonicalDomain } from '../../../mail/address.ts';

@@ -1,4 +1,4 @@
-/** New-SendConnector: opens the way for mail to other domains. */
+/** New-SendConnector: creates a route for outgoing mail. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';

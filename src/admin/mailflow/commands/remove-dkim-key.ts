@@ -1,4 +1,4 @@
-/** Remove-DkimKey: takes a key away. */
+/** Remove-DkimKey: removes a signing key. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { changeKey, findKey, keyDomain, keySelector } from '../dkim-keys.ts';

@@ -1,4 +1,4 @@
-/** Remove-Message: takes a message back that has not left. */
+/** Remove-Message: deletes a queued outgoing message. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { changeMessages, messageIdentity } from '../outgoing-mail.ts';

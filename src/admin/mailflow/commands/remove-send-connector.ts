@@ -1,4 +1,4 @@
-/** Remove-SendConnector: closes the way for new mail. */
+/** Remove-SendConnector: removes a route for outgoing mail. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { connectorName, findConnector, setConnector } from '../send-connectors.ts';

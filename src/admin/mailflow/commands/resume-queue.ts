@@ -1,4 +1,4 @@
-/** Resume-Queue: sends again what was held. */
+/** Resume-Queue: releases the held mail of a domain. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { holdQueue, queueIdentity } from '../outgoing-mail.ts';

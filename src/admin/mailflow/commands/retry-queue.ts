@@ -1,4 +1,4 @@
-/** Retry-Queue: does not wait for the next attempt. */
+/** Retry-Queue: retries queued mail now. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { changeMessages, queueIdentity } from '../outgoing-mail.ts';

@@ -1,4 +1,4 @@
-/** Set-DkimKey: whether a key signs, for those who know better than DNS. */
+/** Set-DkimKey: overrides whether a key signs, which normally depends on DNS. */
 import { z } from 'zod';
 import { dkimSignings } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Set-ImapSettings: what holds for all front ends of mail programs. */
+/** Set-ImapSettings: changes the IMAP settings of all access hosts. */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { setImap } from '../../../cluster/register/configuration-changes.ts';

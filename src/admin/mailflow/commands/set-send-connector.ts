@@ -1,4 +1,4 @@
-/** Set-SendConnector: changes which mail leaves, and by which way. */
+/** Set-SendConnector: changes a route for outgoing mail. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { optionParameters } from '../connector-options.ts';

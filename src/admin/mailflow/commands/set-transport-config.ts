@@ -1,4 +1,4 @@
-/** Set-TransportConfig: what holds for all hubs. */
+/** Set-TransportConfig: changes the settings of all hubs. */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { setTransport } from '../../../cluster/register/configuration-changes.ts';

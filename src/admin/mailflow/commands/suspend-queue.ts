@@ -1,4 +1,4 @@
-/** Suspend-Queue: keeps the mail for a domain. */
+/** Suspend-Queue: holds the mail for a domain. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { heldQueueIdentity, holdQueue } from '../outgoing-mail.ts';

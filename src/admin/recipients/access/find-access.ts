@@ -1,4 +1,4 @@
-/** Collects the ways into and out of a mailbox from the storage groups and front ends. Silent ones are named. */
+/** Collects the ways into and out of a mailbox from storage groups and front ends. Unreachable ones are reported. */
 import { neededLevel } from '../../../base/format-levels.ts';
 import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';

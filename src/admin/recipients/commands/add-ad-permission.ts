@@ -1,4 +1,4 @@
-/** Add-ADPermission: lets somebody send as somebody else. */
+/** Add-ADPermission: lets a user send as another mailbox or a group. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { changeSenders, extendedRights, permissionIdentity, permissionUser } from '../send-as-rights.ts';

@@ -1,4 +1,4 @@
-/** Add-MailboxPermission: lets somebody open another mailbox with his own password. */
+/** Add-MailboxPermission: lets a user open another mailbox with the user's own password. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag } from '../../schemas.ts';

@@ -1,4 +1,4 @@
-/** Get-LdapDirectory: where people are kept by somebody else. */
+/** Get-LdapDirectory: the connection settings of the LDAP directory. */
 import { declareCommand } from '../../command.ts';
 import { directoryColumns, directoryRow, directorySettings } from '../ldap-directory.ts';
 

@@ -1,4 +1,4 @@
-/** Get-RecoverableItems: what was deleted in a mailbox and can still be got back. */
+/** Get-RecoverableItems: the deleted messages of a mailbox that can still be restored. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';

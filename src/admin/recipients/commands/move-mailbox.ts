@@ -1,7 +1,4 @@
-/**
- * Move-Mailbox: mailboxes go to another storage group while they are in use. The host on which that one is active does
- * it (transfer/mailbox-moves.ts); here is said what is to be moved, and whether it may be.
- */
+/** Move-Mailbox: selects and validates the mailboxes. The target's host moves them (transfer/mailbox-moves.ts). */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** New-DistributionGroup: one address for several people. */
+/** New-DistributionGroup: creates one address for several recipients. */
 import { z } from 'zod';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Remove-ADPermission: somebody sends as himself only again. */
+/** Remove-ADPermission: revokes Send As. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { changeSenders, extendedRights, permissionIdentity, permissionUser } from '../send-as-rights.ts';

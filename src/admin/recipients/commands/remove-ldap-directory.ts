@@ -1,4 +1,4 @@
-/** Remove-LdapDirectory: nobody is looked up elsewhere any more. */
+/** Remove-LdapDirectory: stops looking up users in the LDAP directory. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { storageGroupsOf } from '../../objects.ts';

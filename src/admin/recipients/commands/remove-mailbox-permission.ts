@@ -1,4 +1,4 @@
-/** Remove-MailboxPermission: somebody may open another mailbox no longer. */
+/** Remove-MailboxPermission: revokes full access to a mailbox. */
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';

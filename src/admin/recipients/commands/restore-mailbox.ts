@@ -1,7 +1,6 @@
 /**
- * Restore-Mailbox: what a backup has of one mailbox comes back into the running system. Exchange
- * mounts a recovery storage group for it and merges from there; here the host that has the backup
- * makes a copy for the time of the command.
+ * Restore-Mailbox: merges one mailbox from a backup into the running system. Where Exchange mounts a recovery storage
+ * group, the host with the backup builds a temporary copy.
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** Revoke-MailboxAccess: ends everything that somebody with the user's password could have set up. */
+/** Revoke-MailboxAccess: ends everything that an attacker with the user's password could have set up. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';

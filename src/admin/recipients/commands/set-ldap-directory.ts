@@ -1,4 +1,4 @@
-/** Set-LdapDirectory: people log in with the passwords that they have in an organisation's directory. */
+/** Set-LdapDirectory: lets users log in with their passwords from an LDAP directory. */
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** Set-Mailbox: a mailbox's name and addresses, who gets its mail, what it may hold, and its password. */
+/** Set-Mailbox: changes a mailbox's names, addresses, forwarding, limits, type, lock and password. */
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -186,7 +186,7 @@ function refuseOwnAddress(forwarding: Forwarding | undefined, names: MailboxChan
     );
 }
 
-/** Undefined when nothing of it is given. */
+/** Undefined if neither forwarding parameter is given. */
 async function givenForwarding(
   context: AdminContext,
   { group, mailbox: { address } }: FoundMailbox,
@@ -201,5 +201,5 @@ async function givenForwarding(
   return { to: addresses[0] ?? null, ...keeping, ...places };
 }
 
-/** PowerShell's word works in quotes. */
+/** PowerShell's `$null` is accepted too, if it is quoted. */
 const NOBODY = /^(none|\$null)$/i;

@@ -1,4 +1,4 @@
-/** Set-MailboxAutoReplyConfiguration: the absence note of somebody who could not set it himself. */
+/** Set-MailboxAutoReplyConfiguration: sets automatic replies on behalf of a user. */
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** Add-ExchangeAdministrator: somebody who logs in to the console and to HTTP by name and password. */
+/** Add-ExchangeAdministrator: creates an account for the console and the HTTP API. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { addAdministrator, administratorCalled } from '../../../cluster/register/administrators.ts';

@@ -1,4 +1,4 @@
-/** Get-ExchangeAdministrator: who may log in by name, and what he may do. */
+/** Get-ExchangeAdministrator: the administrator accounts and their roles. */
 
 import { z } from 'zod';
 import { administratorsOf } from '../../../cluster/register/administrators.ts';

@@ -1,6 +1,6 @@
 /**
- * New-ClusterToken: one line that makes another machine a node, typed there. The authority signs what that machine will
- * show, and its key is kept off the machines. So it is needed here for a moment, and goes on locked with the token.
+ * New-ClusterToken: prints the command that joins another machine. The CA must sign that machine's certificate, but its
+ * key is kept off the machines. So the key is needed here briefly, and is stored encrypted with the token.
  */
 
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Remove-ClusterToken: a token that fell into wrong hands, or is not needed, opens nothing any more. */
+/** Remove-ClusterToken: revokes a leaked or unneeded join token. */
 import { z } from 'zod';
 import { removeJoinRecord } from '../../../cluster/join/join-records.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Remove-ExchangeAdministrator: he is logged out at every host within seconds. */
+/** Remove-ExchangeAdministrator: removes an account. Its sessions end on every host within seconds. */
 import { z } from 'zod';
 import { removeAdministrator } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Set-ExchangeAdministratorPassword: the one thing that an administrator of any role may change: his own password. */
+/** Set-ExchangeAdministratorPassword: changes the caller's own password, the one change that every role may make. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { changeAdministrator } from '../../../cluster/register/administrators.ts';
@@ -51,7 +51,7 @@ export const setExchangeAdministratorPassword = declareCommand({
       throw new Problem('LoginRefused', 'Cannot set the password: the old one is wrong.');
     const credential = await context.hashPassword(next);
     const isSet = await changeAdministrators(context, (document) => {
-      // Somebody else has given him another one meanwhile.
+      // Another command has changed the password meanwhile.
       if (findAdministrator(document, identity).record.credential !== record.credential) return undefined;
       return changeAdministrator(document, identity, { credential, keptSession: context.caller.session });
     });
@@ -60,7 +60,7 @@ export const setExchangeAdministratorPassword = declareCommand({
   },
 });
 
-/** Of another one nobody may even try the password here. */
+/** Callers must not be able to try another account's password here. */
 function ownName({ caller }: AdminContext, wanted: string | undefined): string {
   if (caller.name === null && wanted === undefined) {
     throw new Problem(

@@ -1,4 +1,4 @@
-/** Set-ExchangeAdministrator: another role, another password, or the keys forgotten of somebody who has lost his. */
+/** Set-ExchangeAdministrator: changes an account's role, domains or password, or removes its lost security keys. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { type AdministratorRecord, changeAdministrator } from '../../../cluster/register/administrators.ts';

@@ -1,7 +1,6 @@
 /**
- * Backup-StorageGroup: a backup of one storage group, read from one of its copies while everything goes on. By default
- * that is the passive copy, which has nothing better to do; its log is cut as the active one's, for every copy is told.
- * An incremental one follows its series: after a move, that lies on the disk of the node that is now active.
+ * Backup-StorageGroup: an online backup from one copy, by default the passive one. Every copy is notified, so all
+ * truncate their logs alike. An incremental backup follows its series, which after a move is on the active node.
  */
 import { z } from 'zod';
 import { isProblem, Problem } from '../../../base/problem.ts';

@@ -1,7 +1,4 @@
-/**
- * Dismount-Database: nobody serves the storage group until Mount-Database. The wish is kept in the register, so it
- * holds through restarts and failovers.
- */
+/** Dismount-Database: takes a storage group offline. The register keeps this through restarts and failovers. */
 import { z } from 'zod';
 import { setMounted } from '../../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Enable-DatabaseCopy: what Exchange has for the database of a second copy. Here its log lies beside it. */
+/** Enable-DatabaseCopy: Exchange's command for the database of a second copy. Here the log is in the same folder. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag, name, storageGroupIdentity } from '../../schemas.ts';

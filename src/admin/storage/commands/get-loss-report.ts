@@ -1,7 +1,6 @@
 /**
- * Get-LossReport: the last takeover of each storage group that may have lost records, as the register keeps it. What a
- * copy lacks can be counted in closed log files only; the records of the open one were published nowhere, so "no log
- * file" does not mean "nothing".
+ * Get-LossReport: each storage group's last lossy failover, from the register. Loss can only be counted in closed log
+ * files. The records of the open one were not published, so "no log file" does not mean "nothing".
  */
 import { z } from 'zod';
 import { formatLsn } from '../../../base/lsn.ts';

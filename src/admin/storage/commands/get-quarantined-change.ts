@@ -1,6 +1,4 @@
-/**
- * Get-QuarantinedChange: what the copies put aside because the copy that won does not have it, and what became of it.
- */
+/** Get-QuarantinedChange: the changes that copies quarantined because the new active copy lacks them. */
 import { z } from 'zod';
 import { formatLsn } from '../../../base/lsn.ts';
 import { gatherFacts, reachableHosts } from '../../cluster-facts.ts';

@@ -1,7 +1,6 @@
 /**
- * Get-StorageGroupCopyStatus: how a passive copy is. Always about the target of replication, never about the active
- * copy, as the reference has it for CCR. Everything shown is a fact of now: an idle storage group whose copy is broken
- * is not Healthy, and a new one needs no traffic to become so.
+ * Get-StorageGroupCopyStatus: the state of each passive copy. As in Exchange's CCR, it never reports on the active
+ * copy. The state does not depend on traffic: a broken copy of an idle storage group is not Healthy, and a new one is.
  */
 import { z } from 'zod';
 import { type SummaryCopyStatus, summaryCopyStatus } from '../../../cluster/copy-status.ts';
@@ -127,7 +126,7 @@ export const getStorageGroupCopyStatus = declareCommand({
   },
 });
 
-/** A storage group with one copy has no target; its row says so, under the name of the one host it has. */
+/** A storage group with one copy has no target. It still gets a row, under the name of its only host. */
 function targetsOf(group: StorageGroup): readonly string[] {
   const passive = passiveHosts(group);
   return passive.length > 0 ? passive : group.record.copies.slice(0, 1);
@@ -218,7 +217,7 @@ function seedFields(facts: ClusterFacts, group: StorageGroup, host: string): Row
   };
 }
 
-/** What was generated, the active copy knows best; while it is away, the target knows what it was last told. */
+/** The newest generation comes from the active copy. If that is down, the target's last known value is used. */
 function logFields(facts: ClusterFacts, group: StorageGroup, host: string): Row {
   const { active } = group.record;
   const source = active === null ? null : (reportOf(facts, group.name, active)?.logs ?? null);

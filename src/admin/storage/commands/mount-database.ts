@@ -1,6 +1,6 @@
 /**
- * Mount-Database: a storage group has one database, so it is named by its storage group. The wish is written into the
- * register; the host that may lead does it within the next look, and says in the status why when it cannot.
+ * Mount-Database: a storage group has one database, so it is named by its storage group. The request is written to the
+ * register. An eligible host mounts it at its next poll, or reports in the status why it cannot.
  */
 import { z } from 'zod';
 import { setMounted } from '../../../cluster/register/configuration-changes.ts';

@@ -1,4 +1,4 @@
-/** Move-DatabasePath: what Exchange has for the database alone. Here the log lies beside it and goes along. */
+/** Move-DatabasePath: Exchange's command for the database alone. Here the log is in the same folder and moves too. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { copyPathParameters, folderOfDatabase, folderPath, moveCopyPath } from '../copy-path.ts';

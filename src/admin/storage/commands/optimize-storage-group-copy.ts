@@ -1,7 +1,4 @@
-/**
- * Optimize-StorageGroupCopy: online defragmentation of one copy. It is each copy's own affair, so it names a host; the
- * active copy is what people mean when they name none.
- */
+/** Optimize-StorageGroupCopy: online defragmentation of one copy, by default the active one. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { copyHost, findStorageGroup } from '../../objects.ts';

@@ -1,7 +1,4 @@
-/**
- * Remove-StorageGroup: takes an empty storage group out of the cluster: first out of the register, then out of what
- * every host lists. Its files stay.
- */
+/** Remove-StorageGroup: removes an empty storage group from the register, then from the hosts. Its files remain. */
 
 import { z } from 'zod';
 import type { Method } from '../../../base/wire/method.ts';

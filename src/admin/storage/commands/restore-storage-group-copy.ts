@@ -1,8 +1,7 @@
 /**
- * Restore-StorageGroupCopy: a copy is made the active one by an administrator's word, when none may become it by
- * itself (case 5 and 10 of the protocol). What may be lost is said before, in words and figures, and nothing happens
- * until somebody accepts it: at a terminal by a second yes, elsewhere by -Force. A living owner is never overruled: the
- * host of the copy watches the lease itself, and refuses while it may hold.
+ * Restore-StorageGroupCopy: activates a copy manually when none can be activated automatically (cases 5 and 10 of the
+ * protocol). The possible loss is shown first, and must be accepted by a second confirmation or by -Force. A running
+ * owner is never overruled: the copy's host watches the lease itself, and refuses while it may be valid.
  */
 import { z } from 'zod';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
@@ -126,7 +125,7 @@ async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<C
   return { group, host, loss, isPlanned, ...ownerToRelease(facts, group, host) };
 }
 
-/** Of a failed copy on its own host the heir's service knows that it serves nobody, unless it hangs. */
+/** The successor's service knows that a failed copy on its own host serves no client, unless that copy hangs. */
 function ownerToRelease(facts: ClusterFacts, group: StorageGroup, heir: string): Pick<Candidate, 'failedOwner'> {
   const { active: owner } = group.record;
   const view = owner === null ? undefined : viewOf(facts, group.name, owner);
@@ -153,7 +152,7 @@ function meansOtherDisk({ ReplaceLocations: isOnSameHost, StandbyMachine: machin
   return isOnSameHost && machine === undefined;
 }
 
-/** Whoever did not hear the end of the command gives it again. Problem('CopyActive') */
+/** A caller that missed the command's result runs it again. Problem('CopyActive') */
 function refuseActive({ record }: StorageGroup, machine: string | undefined, cannot: string): void {
   const { active, copies } = record;
   if (active === null || machine === undefined || sameName([active], machine) === undefined) return;

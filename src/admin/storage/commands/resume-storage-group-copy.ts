@@ -1,4 +1,4 @@
-/** Resume-StorageGroupCopy: takes back Suspend-StorageGroupCopy. A copy that is bad fails again, and says why. */
+/** Resume-StorageGroupCopy: undoes Suspend-StorageGroupCopy. A damaged copy fails again, with the reason. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';

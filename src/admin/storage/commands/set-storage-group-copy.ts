@@ -1,4 +1,4 @@
-/** Set-StorageGroupCopy: when a copy takes over, and how late a standby copy is, changed while it runs. */
+/** Set-StorageGroupCopy: changes a running copy's automatic activation or standby lag. */
 
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** Set-StorageGroup: its name, when a change of it counts as done, and when its log files go. */
+/** Set-StorageGroup: changes a storage group's name, replication mode, logging and number of copies. */
 
 import { z } from 'zod';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';

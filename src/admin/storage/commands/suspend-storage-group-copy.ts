@@ -1,6 +1,6 @@
 /**
- * Suspend-StorageGroupCopy: the copy is left alone until somebody resumes it. The order is a decision of the cluster,
- * kept in the register, so it holds through restarts, and any host can write it down when the copy's own is away.
+ * Suspend-StorageGroupCopy: stops replication to a copy. The suspension is stored in the register, so it survives
+ * restarts, and any host can record it while the copy's own host is down.
  */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
