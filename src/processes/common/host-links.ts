@@ -22,6 +22,11 @@ export function progressNoticeOf(method: Method): string {
   return method === hostMethods.command ? PROGRESS_NOTICE : 'step-progress';
 }
 
+/** For `catch`, where a host that fails to respond is simply left out. Internal errors are rethrown. */
+export function ignoreProblem(error: unknown): undefined {
+  if (!isProblem(error)) throw error;
+}
+
 interface Link {
   rpc: Rpc | undefined;
   connecting: Promise<Rpc> | undefined;
@@ -60,13 +65,7 @@ export class HostLinks {
   }
 
   async answers(host: string, timeoutMs: number): Promise<boolean> {
-    try {
-      await this.ask(host, hostMethods.ping, undefined, timeoutMs);
-      return true;
-    } catch (error) {
-      if (!isProblem(error)) throw error;
-      return false;
-    }
+    return (await this.ask(host, hostMethods.ping, undefined, timeoutMs).then(() => true, ignoreProblem)) ?? false;
   }
 
   /** False if the host does not respond within `limitMs`. */
@@ -76,15 +75,7 @@ export class HostLinks {
 
   /** Retries `keyShownBy`. Undefined if the host does not respond within `limitMs`. */
   untilShowsKey(host: string, limitMs: number): Promise<string | undefined> {
-    const shown = async (): Promise<string | undefined> => {
-      try {
-        return await this.keyShownBy(host);
-      } catch (error) {
-        if (!isProblem(error)) throw error;
-        return undefined;
-      }
-    };
-    return this.#until(limitMs, shown, undefined);
+    return this.#until(limitMs, () => this.keyShownBy(host).catch(ignoreProblem), undefined);
   }
 
   async #until<T>(limitMs: number, look: () => Promise<T | undefined>, otherwise: T): Promise<T> {

@@ -88,9 +88,8 @@ export async function audited<T>(auditing: Auditing, change: Change, run: Run<T>
   const guids = new Set<string>();
   await log.record(begun);
   const end = async (outcome: Pick<AuditRecord, 'result' | 'error'>): Promise<void> => {
-    if (
-      !(await log.record({ ...begun, ...outcome, ...(guids.size > 0 && { guids: [...guids].slice(0, AUDIT_GUIDS) }) }))
-    )
+    const recipients = guids.size > 0 && { guids: [...guids].slice(0, AUDIT_GUIDS) };
+    if (!(await log.record({ ...begun, ...outcome, ...recipients })))
       warn('Warning: no host has written this command to its audit log yet. Check their disks');
   };
   try {

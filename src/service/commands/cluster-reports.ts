@@ -85,22 +85,16 @@ export class ClusterReports {
     const { config, links, networks, clock } = this.#options;
     return Promise.all(
       config.hosts.map(async ({ name, roles }) => {
+        const reached = { host: name, reachable: true, roles };
         if (name === config.host)
-          return {
-            host: name,
-            reachable: true,
-            roles,
-            links: networks.status(),
-            clockAheadMs: 0,
-            highestLevel: HIGHEST_LEVEL,
-          };
+          return { ...reached, links: networks.status(), clockAheadMs: 0, highestLevel: HIGHEST_LEVEL };
         try {
           const askedMs = clock.wallMs();
           const response = await links.ask(name, hostMethods.ping, undefined);
           const { wallMs, links: heard = [], storageGroups, highestLevel } = response;
           const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
           const listed = storageGroups === undefined ? {} : { storageGroups };
-          return { host: name, reachable: true, roles, links: heard, highestLevel, ...clockAheadMs, ...listed };
+          return { ...reached, links: heard, highestLevel, ...clockAheadMs, ...listed };
         } catch (error) {
           if (!isProblem(error)) throw error;
           return { host: name, reachable: false, roles };
@@ -143,9 +137,6 @@ function silentProbe(config: HostConfig, host: string, storageGroups: readonly s
   const failed = (role: 'hub' | 'access') =>
     storageGroups.map((storageGroup) => ({ role, storageGroup, fault: `${host} does not answer`, unreadMs: 0 }));
   const { roles = [] } = config.hosts.find(({ name }) => name === host) ?? {};
-  return {
-    host,
-    doors: (['hub', 'access'] as const).filter((role) => roles.includes(role)).flatMap(failed),
-    disks: [],
-  };
+  const frontEnds = (['hub', 'access'] as const).filter((role) => roles.includes(role));
+  return { host, doors: frontEnds.flatMap(failed), disks: [] };
 }

@@ -46,7 +46,9 @@ class Site extends FakeCluster {
     const parts = { config: { cluster: this.identity }, dataFolder: this.root, clock: machineClock, copies };
     const response = archiveHandlers(parts).find((each) => each.method.name === method);
     const seen = host === 'mbx01-node2' && this.ownDisk !== undefined ? { ...body, to: this.ownDisk } : body;
-    return response === undefined ? told : ((await response.carryOut(seen, { onProgress: () => undefined })) ?? {});
+    return response === undefined
+      ? told
+      : ((await response.carryOut(seen, { caller: 'node1', onProgress: () => undefined })) ?? {});
   }
 
   async run(command: string, parameters: object = {}): Promise<void> {

@@ -2,7 +2,7 @@
 import { archiveMethods } from '../../admin/archive/archive-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
-import { handler, type MethodHandler, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
+import { handler, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
 import { accessOf } from '../../platform/archive/archive-access.ts';
 import { openForSending } from '../../platform/archive/open-archive.ts';
 import { openStore, prepareStore, probeStore } from '../../platform/archive/open-store.ts';
@@ -16,6 +16,7 @@ import {
   putHistory,
   removeHistory,
 } from '../../replication/archive/histories.ts';
+import type { Call, RequestHandler } from '../commands/admin-service.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
 
 interface Parts {
@@ -25,11 +26,7 @@ interface Parts {
   readonly copies: Pick<HostCopies, 'remote'>;
 }
 
-interface Asked {
-  readonly onProgress: (line: string) => void;
-}
-
-export function archiveHandlers(parts: Parts): readonly MethodHandler<Asked>[] {
+export function archiveHandlers(parts: Parts): readonly RequestHandler[] {
   const { dataFolder, copies } = parts;
   return [
     handler(archiveMethods.sealKey, ({ fileText, sealedKey }) => {
@@ -42,7 +39,7 @@ export function archiveHandlers(parts: Parts): readonly MethodHandler<Asked>[] {
     handler(archiveMethods.abandon, (place) =>
       removeHistory(openForSending(accessOf(place, dataFolder)), place.history),
     ),
-    handler(archiveMethods.drill, ({ storageGroup, copy }, { onProgress }: Asked) =>
+    handler(archiveMethods.drill, ({ storageGroup, copy }, { onProgress }: Call) =>
       copies.remote(storageGroup, copy).testArchive(onProgress),
     ),
   ];

@@ -3,13 +3,13 @@
  * outgoing mail. The settings contain secrets, so a node does this: its copies hold them anyway.
  */
 import type { transferMethods } from '../../admin/transfer-methods.ts';
-import { sleep } from '../../base/clock.ts';
+import { retry } from '../../base/async/retry.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call, type RequestOf } from '../../base/wire/method.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
-export type SendingSettingsRequest = RequestOf<typeof transferMethods.copySendingSettings>;
+type SendingSettingsRequest = RequestOf<typeof transferMethods.copySendingSettings>;
 
 /** A new storage group needs a moment to become active. */
 const RETRY_LIMIT_MS = 30_000;
@@ -22,18 +22,16 @@ export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: 
   try {
     const settings = await settingsOf(source);
     if (settings.length === 0) return;
-    for (;;) {
-      try {
-        const known = new Set((await settingsOf(target)).map(({ name }) => name));
-        const missing = settings.filter(({ name }) => !known.has(name));
-        if (missing.length > 0) await call(target, settingsMethods.adoptSendingSettings, { settings: missing });
-        return;
-      } catch (error) {
-        if (!isProblem(error) || parts.clock.monotonicMs() > deadlineMs) throw error;
-        target.close();
-        await sleep(parts.clock, PAUSE_MS);
-      }
-    }
+    const addMissing = async (): Promise<void> => {
+      const known = new Set((await settingsOf(target)).map(({ name }) => name));
+      const missing = settings.filter(({ name }) => !known.has(name));
+      if (missing.length > 0) await call(target, settingsMethods.adoptSendingSettings, { settings: missing });
+    };
+    await retry(parts.clock, addMissing, (error) => {
+      if (!isProblem(error) || parts.clock.monotonicMs() > deadlineMs) return undefined;
+      target.close();
+      return PAUSE_MS;
+    });
   } finally {
     source.close();
     target.close();

@@ -83,17 +83,12 @@ export class MailboxImports {
   async #isRemoved({ storageGroup, mailbox }: DownloadsOwner): Promise<boolean> {
     const document = (await this.#parts.register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
     if (document === undefined) return false;
-    const groups = Object.keys(document.storageGroups);
-    for (const group of groups.toSorted(
-      (one, other) => Number(other === storageGroup) - Number(one === storageGroup),
-    )) {
+    const ownFirst = (one: string, other: string) => Number(other === storageGroup) - Number(one === storageGroup);
+    const emptyQuery = { address: mailbox, afterFolderId: Number.MAX_SAFE_INTEGER, afterUid: 0 };
+    for (const group of Object.keys(document.storageGroups).toSorted(ownFirst)) {
       const copy = new ActiveCopy(this.#parts, group);
       try {
-        await call(copy, messageMethods.contents, {
-          address: mailbox,
-          afterFolderId: Number.MAX_SAFE_INTEGER,
-          afterUid: 0,
-        });
+        await call(copy, messageMethods.contents, emptyQuery);
         return false;
       } catch (error) {
         if (!isProblem(error)) throw error;

@@ -16,7 +16,7 @@ import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
 const FOLDER = 'recovery';
 const REGISTER_TIMEOUT_MS = 3_000;
 
-export type MailboxRestoreRequest = RequestOf<typeof transferMethods.restoreMailbox>;
+type MailboxRestoreRequest = RequestOf<typeof transferMethods.restoreMailbox>;
 
 interface Parts extends ActiveCopyParts {
   readonly dataFolder: string;

@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { webLabels } from '../../admin/internet/public-services.ts';
-import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { StoredCertificate } from '../../copy-api/settings-methods.ts';
 
 export interface WantedCertificate {
@@ -55,9 +55,9 @@ export function isDue(
  * name. An outage counts against no limit. `dns` and `storage` are our own side, and cost the authority nothing.
  */
 const backoffs = {
-  refused: { firstMs: 15 * MINUTE_MS, longestMs: 6 * 60 * MINUTE_MS },
-  limited: { firstMs: 15 * MINUTE_MS, longestMs: 6 * 60 * MINUTE_MS },
-  transient: { firstMs: MINUTE_MS / 2, longestMs: 60 * MINUTE_MS },
+  refused: { firstMs: 15 * MINUTE_MS, longestMs: 6 * HOUR_MS },
+  limited: { firstMs: 15 * MINUTE_MS, longestMs: 6 * HOUR_MS },
+  transient: { firstMs: MINUTE_MS / 2, longestMs: HOUR_MS },
   dns: { firstMs: 15 * MINUTE_MS, longestMs: 15 * MINUTE_MS },
   storage: { firstMs: 5_000, longestMs: 15_000 },
 };

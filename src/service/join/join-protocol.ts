@@ -8,6 +8,7 @@
  *   add       its service runs: it becomes a node
  */
 import { z } from 'zod';
+import { MINUTE_MS } from '../../base/units.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { JOIN_SECRET_BYTES } from '../../cluster/join/join-token.ts';
 import { etcdSchema, hostNameSchema } from '../../platform/config/config.ts';
@@ -18,9 +19,9 @@ export const joinLimits = {
   /** Until a guest has shown a token that counts. */
   strangerMs: 15_000,
   /** After that: the votes may have to wait for a host that starts. */
-  guestMs: 5 * 60_000,
+  guestMs: 5 * MINUTE_MS,
   /** As much as clocks may differ that nobody minds. */
-  clockDifferenceMs: 5 * 60_000,
+  clockDifferenceMs: 5 * MINUTE_MS,
   connectMs: 5_000,
   answerMs: 20_000,
   reachMs: 3_000,

@@ -3,14 +3,13 @@ import { hostMethods } from '../../admin/host-methods.ts';
 import type { PeriodicTask } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem } from '../../base/problem.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { type WatchedCopy, watchReach } from '../../cluster/ownership/reachability-watch.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
-import type { HostLinks } from '../../processes/common/host-links.ts';
+import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
 
 const RESPONSE_TIMEOUT_MS = 1_000;
@@ -26,7 +25,6 @@ export interface HostReachOptions {
   readonly logger: Logger;
 }
 
-/** Looks from now on. */
 export function watchHostReach({ config, links, ...parts }: HostReachOptions): PeriodicTask {
   return watchReach({
     ...parts,
@@ -37,12 +35,8 @@ export function watchHostReach({ config, links, ...parts }: HostReachOptions): P
 }
 
 async function viewOf(links: HostLinks, { storageGroup, copy }: WatchedCopy): Promise<CopyView | undefined> {
-  try {
-    const reports = await links.ask(hostOf(copy), hostMethods.copyReports, undefined, RESPONSE_TIMEOUT_MS);
-    const found = reports.find((each) => each.host === copy && each.storageGroup === storageGroup);
-    return found?.view ?? undefined;
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    return undefined;
-  }
+  const reports = await links
+    .ask(hostOf(copy), hostMethods.copyReports, undefined, RESPONSE_TIMEOUT_MS)
+    .catch(ignoreProblem);
+  return reports?.find((each) => each.host === copy && each.storageGroup === storageGroup)?.view ?? undefined;
 }

@@ -115,14 +115,8 @@ export class OrganisationSync {
     const replace = (name: string): Promise<void> =>
       this.#options.ask(name, settingsMethods.replace, { ...chosen, over: versions.get(name)?.stamp ?? '' });
     const versionOf = (name: string): number => versions.get(name)?.version ?? 0;
-    const replaced = [
-      ...(
-        await this.#each(
-          names.filter((name) => versionOf(name) <= chosen.version),
-          replace,
-        )
-      ).keys(),
-    ];
+    const notNewer = names.filter((name) => versionOf(name) <= chosen.version);
+    const replaced = [...(await this.#each(notNewer, replace)).keys()];
     for (const name of replaced.filter((each) => versionOf(each) === chosen.version))
       notes.push(
         `The last change that was made in ${name} did not take effect, and was undone. Run that command again.`,
@@ -150,13 +144,8 @@ export class OrganisationSync {
     notes.push(
       `Version ${counting.version} of connectors, keys and the directory is lost. Those of version ${newest.version} now apply; check them.`,
     );
-    return (
-      left && {
-        ...left,
-        version: counting.version + 1,
-        stamp: `${newest.stamp.slice(-100)} as ${counting.version + 1}`,
-      }
-    );
+    const version = counting.version + 1;
+    return left && { ...left, version, stamp: `${newest.stamp.slice(-100)} as ${version}` };
   }
 
   async #merge(names: readonly string[], silent: readonly string[], notes: string[]): Promise<Versioned | undefined> {

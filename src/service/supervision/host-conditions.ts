@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import type { CertificateReport, FrontEndReport, HostCondition, InternetReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
-import { isProblem } from '../../base/problem.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { reportCertificate } from '../../platform/certificates/certificate-report.ts';
 import { objectionTo, unusable } from '../../platform/certificates/client-certificate.ts';
@@ -18,7 +17,7 @@ import { freeBytesIn } from '../../platform/disk/folders.ts';
 import { type MailPort, probePort } from '../../platform/network/probe-port.ts';
 import { logWaitedMs } from '../../platform/process/pino-logger.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
-import type { HostLinks } from '../../processes/common/host-links.ts';
+import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
 import { hostCertificateFault } from '../security/host-identity.ts';
 import type { FrontEndProcess } from './front-end-process.ts';
 
@@ -65,17 +64,11 @@ export class HostConditions {
 
   async all(): Promise<readonly HostCondition[]> {
     const { config, links } = this.#options;
-    const conditions = config.hosts.map(async ({ name }): Promise<readonly HostCondition[]> => {
-      if (name === config.host) return [await this.own()];
-      try {
-        return [await links.ask(name, hostMethods.condition, undefined)];
-      } catch (error) {
-        // A host of an earlier version does not know the method.
-        if (!isProblem(error)) throw error;
-        return [];
-      }
-    });
-    return (await Promise.all(conditions)).flat();
+    // A host of an earlier version does not know the method.
+    const conditions = config.hosts.map(({ name }) =>
+      name === config.host ? this.own() : links.ask(name, hostMethods.condition, undefined).catch(ignoreProblem),
+    );
+    return (await Promise.all(conditions)).filter((condition) => condition !== undefined);
   }
 
   async #gather(): Promise<HostCondition> {

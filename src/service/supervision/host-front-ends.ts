@@ -95,27 +95,24 @@ export class HostFrontEnds {
 
   /** In the order of `addresses`. Problem('TimedOut') */
   async lastLogins(addresses: readonly string[]): Promise<readonly (LastLogin | null)[]> {
-    const responses = await Promise.all(
-      this.processes.map((frontEnd) => frontEnd.lastLogins(addresses, LAST_LOGINS_MS)),
-    );
-    if (responses.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
-    return addresses.map((_, index) => latestLogin(responses.map((logins) => logins?.[index])));
+    const responses = await this.#askAll((frontEnd) => frontEnd.lastLogins(addresses, LAST_LOGINS_MS));
+    return addresses.map((_, index) => latestLogin(responses.map((logins) => logins[index])));
   }
 
   /** Problem('TimedOut') */
   async recentLogins(account: LoginAccount): Promise<readonly LastLogin[]> {
-    const responses = await Promise.all(
-      this.processes.map((frontEnd) => frontEnd.recentLogins(account, LAST_LOGINS_MS)),
-    );
-    if (responses.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
-    return responses.flatMap((logins) => logins ?? []);
+    return (await this.#askAll((frontEnd) => frontEnd.recentLogins(account, LAST_LOGINS_MS))).flat();
   }
 
   /** Problem('TimedOut') */
   async openSessions(guid: string): Promise<readonly OpenSession[]> {
-    const responses = await Promise.all(this.processes.map((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS)));
-    if (responses.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
-    return responses.flatMap((sessions) => sessions ?? []);
+    return (await this.#askAll((frontEnd) => frontEnd.openSessions(guid, LAST_LOGINS_MS))).flat();
+  }
+
+  async #askAll<T>(ask: (frontEnd: FrontEndProcess) => Promise<T | undefined>): Promise<T[]> {
+    const responses = await Promise.all(this.processes.map(ask));
+    if (responses.every((response) => response !== undefined)) return responses;
+    throw temporaryProblem('TimedOut', 'A front end there does not answer.');
   }
 
   /** Problem('TimedOut') */

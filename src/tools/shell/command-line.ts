@@ -66,11 +66,8 @@ export function copyArguments<T>(words: readonly string[]): T {
   try {
     if (words.length === 1 && words[0]?.startsWith('{')) return JSON.parse(words[0]) as T;
   } catch (error) {
-    throw new Problem(
-      'ArgumentInvalid',
-      `Cannot start a copy: ${messageOf(error)}. Only the service of its host starts it.`,
-      { cause: error },
-    );
+    const message = `Cannot start a copy: ${messageOf(error)}. Only the service of its host starts it.`;
+    throw new Problem('ArgumentInvalid', message, { cause: error });
   }
   throw new Problem(
     'ArgumentInvalid',

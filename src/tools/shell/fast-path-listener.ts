@@ -82,11 +82,8 @@ export class FastPathListener {
     const say = (output: FastPathOutput): void => sayLine(JSON.stringify(output));
     try {
       const typed = JSON.parse(line) as FastPathRequest;
-      say(
-        isApiToken(typed.token, this.#options.tokenSha256())
-          ? await this.#run(typed, say, sayLine)
-          : { type: 'declines' },
-      );
+      const isAuthorised = isApiToken(typed.token, this.#options.tokenSha256());
+      say(isAuthorised ? await this.#run(typed, say, sayLine) : { type: 'declines' });
     } catch (error) {
       const { message } = isProblem(error) ? error : this.#internal(error);
       say({ type: 'error', text: `${escapeControl(message)}\n` });

@@ -4,8 +4,9 @@
  */
 import { StringDecoder } from 'node:string_decoder';
 import { Problem } from '../../base/problem.ts';
+import { KIB } from '../../base/units.ts';
 
-const MAX_SECRET_BYTES = 8 * 1024;
+const MAX_SECRET_BYTES = 8 * KIB;
 
 type Input = NodeJS.ReadStream | NodeJS.ReadableStream;
 
