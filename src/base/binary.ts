@@ -103,9 +103,7 @@ export function struct<F extends Fields, const G extends object = object>(
   return { write, read };
 }
 
-/**
- * A tagged union: one byte that numbers the cases from `first`, then the struct of the case that `value[tag]` names.
- */
+/** One byte that numbers the cases from `first`, then the struct of the case that `value[tag]` names. */
 export function union<const Tag extends string, C extends Readonly<Record<string, Fields>>>(
   what: string,
   { tag, first = 0 }: { readonly tag: Tag; readonly first?: number },

@@ -24,9 +24,7 @@ export class BufferPool {
     return block;
   }
 
-  /**
-   * Takes a block that is no longer used, or any view of it. Other memory is ignored. Returning a block is optional.
-   */
+  /** Takes an unused block, or any view of it. Other memory is ignored. Returning a block is optional. */
   giveBack({ buffer }: Uint8Array): void {
     const block = this.#own.get(buffer);
     if (block !== undefined && this.#free.length < this.#maxFree) this.#free.push(block);

@@ -1,7 +1,6 @@
 /**
  * Frees buffers at once. V8 frees them only during garbage collection, and runs a full one after every few MB of new
- * buffers: a fifth of all work for large mail. Memory that is freed at once is also reused while it is in the CPU
- * cache.
+ * buffers: a fifth of all work for large mail. Memory that is freed at once is also reused while still in the cache.
  *
  * JavaScript sees a discarded buffer as empty, never as other data. Native writes have no such protection. So code that
  * passes a borrowed buffer to a socket, which may write it much later, must `hold` it until then.

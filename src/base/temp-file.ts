@@ -1,6 +1,4 @@
-/**
- * An unnamed file for a large message in transit, so that a slow peer holds no memory. It vanishes with its process.
- */
+/** An unnamed file for a large message in transit, so that a slow peer holds no memory. Closing deletes it. */
 import type { Pieces } from './pieces.ts';
 
 export interface TempFile {

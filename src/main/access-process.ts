@@ -1,7 +1,7 @@
 /** The access process: it authenticates mail clients, relays them to the active copy, and serves HTTP. */
 import { readFileSync } from 'node:fs';
 import { type FrontOptions, startFront } from '../access/front/front.ts';
-import { imapProtocol } from '../access/imap/imap-protocol.ts';
+import { imapProtocol } from '../access/imap/imap-greeting.ts';
 import { orUndefinedOnProblem } from '../admin/each-storage-group.ts';
 import { hostMethods } from '../admin/host-methods.ts';
 import type { ClusterOverview } from '../admin/monitoring/cluster-overview.ts';
@@ -177,8 +177,7 @@ function openOverviews({ groups, logger }: RoleParts, path: string, look: AdminA
   const history = new HistoryRecorder({ path, picture: sharedLook, clock: machineClock, logger });
   const picture = () => history.picture();
   const live = new LiveOverviews({ picture, clock: machineClock });
-  // The finders are the first to notice that a copy starts or stops serving, and the only ones on a host without
-  // copies.
+  // Finders notice first that a copy starts or stops serving. On a host without copies, nothing else does.
   groups.follow({ onAdded: (finder) => void finder.onChange(() => live.noticed()) });
   return { history, picture, live };
 }

@@ -14,7 +14,7 @@ import type { LoginStep } from '../../directory/login/scram-logins.ts';
 import { Copies, type CopyHost, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
 import { defaultImapSettings } from '../../settings/imap-settings.ts';
-import { imapProtocol } from '../imap/imap-protocol.ts';
+import { imapProtocol } from '../imap/imap-greeting.ts';
 import { connectionLimits, sessionLimits } from '../limits.ts';
 import { RawImapClient } from '../testing/raw-imap-client.ts';
 import { type Front, startFront } from './front.ts';

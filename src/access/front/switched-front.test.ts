@@ -13,7 +13,7 @@ import { searchHere } from '../../mailbox/testing/search-here.ts';
 import { defaultSwitchedSettings } from '../../settings/switched-protocols.ts';
 import { makeMailbox, makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { allSessions } from '../all-sessions.ts';
-import { pop3Protocol } from '../pop3/pop3-protocol.ts';
+import { pop3Protocol } from '../pop3/pop3-greeting.ts';
 import { SwitchedFront } from './switched-front.ts';
 
 /** Another program, on a port that the system chooses. */

@@ -1,8 +1,10 @@
 /** IMAP before login (RFC 3501 6.1, 6.2). The protocol-independent part is in front/login-greeting.ts. */
+
 import { assert } from '../../base/assert.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
+import { IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { LoginGreeting, type LoginResponses, type Refusal } from '../front/login-greeting.ts';
-import type { GreetingOptions } from '../front/protocol.ts';
+import type { FrontProtocol, GreetingOptions } from '../front/protocol.ts';
 import type { GreetingLimits } from '../limits.ts';
 import { capabilitiesBeforeLogin } from './capability.ts';
 import { idResponse, parseId } from './syntax/id.ts';
@@ -19,7 +21,7 @@ const codes: Readonly<Record<Exclude<Refusal, 'bad'>, string>> = {
   needsTls: 'PRIVACYREQUIRED',
 };
 
-export const imapResponses: LoginResponses = {
+const imapResponses: LoginResponses = {
   ok: (tag, text) => tagged(tag, 'OK', text),
   refusal: (tag, why, text) => (why === 'bad' ? tagged(tag, 'BAD', text) : tagged(tag, 'NO', text, codes[why])),
   challenge: (base64) => `+ ${base64}\r\n`,
@@ -130,3 +132,11 @@ export class ImapGreeting extends LoginGreeting {
     );
   }
 }
+
+export const imapProtocol: FrontProtocol = {
+  name: 'imap',
+  service: IMAP_SERVICE,
+  settingsCommand: 'Set-ImapSettings',
+  greeting: (options) => new ImapGreeting(options),
+  farewell: (reason) => imapResponses.farewell(reason),
+};

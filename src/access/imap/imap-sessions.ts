@@ -13,7 +13,7 @@ import type { MailStore } from '../../store/mail-store.ts';
 import { notifyLimits, searchLimits, sessionLimits } from '../limits.ts';
 import { resumedState, type SessionLink, type SessionProtocol } from '../sessions/session-protocol.ts';
 import { StructureCache } from './fetch/structure-cache.ts';
-import { imapProtocol } from './imap-protocol.ts';
+import { imapProtocol } from './imap-greeting.ts';
 import { DIGEST_CHARACTERS } from './notify/outline.ts';
 import { RecentRegistry } from './recent.ts';
 import { ImapSession, type ImapSessionOptions } from './session.ts';

@@ -2,9 +2,8 @@
  * The protocol loop of one logged-in IMAP client (RFC 3501: authenticated and selected state), in the active copy's
  * process. It reads commands from `feed`, executes them in order, and writes the responses to `send`.
  *
- * All work, whether a command or an update for an idle client, runs in a *turn*, and turns never overlap. A client's
- * error becomes NO or BAD. If the copy no longer serves, the connection closes without a response, because the outcome
- * is unknown.
+ * Each command or update for an idle client runs in a *turn*, and turns never overlap. A client's error becomes NO or
+ * BAD. If the copy no longer serves, the outcome is unknown, so the connection closes without a response.
  */
 
 import { Mutex } from '../../base/async/mutex.ts';
@@ -34,7 +33,7 @@ import { type Command, ImapSyntaxError } from './wire/token.ts';
 type Link = Pick<SessionLink<ReportedResumeState>, 'send' | 'close' | 'onRest' | 'connectionId'>;
 
 export interface ImapSessionOptions extends SessionContextOptions, Link {
-  /** Shared by all sessions of the process, as `answerMemory` is. */
+  /** Shared by all sessions of the process, as `responseMemory` is. */
   readonly uploads: UploadSpace;
   /** Buffers for long responses. Without it, each response allocates new memory. */
   readonly responseMemory?: BufferPool;
@@ -100,17 +99,15 @@ export class ImapSession {
     return this.#turn(async () => {
       if (!this.#context.restore(state)) return this.#bye('The selected folder has changed, log in again');
       if (this.#context.selected?.isLost === true) return this.#bye('The selected folder was deleted');
-      // The front end waits for a first frame, and a replayed partial command produces none: always report the state.
       this.#idleTag = state.idleTag ?? undefined;
       if (this.#acceptsUpdates) await this.#sendUnsolicited();
       await this.#out.flush();
+      // The front end waits for a first frame, and a replayed partial command produces none.
       this.#reportState();
     });
   }
 
-  /**
-   * Resolves when the commands in `bytes` are done. The caller feeds nothing until then, and may then reuse `bytes`.
-   */
+  /** Resolves when the commands in `bytes` are done. Only then may the caller feed more, or reuse `bytes`. */
   feed(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
     this.#logoutTimer.reset();
@@ -375,9 +372,7 @@ export class ImapSession {
 
   #logFailure(error: unknown, during: string): void {
     const stack = error instanceof Error ? error.stack : undefined;
-    this.#context.logger.error(
-      { mailboxId: this.#context.account.mailboxId, during, reason: messageOf(error), stack },
-      'imap.failed',
-    );
+    const { logger, account } = this.#context;
+    logger.error({ mailboxId: account.mailboxId, during, reason: messageOf(error), stack }, 'imap.failed');
   }
 }

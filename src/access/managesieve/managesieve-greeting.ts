@@ -1,7 +1,9 @@
 /** ManageSieve before a login (RFC 5804 2.1 to 2.4). */
+
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
+import { MANAGESIEVE_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { LoginGreeting } from '../front/login-greeting.ts';
-import type { GreetingOptions } from '../front/protocol.ts';
+import type { FrontProtocol, GreetingOptions } from '../front/protocol.ts';
 import { manageSieveLimits } from '../limits.ts';
 import { type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
 import { capabilities, manageSieveResponses, noop, response } from './responses.ts';
@@ -63,3 +65,11 @@ export class ManageSieveGreeting extends LoginGreeting {
     }
   }
 }
+
+export const manageSieveProtocol: FrontProtocol = {
+  name: 'managesieve',
+  service: MANAGESIEVE_SERVICE,
+  settingsCommand: 'Set-ManageSieveSettings',
+  greeting: (options) => new ManageSieveGreeting(options),
+  farewell: (reason) => manageSieveResponses.farewell(reason),
+};

@@ -18,7 +18,7 @@ import type { CommandInterpreter, Outcome, ResponseWriter } from '../sessions/di
 import { Dialogue, type DialogueParts } from '../sessions/dialogue.ts';
 import { resumedState, type SessionProtocol } from '../sessions/session-protocol.ts';
 import { type Argument, type SieveCommand, SieveCommandReader, shapeOf } from './command-reader.ts';
-import { manageSieveProtocol as front } from './managesieve-protocol.ts';
+import { manageSieveProtocol as front } from './managesieve-greeting.ts';
 import { capabilities, literal, noop, response, string } from './responses.ts';
 
 /** What these problems say is written for the owner of the scripts. RFC 5804 1.3 has the codes. */

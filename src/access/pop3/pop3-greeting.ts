@@ -2,8 +2,9 @@
  * POP3 before a login: USER and PASS (RFC 1939 7), CAPA (RFC 2449), STLS (RFC 2595 4) and AUTH (RFC 5034). APOP would
  * need the password in the clear on our disks.
  */
+import { POP3_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { LoginGreeting } from '../front/login-greeting.ts';
-import type { GreetingOptions } from '../front/protocol.ts';
+import type { FrontProtocol, GreetingOptions } from '../front/protocol.ts';
 import { CommandLines, type Pop3Command } from './command-lines.ts';
 import { capabilities, list, ok, pop3Responses } from './responses.ts';
 
@@ -77,3 +78,11 @@ export class Pop3Greeting extends LoginGreeting {
 export function mechanismsIn(tag: string): readonly string[] {
   return tag.split(' ').slice(1);
 }
+
+export const pop3Protocol: FrontProtocol = {
+  name: 'pop3',
+  service: POP3_SERVICE,
+  settingsCommand: 'Set-PopSettings',
+  greeting: (options) => new Pop3Greeting(options),
+  farewell: (reason) => pop3Responses.farewell(reason),
+};

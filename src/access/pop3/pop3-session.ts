@@ -11,8 +11,7 @@ import { resumedState, type SessionLink, type SessionProtocol } from '../session
 import { CommandLines, numbersOf, type Pop3Line } from './command-lines.ts';
 import { Maildrop, maildropStateSchema, type NumberedMessage } from './maildrop.ts';
 import { MessageLines } from './message-lines.ts';
-import { mechanismsIn } from './pop3-greeting.ts';
-import { pop3Protocol as front } from './pop3-protocol.ts';
+import { pop3Protocol as front, mechanismsIn } from './pop3-greeting.ts';
 import { capabilities, END_OF_LIST, ok, pop3Responses, refused } from './responses.ts';
 
 const NO_SUCH_MESSAGE = refused('No such message');

@@ -1,6 +1,4 @@
-/**
- * Divides long work into steps and yields to the event loop between them, because the thread serves other clients too.
- */
+/** Divides long work into steps and yields between them, because the thread serves other clients too. */
 import { MIB } from '../units.ts';
 
 /** A step over this many bytes takes about a millisecond. */

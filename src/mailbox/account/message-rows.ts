@@ -1,6 +1,4 @@
-/**
- * The rows of messages that a command named, a page at a time: one query for neighbours, one each for scattered ones.
- */
+/** Reads the rows of a message set in pages: one query for neighbouring UIDs, and one for each scattered UID. */
 import type { MessageRow } from '../../store/mail-store.ts';
 import type { MailQueries } from './account.ts';
 import type { FolderView } from './folder-view.ts';

@@ -1,7 +1,4 @@
-/**
- * Ids of folders, messages and threads, the same in every protocol (RFC 8474 1). In hex and behind a letter, as its
- * section 8.1 advises.
- */
+/** Folder, message and thread ids for all protocols (RFC 8474 1): a letter, then hex, as section 8.1 advises. */
 import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { MailQueries } from './account.ts';

@@ -1,8 +1,8 @@
 /** The POP3 and ManageSieve listeners, which administrators enable and disable through this host's settings files. */
 import type { FrontOptions } from '../../access/front/front.ts';
 import { SwitchedFront } from '../../access/front/switched-front.ts';
-import { manageSieveProtocol } from '../../access/managesieve/managesieve-protocol.ts';
-import { pop3Protocol } from '../../access/pop3/pop3-protocol.ts';
+import { manageSieveProtocol } from '../../access/managesieve/managesieve-greeting.ts';
+import { pop3Protocol } from '../../access/pop3/pop3-greeting.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { ClientPorts } from '../../platform/config/config.ts';
 import {

@@ -5,7 +5,7 @@
 
 import { ReplayBudget } from '../../access/front/replay-buffer.ts';
 import { type RelayedClient, type RelayParts, SessionRelay } from '../../access/front/session-relay.ts';
-import { imapProtocol } from '../../access/imap/imap-protocol.ts';
+import { imapProtocol } from '../../access/imap/imap-greeting.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';

@@ -1,9 +1,8 @@
 /**
  * APPEND (RFC 3501 6.3.11) and MULTIAPPEND (RFC 3502). One log record holds all messages, so the command is atomic.
  *
- * Migration tools upload whole archives, and stop for good at the first refusal. So malformed old messages are
- * accepted, and repaired if they could not be sent otherwise (mail/message/repaired-content.ts). Others are stored
- * unchanged.
+ * Migration tools upload whole archives, and stop for good at the first refusal. So malformed messages are accepted,
+ * and repaired only if they could not be sent otherwise (mail/message/repaired-content.ts).
  */
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';

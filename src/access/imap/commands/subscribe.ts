@@ -1,6 +1,4 @@
-/**
- * SUBSCRIBE (RFC 3501 6.3.6). It refuses a missing folder, as the RFC allows, because the name is usually a mistake.
- */
+/** SUBSCRIBE (RFC 3501 6.3.6). It refuses a missing folder, as the RFC allows: the name is usually a mistake. */
 import { defineCommand } from '../command.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 

@@ -12,7 +12,7 @@ import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { defaultImapSettings } from '../../../settings/imap-settings.ts';
 import { allSessions } from '../../all-sessions.ts';
 import { startFront } from '../../front/front.ts';
-import { imapProtocol } from '../imap-protocol.ts';
+import { imapProtocol } from '../imap-greeting.ts';
 import { type ImapWorld, makeWorld } from './imap-world.ts';
 
 export interface FrontWorld extends ImapWorld {
