@@ -161,7 +161,7 @@ export class GroupCommit {
     this.checkFreeSpace();
     throw temporaryProblem(
       'DiskFull',
-      `Cannot append to the log: the disk is full, no further file fits into ${this.#options.folder}/. Make room on it.`,
+      `Cannot append to the log: the disk is full, no new file fits into ${this.#options.folder}/. Make room on it.`,
     );
   }
 

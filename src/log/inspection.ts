@@ -22,7 +22,8 @@ export function inspect(bytes: Buffer, name: string): Inspection {
       damage: damageBehind(bytes, file, `it has ${bytes.length} bytes, not ${header.sizeBytes}`),
     };
   }
-  if (stop === 'bad') return { healthy: false, damage: damageBehind(bytes, file, 'what follows is no record') };
+  if (stop === 'bad')
+    return { healthy: false, damage: damageBehind(bytes, file, 'the following bytes are not a record') };
   return { healthy: true, file };
 }
 

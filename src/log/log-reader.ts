@@ -196,13 +196,13 @@ function damaged(file: LogFile, place: LogFile): LogDamaged {
     lastGoodLsn: place.lastLsn,
     firstLsn: Math.max(nextLsn(place), file.header.firstLsn),
     lastLsn: file.lastLsn,
-    evidence: 'what is read there is not the record',
+    evidence: 'the bytes there are not the expected record',
   });
 }
 
 function truncated(place: string): Problem {
   return new Problem(
     'LogTruncated',
-    `Cannot read the log ${place}: it does not begin there any more. Reseed this copy with Update-StorageGroupCopy.`,
+    `Cannot read the log ${place}: that part has been truncated. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }

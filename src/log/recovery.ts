@@ -121,7 +121,7 @@ function refuseIfMissing(options: RecoveryOptions): void {
   if (options.ifMissing === 'empty' && (options.knownDurableLsn ?? 0) === 0) return;
   throw new Problem(
     'LogMissing',
-    `Cannot open the log: ${options.folder} holds no log file. Look for the right folder, or seed this copy.`,
+    `Cannot open the log: ${options.folder} holds no log file. Check the folder's path, or seed this copy.`,
   );
 }
 
@@ -234,13 +234,15 @@ async function readOpenFile(
 
 /** Throws `LogDamaged` if anything says that records behind the end of `file` were durable once. */
 function refuseDurableGap(options: RecoveryOptions, bytes: Buffer, file: LogFile): void {
-  if (bytes.length < file.header.sizeBytes) throw damagedBehind(bytes, file, 'the file is shorter than it was made');
+  if (bytes.length < file.header.sizeBytes)
+    throw damagedBehind(bytes, file, 'the file is shorter than when it was created');
   const missing = nextLsn(file);
   const behind = searchBehindGap(bytes, file);
-  if (behind.durableUpTo >= missing) throw damagedBehind(bytes, file, 'a later record calls it durable');
-  if (behind.gaveUp) throw damagedBehind(bytes, file, 'what stands behind it cannot be searched');
+  if (behind.durableUpTo >= missing) throw damagedBehind(bytes, file, 'a later record shows that it was durable');
+  if (behind.gaveUp) throw damagedBehind(bytes, file, 'the bytes after it cannot be searched');
   const known = options.knownDurableLsn ?? 0;
-  if (known > file.lastLsn) throw damagedBehind(bytes, file, `durable up to ${formatLsn(known)} as others know`, known);
+  if (known > file.lastLsn)
+    throw damagedBehind(bytes, file, `durable up to ${formatLsn(known)} according to another source`, known);
 }
 
 /** `lastLsn`: where it is known from elsewhere; else up to the next whole record. */

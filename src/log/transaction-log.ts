@@ -369,7 +369,7 @@ export class TransactionLog {
     assert(!this.#closed, 'This log is closed');
     if (this.#commit.failure !== undefined) {
       const { message } = this.#commit.failure;
-      throw new Problem('LogFailed', `Cannot append to the log: its device has failed. It said: ${message}`, {
+      throw new Problem('LogFailed', `Cannot append to the log: its device has failed: ${message}`, {
         cause: this.#commit.failure,
       });
     }

@@ -242,6 +242,6 @@ function checkFollows(applied: number, lsn: number): void {
   if (numberOf(lsn) === 1 && epochOf(lsn) > epochOf(applied)) return;
   throw new Problem(
     'ReplayGap',
-    `Cannot apply the record at ${formatLsn(lsn)}: the database stands at ${formatLsn(applied)}. Reseed this copy with Update-StorageGroupCopy.`,
+    `Cannot apply the record at ${formatLsn(lsn)}: the database is at ${formatLsn(applied)}. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }

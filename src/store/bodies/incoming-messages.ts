@@ -27,11 +27,11 @@ export class IncomingMessages {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PIECES);
     const { tally } = this.#database;
     if (piece.isFirst) this.#begin(tally);
-    else if (tally.longPack === 0) throw impossible(`what came before message ${piece.bodyId} is missing`);
+    else if (tally.longPack === 0) throw impossible(`the data before message ${piece.bodyId} is missing`);
     const { bodyId, offset, bytes } = piece;
     const position = tally.comingEnd - (offset === 0 ? 0 : PACK_HEAD_BYTES + offset);
     const place: BodyPlace = { ...piece, pack: tally.longPack, position };
-    if (offset > 0 && !this.#isBegun(place)) throw impossible(`message ${bodyId} lacks what stands before ${offset}`);
+    if (offset > 0 && !this.#isBegun(place)) throw impossible(`message ${bodyId} lacks the bytes before ${offset}`);
     this.#packs.appendPiece(place, offset, bytes);
     tally.comingEnd = position + PACK_HEAD_BYTES + offset + bytes.length;
     tally.comingBodyId = bodyId;
@@ -54,7 +54,7 @@ export class IncomingMessages {
       }
       position = end;
     }
-    throw impossible(`message ${bodyId} did not come as a whole`);
+    throw impossible(`message ${bodyId} did not arrive completely`);
   }
 
   /** Ids that were meant for what does not come any more are not given out again. */

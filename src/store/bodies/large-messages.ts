@@ -155,11 +155,11 @@ export class LargeMessages {
 }
 
 function overtaken(): Problem {
-  return temporaryProblem('Busy', 'Cannot store the message: too much has changed while it came. Try again.');
+  return temporaryProblem('Busy', 'Cannot store the message: too much changed during its transfer. Try again.');
 }
 
 function notAsAnnounced(): Problem {
-  return new Problem('Malformed', 'Cannot store the message: what came of it is not what was announced.');
+  return new Problem('Malformed', 'Cannot store the message: its data does not match the announced size or checksum.');
 }
 
 function levelTooLow(): Problem {

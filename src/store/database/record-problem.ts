@@ -10,5 +10,5 @@ export function impossible(reason: string): Problem {
 }
 
 export function expectRows(count: number, result: StatementResultingChanges, what: string): void {
-  if (Number(result.changes) !== count) throw impossible(`${what} is not as the record says`);
+  if (Number(result.changes) !== count) throw impossible(`${what} does not match the record`);
 }

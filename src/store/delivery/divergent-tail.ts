@@ -378,13 +378,13 @@ function describe(fact: OtherFact): string {
     case 'MailboxCreated':
       return `mailbox ${fact.address} was created`;
     case 'CredentialSet':
-      return fact.credential === null ? 'the password was taken away' : 'the password was set';
+      return fact.credential === null ? 'the password was removed' : 'the password was set';
     case 'ScriptsChanged':
       return 'its rules (Sieve scripts) were changed';
     case 'SettingsSet':
       return 'settings of the mailbox were changed';
     case 'AccountSet':
-      return fact.lockedMs === null ? 'the account was open from then on' : 'the account was locked';
+      return fact.lockedMs === null ? 'the account was set to unlocked' : 'the account was locked';
     case 'FoldersCreated':
       return `folders were created: ${fact.folders.map(({ name }) => name).join(', ')}`;
     case 'FoldersRenamed':
@@ -419,9 +419,9 @@ function describe(fact: OtherFact): string {
     case 'MailboxPurged':
       return 'a removed mailbox was deleted for good';
     case 'IdentityBound':
-      return 'whose it is in the directory was set';
+      return 'the mailbox was linked to a directory user';
     case 'TakersSet':
-      return 'who gets its mail was set';
+      return 'its forwarding or members were set';
     case 'GroupCreated':
       return `group ${fact.address.address} was created`;
     case 'FolderContinued':
@@ -433,11 +433,11 @@ function describe(fact: OtherFact): string {
     case 'AnnotationsSet':
       return `annotations were set: ${fact.values.map(({ name }) => name).join(', ')}`;
     case 'OutgoingAccepted':
-      return `mail of ${fact.sender} for other domains was taken`;
+      return `mail of ${fact.sender} for other domains was accepted`;
     case 'OutgoingChanged':
       return 'mail for other domains was sent, or an attempt to send it failed';
     case 'OutgoingRemoved':
-      return 'mail for other domains was done with';
+      return 'mail for other domains was removed from the outbox';
     case 'SendingSet':
       return `${fact.name} was ${fact.value === null ? 'removed' : 'set'}`;
   }

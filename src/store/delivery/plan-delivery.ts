@@ -46,10 +46,10 @@ import { type ForwardingGate, mailboxFor, recipientsOf } from './further-recipie
 
 const WHY = {
   MailboxFull: 'the mailbox is full',
-  MailboxTooSmall: 'the mailbox may not hold so much',
+  MailboxTooSmall: 'the message is larger than the mailbox quota',
   MailboxUnknown: 'there is no such mailbox here',
-  GroupTooLarge: 'more people would get the message than one message may have',
-  TooManyAtOnce: 'with the other recipients more people would get the message than one message may have',
+  GroupTooLarge: 'the message would exceed the recipient limit',
+  TooManyAtOnce: 'together with the other recipients, the message would exceed the recipient limit',
 };
 
 export interface DeliveryPlan {
@@ -257,7 +257,7 @@ function withoutMailbox({ queries }: PlanContext, recipient: string, served: Rea
   const [address, guid] = [addressIn(recipient), guidIn(recipient)];
   const departure = guid === undefined ? queries.recipients.departureOf(address) : departureByGuid(queries, guid);
   if ((guid === undefined || departure !== undefined) && queries.recipients.isExpected(address))
-    throw temporaryProblem('Busy', `Cannot deliver to ${address}: the mailbox is just being moved here.`);
+    throw temporaryProblem('Busy', `Cannot deliver to ${address}: the mailbox is being moved here.`);
   if (departure === undefined) return refused(recipient, 'MailboxUnknown', WHY.MailboxUnknown);
   if (served.has(departure.mailboxId)) return { recipient, outcome: 'duplicate' };
   return { recipient, outcome: 'refused', code: MAILBOX_MOVED, message: departure.storageGroup };

@@ -39,7 +39,7 @@ export function planAnnotations(state: PlanContext, change: AnnotationChange): F
 function tooManyAnnotations(): Problem {
   return new Problem(
     'TooManyAnnotations',
-    `Cannot keep the annotations: there may be ${MAX_ANNOTATIONS} in one place. Remove some first.`,
+    `Cannot store the annotations: the limit is ${MAX_ANNOTATIONS} per folder or mailbox. Remove some first.`,
   );
 }
 
@@ -48,5 +48,5 @@ function isLimit(limit: number): boolean {
 }
 
 function limitInvalid(): Problem {
-  return new Problem('LimitInvalid', 'Cannot set the limit: it is not a number that can be kept. Choose another.');
+  return new Problem('LimitInvalid', 'Cannot set the limit: the value is out of range. Choose another.');
 }

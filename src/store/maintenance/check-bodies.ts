@@ -146,7 +146,7 @@ async function damagedPlaces(
 /** `bytes`: the entry, or as much of it as is read at once. */
 async function faultOf(disk: PackReader, place: BodyPlace, bytes: Buffer): Promise<string | undefined> {
   if (bytes.length === 0) return 'it cannot be read';
-  if (!bytes.subarray(0, ENTRY_HEAD_BYTES).equals(headOf(place))) return 'the head of its entry is another one';
+  if (!bytes.subarray(0, ENTRY_HEAD_BYTES).equals(headOf(place))) return 'its entry has the wrong header';
   const wholeBytes = ENTRY_HEAD_BYTES + place.sizeBytes;
   let checksum = crc32(bytes.subarray(ENTRY_HEAD_BYTES));
   let doneBytes = bytes.length;

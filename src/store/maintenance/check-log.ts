@@ -243,7 +243,7 @@ function openFindings(bytes: Buffer, file: string): readonly Finding[] {
   ];
   if (bytes.length < header.sizeBytes) return finding(`it has ${bytes.length} bytes, not ${header.sizeBytes}`);
   const { durableUpTo } = searchBehindGap(bytes, open);
-  if (stop === 'bad' && durableUpTo >= nextLsn(open)) return finding('a later record calls it durable');
+  if (stop === 'bad' && durableUpTo >= nextLsn(open)) return finding('a later record shows that it was durable');
   return [];
 }
 

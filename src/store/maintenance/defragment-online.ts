@@ -103,7 +103,7 @@ class Run {
       ({ pack, sizeBytes, liveBytes }) => pack < growing && liveBytes < sizeBytes * EMPTIED_BELOW_SHARE,
     );
     const deadBytes = fills.reduce((sum, { sizeBytes, liveBytes }) => sum + sizeBytes - liveBytes, 0);
-    this.#copy.onProgress(`${fills.length} packs are to be emptied; ${deadBytes} bytes in them are of no use any more`);
+    this.#copy.onProgress(`${fills.length} packs are to be emptied; ${deadBytes} bytes in them are no longer in use`);
     if (fills.length === 0) return;
     const liveBytes = fills.reduce((sum, fill) => sum + fill.liveBytes, 0);
     const progress = new ByteProgress(this.#copy, liveBytes, (line) => this.#copy.onProgress(line));

@@ -48,14 +48,15 @@ export async function repairLog(options: LogRepairOptions): Promise<LogRepair> {
       if (check.files > 0 && (files[0]?.header?.previousLsn ?? 0) <= options.appliedLsn) {
         return { actions, hasLog: true };
       }
-      if (check.files > 0) actions.push(`the log begins behind what the database holds: ${WHOLLY_ASIDE} ${quarantine}`);
+      if (check.files > 0)
+        actions.push(`the log begins after the database's last record: ${WHOLLY_ASIDE} ${quarantine}`);
       await beginAgain(options, files, quarantine);
       return { actions, hasLog: false };
     }
     const index = files.findIndex(({ name }) => joinName(folder, name) === damage.file);
     const next = files[index + 1]?.header;
     if (index >= 0 && next !== undefined && next.previousLsn <= options.appliedLsn) {
-      actions.push(`${describe(damage)}; the database holds its records: the log begins behind it now`);
+      actions.push(`${describe(damage)}; the database holds its records: the log now begins after it`);
       await putAside(
         disk,
         folder,
@@ -66,7 +67,7 @@ export async function repairLog(options: LogRepairOptions): Promise<LogRepair> {
     }
     const lastGood = await lastGoodLsn(options, damage);
     if (lastGood !== undefined && lastGood >= options.appliedLsn) {
-      actions.push(`${describe(damage)}; records behind ${formatLsn(lastGood)} were put aside in ${quarantine}`);
+      actions.push(`${describe(damage)}; records after ${formatLsn(lastGood)} were put aside in ${quarantine}`);
       await truncateAfter({ disk, folder, lsn: lastGood, quarantineFolder: `${quarantine}-${pass}`, reopens: true });
       continue;
     }

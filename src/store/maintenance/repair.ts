@@ -133,7 +133,7 @@ interface Counters {
 
 /** Without them nobody knows which records the rows stand for. */
 async function readCounters({ database, disk }: RepairOptions): Promise<Counters> {
-  let why = 'its counters are gone';
+  let why = 'its counters are missing';
   try {
     const tally = readTally(database.connection);
     const schemaVersion = schemaVersionOf(database.connection);

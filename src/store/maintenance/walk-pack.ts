@@ -73,7 +73,7 @@ class Walk implements PackWalk {
         file: this.#name,
         fromByte: position,
         toByte: next,
-        what: 'no whole message body is there',
+        what: 'no intact message body is there',
       });
       position = next;
     }

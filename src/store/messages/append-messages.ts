@@ -96,7 +96,7 @@ function freedIn({ queries }: PlanContext, target: Folder, { replaced }: AppendR
   if (replaced === undefined) return undefined;
   const row = queries.message(replaced.folder.id, replaced.uid);
   if (row === undefined)
-    throw new Problem('MessageNotFound', 'Cannot replace the message: it is gone. Append the new one.');
+    throw new Problem('MessageNotFound', 'Cannot replace the message: it no longer exists. Append the new one.');
   return replaced.folder.mailboxId === target.mailboxId ? { sizeBytes: row.sizeBytes, messages: 1 } : undefined;
 }
 

@@ -230,7 +230,7 @@ export class MessageWriter {
 
   /** `references`: how many messages and deleted items there will be with it. Returns its length. */
   addBody(bodyId: number, bytes: Buffer, structure: Buffer, references: number, source = APPENDED): number {
-    if (references === 0) throw impossible('its message goes nowhere');
+    if (references === 0) throw impossible('its message has no target');
     const tally = this.#database.tally;
     const place = cameInPieces(bytes) ? this.#coming.settle(bodyId) : this.#packs.append(tally, bodyId, bytes);
     tally.nextBodyId = Math.max(tally.nextBodyId, bodyId + 1);

@@ -66,7 +66,7 @@ export function planCommandRecord(
 /** For a change that its command's answer does not tell. Problem('CommandDone') */
 export function refuseDone(state: PlanContext, once: IdempotencyKey | undefined): void {
   if (knownResponse(state, once) === undefined) return;
-  throw new Problem('CommandDone', 'Cannot do the command: it was done before.');
+  throw new Problem('CommandDone', 'Cannot run the command: it has already been executed.');
 }
 
 /** Problem('CommandForgotten') for a command that may have been done and is not noted. */
@@ -88,5 +88,8 @@ export function uidsOf(pairs: readonly UidPairs[], end: 'source' | 'target'): nu
 }
 
 function forgotten(): Problem {
-  return new Problem('CommandForgotten', 'Cannot say whether the command was done: that is not remembered. Look.');
+  return new Problem(
+    'CommandForgotten',
+    'Cannot determine whether the command was executed: its record has expired. Check the mailbox.',
+  );
 }

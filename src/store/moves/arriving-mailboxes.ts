@@ -347,5 +347,8 @@ function flagsThatDiffer({ queries }: PlanContext, folder: Folder, messages: rea
 }
 
 function notPrepared(guid: string): Problem {
-  return new Problem('MoveNotPrepared', `Cannot go on with mailbox ${guid}: it is not on its way here. Begin again.`);
+  return new Problem(
+    'MoveNotPrepared',
+    `Cannot continue with mailbox ${guid}: it is not being moved here. Restart the move.`,
+  );
 }

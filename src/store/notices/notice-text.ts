@@ -40,7 +40,7 @@ export function printOwnerNotice({ address, changes, source, isLast }: Notice, s
     source === 'administrator'
       ? ['If you did not expect this, ask your administrator about it.']
       : [
-          'If this was you, there is nothing to do. If not, somebody else has access to your account:',
+          'If this was you, there is nothing to do. If not, someone else has access to your account:',
           'tell your administrator at once. A new password alone does not remove app passwords, passkeys or forwardings.',
         ];
   const text = [

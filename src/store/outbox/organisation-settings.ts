@@ -102,11 +102,11 @@ function versionSet({ version, stamp }: SettingsVersion): FactOf<'SendingSet'> {
 function tooManySettings(): Problem {
   return new Problem(
     'TooManySettings',
-    `Cannot keep this: ${MAX_SENDING_SETTINGS} connectors, keys, certificates and held queues are there. Remove some first.`,
+    `Cannot store the setting: ${MAX_SENDING_SETTINGS} connectors, keys, certificates and held queues exist. Remove some first.`,
   );
 }
 
 function changedMeanwhile(): Problem {
-  const message = "Cannot replace the organisation's settings: they were changed meanwhile. Look again.";
+  const message = "Cannot replace the organisation's settings: they have changed since they were read. Try again.";
   return temporaryProblem('SettingsChanged', message);
 }

@@ -68,7 +68,7 @@ export function outboxRefusal(state: PlanContext, sizeBytes: number): { code: st
   if (folder === undefined) return undefined;
   checkUidsLeft(folder, 1);
   const isFull = folder.messageCount >= MAX_OUTGOING_MESSAGES || folder.sizeBytes + sizeBytes > MAX_OUTGOING_BYTES;
-  return isFull ? { code: 'OutboxFull', message: 'Cannot send the message: too much waits already.' } : undefined;
+  return isFull ? { code: 'OutboxFull', message: 'Cannot send the message: the outbox is full.' } : undefined;
 }
 
 export function outboxOf({ queries }: PlanContext): Folder | undefined {

@@ -85,7 +85,7 @@ export class StoredIdentities implements Identities {
         isLocal: isLocal(state, mailbox),
       };
     if (!state.queries.recipients.isExpected(address)) return undefined;
-    throw temporaryProblem('Busy', `Cannot say whose ${address} is: the mailbox is just being moved here.`);
+    throw temporaryProblem('Busy', `Cannot determine the owner of ${address}: the mailbox is being moved here.`);
   }
 
   async unbound(afterId: number, limit: number): Promise<readonly UnboundMailbox[]> {

@@ -73,9 +73,9 @@ function without(addresses: readonly string[], removed: readonly string[]): read
   const [first = ''] = addresses;
   for (const address of removed) {
     if (isSame(address, first))
-      throw new Problem('AddressNeeded', `Cannot take ${address} away: it is the primary address. Set another first.`);
+      throw new Problem('AddressNeeded', `Cannot remove ${address}: it is the primary address. Set another first.`);
     if (!addresses.some((other) => isSame(other, address)))
-      throw new Problem('AddressUnknown', `Cannot take ${address} away: the mailbox does not have it.`);
+      throw new Problem('AddressUnknown', `Cannot remove ${address}: the mailbox does not have it.`);
   }
   return addresses.filter((other) => !removed.some((address) => isSame(address, other)));
 }
@@ -104,7 +104,7 @@ function isSameName(before: FactOf<'MailboxNamed'>, after: FactOf<'MailboxNamed'
 
 function checkFree(state: Pick<PlanContext, 'queries'>, mailboxId: number, address: string): void {
   if (parseAddress(address) === undefined)
-    throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is no mail address.`);
+    throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is not a mail address.`);
   const owner = state.queries.mailboxByAddress(address);
   if (owner === undefined) refuseExpected(state.queries, address);
   if (owner === undefined || owner.id === mailboxId) return;
@@ -117,6 +117,6 @@ function checkSizes({ displayName, others }: FactOf<'MailboxNamed'>): void {
   if (others.length <= MAX_FURTHER_ADDRESSES) return;
   throw new Problem(
     'TooManyAddresses',
-    `Cannot add an address: a mailbox may have ${MAX_FURTHER_ADDRESSES} further ones. Take some away.`,
+    `Cannot add an address: a mailbox may have ${MAX_FURTHER_ADDRESSES} additional addresses. Remove some first.`,
   );
 }

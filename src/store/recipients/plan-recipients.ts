@@ -27,7 +27,10 @@ export function planForwarding(state: PlanContext, mailboxId: number, change: Fo
   const { recipientIds, elsewhere } =
     change.to === undefined ? (before ?? NO_RECIPIENTS) : found(state, wanted, change);
   if (recipientIds.length + elsewhere.length === 0 && change.keepsCopy !== undefined)
-    throw new Problem('NotForwarded', 'Cannot keep a copy of what is forwarded: nothing is. Say to whom, too.');
+    throw new Problem(
+      'NotForwarded',
+      'Cannot keep a copy of forwarded mail: no forwarding is set. Specify a forwarding address too.',
+    );
   refuseLoop(state, mailboxId, recipientIds);
   const keepsCopy = change.keepsCopy ?? before?.keepsCopy ?? false;
   return recipientsSet(mailboxId, { keepsCopy, recipientIds, elsewhere }, before);
@@ -40,10 +43,10 @@ export function planGroup(
   { address, displayName }: NewGroup,
 ): FactOf<'GroupCreated'> {
   if (parseAddress(address) === undefined)
-    throw new Problem('AddressInvalid', `Cannot make a group: ${JSON.stringify(address)} is no mail address.`);
+    throw new Problem('AddressInvalid', `Cannot create a group: ${JSON.stringify(address)} is not a mail address.`);
   const owner = state.queries.mailboxByAddress(address);
   if (owner !== undefined)
-    throw new Problem('MailboxExists', `Cannot make group ${address}: ${owner.address} has this address.`);
+    throw new Problem('MailboxExists', `Cannot create group ${address}: ${owner.address} has this address.`);
   refuseExpected(state.queries, address);
   return {
     type: 'GroupCreated',
@@ -85,7 +88,7 @@ function refuseTooMany({ formatLevel }: PlanContext, address: string, count: num
   const next = isEarlier ? `After Set-ClusterVersion it may have ${MAX_GROUP_RECIPIENTS}.` : 'Divide it.';
   throw new Problem(
     'GroupTooLarge',
-    `Cannot add to ${address}: a group may have ${most} people, those of groups in it included. ${next}`,
+    `Cannot add to ${address}: a group may have ${most} members, including those of nested groups. ${next}`,
   );
 }
 
@@ -147,7 +150,7 @@ function memberNamed(state: PlanContext, members: readonly Place[], name: string
   const byAddress = (member: string): Place => identityOf(isInDomains(domains, address) ? member : addressIn(member));
   const elsewhere = members.find((member) => !isHere(member) && byAddress(member) === key);
   if (elsewhere !== undefined) return elsewhere;
-  throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is no member.`);
+  throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is not a member.`);
 }
 
 /** An id of this storage group, or a reference to a recipient elsewhere. */
@@ -177,7 +180,7 @@ function placesOf(state: PlanContext, addresses: readonly string[], { elsewhere 
     const here = state.queries.mailboxByAddress(address);
     if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
     if (reference !== undefined) return address;
-    throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
+    throw new Problem('RecipientNotFound', `Cannot forward mail to ${address}: there is no such mailbox or group.`);
   });
 }
 
@@ -209,6 +212,6 @@ function refuseLoop({ queries }: PlanContext, id: number, recipientIds: readonly
   const address = queries.mailboxById(id)?.address ?? '';
   throw new Problem(
     'MailLoop',
-    `Cannot send the mail of ${address} on in a circle: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
+    `Cannot send the mail of ${address} onward: that would create a loop. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
   );
 }

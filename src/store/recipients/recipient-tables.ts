@@ -149,7 +149,7 @@ export class RecipientTables extends RecipientRows {
     else if (name === ARRIVING) this.#setMove(mailboxId, { isArriving: text !== undefined });
     else if (word === 'from' && text === undefined) this.#arrivingFolders.remove(FROM_FOLDER, mailboxId, Number(rest));
     else if (word === 'from') this.#arrivingFolders.put(mailboxId, Number(rest), Number(text));
-    else if (word !== 'moved' && word !== 'expected') throw impossible(`nothing of people is called "${word}"`);
+    else if (word !== 'moved' && word !== 'expected') throw impossible(`no recipient annotation is called "${word}"`);
     else if (text === undefined) this.#movingAddresses.remove(MOVING, word, rest);
     else this.#movingAddresses.put(Number(text), word, rest);
   }

@@ -302,7 +302,8 @@ class ActionPlan {
     const name: MarkName = ['answered', vacation.handle, canonicalAddress(about.sender)];
     const wasAnswered = noteOfMark(this.#present, this.#mailboxId, name) !== undefined;
     const why =
-      whyNoVacation(about, answerer, vacation) ?? (wasAnswered ? 'its sender has had one' : this.#whyNoReply());
+      whyNoVacation(about, answerer, vacation) ??
+      (wasAnswered ? 'the sender has already received one' : this.#whyNoReply());
     if (why !== undefined) return this.#leftOut(`no automatic reply: ${why}`);
     const reply = this.#reply((stamp) => printVacation(about, answerer, vacation, stamp));
     if (vacation.seconds > 0) this.#marks.push(this.#mark(name, vacation.seconds * 1_000));

@@ -76,7 +76,7 @@ test('rules: an absence note: is a reply by RFC 3834, and comes once in its days
   const script = 'vacation :days 2 :from "Änna <boss@example.test>" "Zurück am Montag.";';
   const world = await rulesWorld({ [ANNA]: script });
   await world.store.deliver(letter(1, { header: 'References: <0@x>\r\n' }));
-  assert.deepEqual(await notesOf(world, letter(2)), ['no automatic reply: its sender has had one']);
+  assert.deepEqual(await notesOf(world, letter(2)), ['no automatic reply: the sender has already received one']);
   const [reply, more] = outboxOf(world);
   assert.deepEqual([reply?.sender, reply?.to, more], ['', [STRANGER], undefined]);
   const read = await PostalMime.parse(reply?.bytes ?? '');

@@ -85,7 +85,7 @@ export function planRights(state: PlanContext, folderId: number, wanted: FolderR
   if (before === '' && known.length + inactiveRights(state, folderId).length >= MAX_RIGHTS)
     throw new Problem(
       'TooManyRights',
-      `Cannot set the rights: ${MAX_RIGHTS} may have some in a folder. Take some away.`,
+      `Cannot set the rights: ${MAX_RIGHTS} users may have rights in one folder. Remove some first.`,
     );
   return factsOf(state, folderId, { granteeId, rights });
 }

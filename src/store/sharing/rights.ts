@@ -22,5 +22,8 @@ export function settableFlags(rights: string): FlagMask {
 }
 
 export function notPermitted(): Problem {
-  return new Problem('NotPermitted', "Cannot do that in this folder: a right is missing. Ask the folder's owner.");
+  return new Problem(
+    'NotPermitted',
+    "Cannot do that in this folder: you lack a required right. Ask the folder's owner.",
+  );
 }

@@ -286,7 +286,7 @@ test('eseutil /p: a log file damaged that the database does not need: the log be
   withCopy({ messages: 200, uncommitted: 2 }, async ({ root }) => {
     flip(join(root, 'log', 'E0000000002.log'), 9_000);
     const { text } = await run((out) => repairCopy(root, out));
-    assert.match(text, /the log begins behind it now/);
+    assert.match(text, /the log now begins after it/);
     assert.match(text, /Kept 200 messages/);
     assert.deepEqual((await check(root)).findings, []);
     assert.equal(count(root), 201);
