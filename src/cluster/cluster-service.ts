@@ -1,15 +1,12 @@
 /**
- * The driver of one host: it gathers facts, lets the pure functions decide, and performs. Two loops run side by side:
+ * The cluster service of one host. It gathers facts, lets the pure functions in decisions/ decide, and carries out the
+ * result. Two loops run side by side:
  *
- *   renew   as long as something is active here: one change of the register that carries the lease, the hints and what
- *           was given up; its answer extends the copies' leases or ends their epochs
- *   watch   reads the register without a ballot, feeds the lease watchers, takes over what this host shall lead
+ *   renew   while a copy is active here: renews the lease, which extends the copies' leases or ends their epochs
+ *   watch   reads the register without a ballot (a "peek"), watches the leases, and starts failovers
  *
- * What a peek shows is a ground to try, never to act: it may show what was never chosen. Everything that a copy is
- * told follows from the outcome of a change.
- *
- * The order that must not be broken: fence, change, lease, activate (C4); and for the way back: step down, then give
- * up. An outcome that is unknown leaves the copy fenced until a later change ends as 'changed' or 'unchanged'.
+ * A peek may show a value that was never chosen, so it justifies an attempt but never an action. Every command to a
+ * copy follows from the outcome of a change. ownership/activator.ts and stepping-down.ts state the order of the steps.
  */
 
 import { type PeriodicTask, runPeriodically } from '../base/async/periodic-task.ts';
@@ -128,7 +125,7 @@ export class ClusterService implements CopyRequests {
     });
   }
 
-  /** As they are obeyed now. */
+  /** The timing that is in effect now. */
   get timing(): ClusterTiming {
     return this.#timing;
   }
@@ -143,8 +140,8 @@ export class ClusterService implements CopyRequests {
   }
 
   /**
-   * Leads nothing any more, and says so in the register, so that others need not wait for the grace. `endCopies`: begun
-   * as soon as they lead nothing. One that followed for a moment would be counted on, and people would wait for it.
+   * Gives up every active storage group in the register, so that other hosts need not wait for the grace. Then it calls
+   * `endCopies` at once: a copy that followed for a moment would be counted on, and commits would wait for it.
    */
   async stop(endCopies: () => Promise<void> = async () => undefined): Promise<void> {
     this.#isStopped = true;
@@ -157,21 +154,21 @@ export class ClusterService implements CopyRequests {
     this.#renewal.dropHints();
   }
 
-  /** Looks at the register, and renews the lease, now: somebody says that it changed, or waits for it. */
+  /** Polls the register and renews the lease now, because the register has changed or a caller waits for it. */
   nudge(): void {
     for (const loop of this.#loops) loop.nudge();
   }
 
   /**
-   * A copy on this host. The caller holds the lock on the copy's data folder: no earlier process of it lives outside
-   * `control` (C5 rests on that). `copy`: without it the host's first one; so in what follows.
+   * Adds a copy on this host. The caller holds the lock on the copy's data folder, so no earlier process of the copy is
+   * alive outside `control` (C5 relies on that). Here and below, `copy` defaults to the host's first copy.
    */
   attach(storageGroup: string, control: CopyControl, copy = this.#host): void {
     this.detach(storageGroup, copy);
     this.#resources.set(keyOf(storageGroup, copy), new CopyResource(copy, storageGroup, control));
   }
 
-  /** The copy's process is gone, so nothing of it answers under any epoch. Ownership stays until the host decides. */
+  /** The copy's process has ended, so it serves under no epoch. The host stays the owner until it decides otherwise. */
   detach(storageGroup: string, copy = this.#host): void {
     const resource = this.#resources.get(keyOf(storageGroup, copy));
     if (resource === undefined) return;
@@ -180,7 +177,7 @@ export class ClusterService implements CopyRequests {
     this.#resources.delete(keyOf(storageGroup, copy));
   }
 
-  /** Case 18. Detaches the copy; 'give-up' has been asked of the register when it resolves. */
+  /** Case 18: detaches the copy. If the result is 'give-up', that change has already been sent to the register. */
   async copyDied(storageGroup: string, copy = this.#host, hasHung = false): Promise<'restart' | 'give-up'> {
     const key = keyOf(storageGroup, copy);
     const resource = this.#resources.get(key);
@@ -189,14 +186,14 @@ export class ClusterService implements CopyRequests {
     return resource === undefined ? 'restart' : await this.#failed.died(key, resource, { hasHung, epoch });
   }
 
-  /** An owner that has failed makes way for the copy that an administrator names. */
+  /** Makes a failed owner give up the storage group, so that an administrator can activate another copy. */
   async release(storageGroup: string, copy = this.#host): Promise<RequestResult> {
     const key = keyOf(storageGroup, copy);
     const resource = this.#resources.get(key) ?? this.#failed.lastResource(key);
     return resource === undefined ? 'refused' : await this.#failed.release(resource);
   }
 
-  /** Of all copies of the storage group on this host the one that leads; without one the first. */
+  /** The storage group's active copy on this host, or else its first one. */
   #resourceOf(storageGroup: string): CopyResource | undefined {
     const resources = this.#resourcesOf(storageGroup);
     return resources.find((resource) => resource.active !== undefined) ?? resources[0];
@@ -273,7 +270,7 @@ export class ClusterService implements CopyRequests {
     const nowMs = this.#clock.monotonicMs();
     this.#overload.peeked(peeked?.document, [...this.#resources.values()], nowMs);
     if (peeked === undefined || this.#session.isSuperseded) return;
-    // The addresses wait for another host.
+    // A stopping host keeps its addresses until another host has taken them.
     if (this.#isStopped) return this.#addresses?.onPeek(peeked.document, nowMs);
     this.#peeked = { document: peeked.document, seenAtMs: nowMs };
     if (this.#noteEviction(peeked.document)) return;
@@ -295,9 +292,7 @@ export class ClusterService implements CopyRequests {
     if (this.#session.isJoined) this.#addresses?.onPeek(peeked.document, nowMs, this.#activator.isActivating(nowMs));
   }
 
-  /**
-   * What was seen may never have been decided, but by then the node has no copy and no vote: there is nothing to lose.
-   */
+  /** A peek suffices here: by the time of an eviction the node has no copy and no vote, so nothing can be lost. */
   #noteEviction(document: RegisterDocument): boolean {
     const isNow = isEvicted(document, this.#host);
     if (isNow && !this.#isEvicted) {
@@ -308,7 +303,7 @@ export class ClusterService implements CopyRequests {
     return isNow;
   }
 
-  /** What the register certainly holds, held against what runs here. */
+  /** Compares a chosen document with what runs on this host. */
   #reconcile(document: RegisterDocument): void {
     this.#obeyed.chosen(document);
     this.#steppingDown.noteChosen(document);

@@ -1,13 +1,13 @@
 /**
- * What a copy is called. A host's first copy of a storage group has the host's name, as all copies had when there could
- * be no other; a further one has a place behind it: `mbx01-node1:local`. Everything that is kept by copy (who is in
- * sync, who acknowledged what, who is suspended) is kept by this name, so nobody has to know how many a host has.
+ * The names of copies. A host's first copy of a storage group has the host's name; a further one has a suffix:
+ * `mbx01-node1:local`. All state per copy (in sync, acknowledged, suspended) is keyed by this name, so no code needs to
+ * know how many copies a host has.
  */
 
-/** Of the second copy on a host. */
+/** The suffix of the second copy on a host. */
 export const LOCAL_PLACE = 'local';
 
-/** No host's name has it. */
+/** No host name contains this separator. */
 const BEFORE_PLACE = ':';
 
 export function copyName(host: string, place: string | undefined): string {

@@ -1,7 +1,6 @@
 /**
- * SummaryCopyStatus of a copy, from facts that hold whether mail flows or not: an idle group whose copy is broken says
- * so, and a new one whose copy is complete is Healthy without anybody having to send mail (the two best known defects
- * of 2007).
+ * Computes a copy's SummaryCopyStatus from facts that do not depend on mail flow. An idle group reports a broken copy,
+ * and a new, complete copy is Healthy before any mail is sent. Exchange 2007 was known for getting both wrong.
  */
 import type { CopyView } from './copy-control.ts';
 import { member, type RegisterDocument, traitsOf } from './register/register-document.ts';

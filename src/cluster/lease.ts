@@ -1,17 +1,17 @@
 /**
- * The two sides of the lease, without clocks: they are handed readings.
+ * The two sides of the lease. Neither reads a clock: the caller passes the readings in.
  *
  *   holder   sends a renewal at t, gets it confirmed, may act until t + lease
  *   watcher  sees a change at s >= t, may move at s + grace if nothing changed since
  *
- * A machine that was frozen does not notice it on its monotonic clock; the wall clock jumps when it is set right.
- * So the holder compares how far both have come since the renewal was sent, and does not trust itself when they
- * disagree, until the next renewal (C7).
+ * The monotonic clock of a frozen machine does not show the pause, but its wall clock jumps when it is corrected. So
+ * the holder compares how far both have advanced since the renewal was sent. If they disagree, it treats the lease as
+ * expired until the next renewal (C7).
  *
- * Where the whole machine was virtual and paused, both clocks stood still, and nothing in it can tell. But whoever
- * takes over lets go of the holder first, and that is among the first things that it hears when it goes on. So when a
- * copy that may take over goes away, only a renewal that is sent after that counts. (Asking another host before every
- * answer would close the last gap, and make reading depend on a second machine.)
+ * When a whole virtual machine is paused, both clocks stop and nothing inside can notice. But a successor first
+ * disconnects from the holder, which sees that soon after it resumes. So once a possible successor disconnects, only a
+ * renewal sent after that counts. (Consulting another host before every response would close the last gap, but would
+ * make reads depend on a second machine.)
  */
 import { assert } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -39,7 +39,7 @@ export class LeaseHolder {
   #untilMs = Number.NEGATIVE_INFINITY;
   #wallOffsetMs = 0;
   #sentMs = Number.NEGATIVE_INFINITY;
-  /** What was sent earlier was sent before somebody went away who may take over. */
+  /** Renewals sent before this time do not count: a possible successor disconnected then. */
   #leastSentMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: { clockJumpMs: number; leaseMs: number }) {
@@ -61,7 +61,7 @@ export class LeaseHolder {
     return this.#sentMs;
   }
 
-  /** Takes what CopyControl.leaseHeldUntil brings. A renewal that comes late, after a newer one, changes nothing. */
+  /** Takes the arguments of CopyControl.leaseHeldUntil. A renewal that arrives after a newer one is ignored. */
   heldUntil(untilMs: number, epoch: number, offsetMs: number, sentMs = untilMs - this.#leaseMs): void {
     assert(Number.isFinite(untilMs), 'A lease ends at some time');
     if (epoch < this.#epoch || (epoch === this.#epoch && sentMs <= this.#sentMs)) return;
@@ -71,13 +71,13 @@ export class LeaseHolder {
     this.#wallOffsetMs = offsetMs;
   }
 
-  /** May the holder act under `epoch` at this very moment? Ask after every wait, right before bytes leave. */
+  /** Whether the holder may act under `epoch` now. Check after every wait, right before sending any bytes. */
   isHeld(now: ClockReading, epoch: number = this.#epoch): boolean {
     if (epoch !== this.#epoch || now.monotonicMs >= this.#untilMs || this.#sentMs < this.#leastSentMs) return false;
     return Math.abs(wallOffsetMs(now) - this.#wallOffsetMs) <= this.#clockJumpMs;
   }
 
-  /** A copy that may take over has gone away, perhaps for that. */
+  /** A possible successor has disconnected, perhaps to take over. */
   doubt(nowMs: number): void {
     this.#leastSentMs = nowMs;
   }
@@ -89,8 +89,8 @@ export class LeaseHolder {
 }
 
 /**
- * What a watcher compares: whose lease it is, and which renewal of it. The in-sync set too: only an owner that lives
- * changes it, and one that was stopped for longer than the grace may do so before it renews its lease.
+ * What a watcher compares: the owner and its latest renewal. The in-sync set is included because only a live owner
+ * changes it, and an owner that was stopped for longer than the grace may do so before it renews its lease.
  */
 export interface LeaseMark {
   readonly active: string | null;
@@ -124,7 +124,7 @@ export function isSameMark(left: LeaseMark | undefined, right: LeaseMark | undef
   );
 }
 
-/** Watches one storage group's lease. Any difference, forward or back, starts the count afresh. */
+/** Watches one storage group's lease. Any change of the mark, forward or back, restarts the count. */
 export class LeaseWatcher {
   #mark: LeaseMark | undefined;
   #sinceMs = 0;
@@ -133,7 +133,7 @@ export class LeaseWatcher {
     return this.#mark;
   }
 
-  /** `nowMs`: monotonic, read after the answer came. */
+  /** `nowMs` is monotonic, and read after the response arrived. */
   observe(mark: LeaseMark, nowMs: number): void {
     if (isSameMark(mark, this.#mark)) return;
     this.#mark = mark;

@@ -1,7 +1,4 @@
-/**
- * Get-ClusteredMailboxServerStatus: what administrators see of a clustered mailbox
- * server. The register names who is active.
- */
+/** The status of a clustered mailbox server for Get-ClusteredMailboxServerStatus. The register names the owner. */
 
 import { isOn } from './copy-name.ts';
 import { isInMaintenance } from './register/node-maintenance.ts';
@@ -12,7 +9,6 @@ export type ServerState = 'Online' | 'Partially Online' | 'Online Pending' | 'Of
 export interface ServerFacts {
   readonly document: RegisterDocument;
   readonly server: string;
-  /** Hosts that answer. */
   readonly reachableHosts: ReadonlySet<string>;
   /** Storage groups that serve clients at this moment. */
   readonly serving: ReadonlySet<string>;
@@ -28,7 +24,6 @@ export interface ServerStatus {
   readonly failedResources: readonly string[];
 }
 
-/** undefined when there is no such server. */
 export function serverStatus(facts: ServerFacts): ServerStatus | undefined {
   const server = member(facts.document.clusteredMailboxServers, facts.server);
   if (server === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What a host's cluster service (cluster-service.ts) is given, and what it tells of itself. */
+/** The options and the status of a host's cluster service (cluster-service.ts). */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Problem } from '../base/problem.ts';
@@ -16,21 +16,18 @@ export interface ClusterServiceOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timing: ClusterTiming;
-  /** Another run of the same host name has joined: this one leads nothing any more and should end. */
+  /** Another run with the same host name has joined. This one has stepped down and should exit. */
   readonly onSuperseded: () => void;
-  /** Announced by every start. */
   readonly formats: SoftwareFormats;
-  /** The cluster writes what this host's software does not read: it takes no part and should end. */
+  /** This host's software cannot read the cluster's format level. It takes no part and should exit. */
   readonly onUnfit: (problem: Problem) => void;
-  /**
-   * The register says that this host was evicted: it leads nothing, and joins only when it is added again. Told once.
-   */
+  /** Called once after an eviction. The host serves nothing, and joins only when it is added again. */
   readonly onEvicted: () => void;
-  /** Of storage that several hosts reach. */
+  /** For shared storage. */
   readonly fence: FenceHost;
-  /** Absent: this host holds no addresses that move. */
+  /** Absent: this host holds no floating addresses. */
   readonly addresses?: AddressPort;
-  /** What each look at the register shows, several times a second; undefined: no majority answers. */
+  /** Called after each peek, several times a second; with undefined if no majority responded. */
   readonly onPeeked?: (document: RegisterDocument | undefined) => void;
 }
 

@@ -1,8 +1,7 @@
 /**
- * The cluster's times, and the one inequality between them that ownership rests on. The holder counts its lease from
- * the moment it sent the renewal, the watcher its grace from the moment it saw the change (C7), so what is left to
- * fear is that their clocks run at different speeds: with a drift of at most rho on each side,
- * grace * (1 - rho) > lease * (1 + rho) keeps the two intervals apart.
+ * The cluster's timing, and the inequality that ownership relies on. The holder counts its lease from when it sent the
+ * renewal, and the watcher its grace from when it saw the change (C7). The remaining risk is clock drift: with a drift
+ * of at most rho on each side, grace * (1 - rho) > lease * (1 + rho) keeps the two intervals apart.
  *
  * The figures aim at 2.5 s from a kill to the first served client: on average a host dies half a renewal after its
  * last one, so a watcher moves about 1.7 s after the death, and the rest is for fence, change and activation.
@@ -18,9 +17,8 @@ export interface ClusterTiming {
   readonly watchMs: number;
   /** A difference between the wall clock's and the monotonic clock's progress that counts as a pause (C7). */
   readonly clockJumpMs: number;
-  /** Bound of one change of the register. Shorter than the lease, so that a renewal is tried again within it. */
+  /** The timeout of one change of the register. It is shorter than the lease, so that a renewal can be retried. */
   readonly registerTimeoutMs: number;
-  /** Bound of one reading without a ballot. */
   readonly peekTimeoutMs: number;
   /** How long the active copy may take to let its log drain to the target of a planned move. */
   readonly drainTimeoutMs: number;
@@ -52,9 +50,7 @@ export const defaultTiming: ClusterTiming = {
   failbackAfterMs: 600_000,
 };
 
-/**
- * Assumed bound of a clock's error in speed. Real clocks are off by less than 0.05 %; a busy hypervisor is not a clock.
- */
+/** The assumed bound of clock drift. Real clocks are off by less than 0.05 %; the margin is for busy hypervisors. */
 export const CLOCK_DRIFT = 0.05;
 
 /** The two times that hosts must agree on. Set-Cluster -TakeoverTime sets the grace, and the lease follows from it. */
@@ -63,7 +59,7 @@ export type TakeoverTimes = Pick<ClusterTiming, 'leaseMs' | 'graceMs'>;
 export const usualTimes: TakeoverTimes = { leaseMs: defaultTiming.leaseMs, graceMs: defaultTiming.graceMs };
 /** Below it the lease would end before a slow renewal is answered. */
 export const MIN_GRACE_MS = 1_500;
-/** Senders and mail programs wait no longer for an answer. */
+/** Sending servers and mail clients wait no longer for a response. */
 export const MAX_GRACE_MS = 60_000;
 /** Lease and grace are multiples of it, so that each follows from the other without a remainder. */
 export const TIME_STEP_MS = 100;
@@ -76,7 +72,7 @@ export function timeoutScale(graceMs: number, usualGraceMs = usualTimes.graceMs)
   return Math.max(1, graceMs / usualGraceMs);
 }
 
-/** That is over when `graceMs` are, whatever the clocks do. */
+/** The longest lease that has ended when `graceMs` have passed, whatever the drift. */
 export function longestLeaseMs(graceMs: number): number {
   const leaseMs = (graceMs * (1 - CLOCK_DRIFT) - defaultTiming.clockJumpMs) / (1 + CLOCK_DRIFT);
   return Math.floor(leaseMs / TIME_STEP_MS) * TIME_STEP_MS;
@@ -87,7 +83,6 @@ export function shortestGraceMs(leaseMs: number): number {
   return Math.ceil(graceMs / TIME_STEP_MS) * TIME_STEP_MS;
 }
 
-/** Called wherever a timing comes in from a configuration. */
 export function checkTiming(timing: ClusterTiming): void {
   const { leaseMs, graceMs, renewalMs, clockJumpMs, registerTimeoutMs } = timing;
   const marginMs = graceMs * (1 - CLOCK_DRIFT) - leaseMs * (1 + CLOCK_DRIFT);

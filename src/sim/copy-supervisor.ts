@@ -94,7 +94,7 @@ export class CopySupervisor {
     this.#machine.onServing(undefined);
   }
 
-  /** The process of a copy, which opens its files. */
+  /** Starts the process of a copy, which opens its files. */
   #makeCopy(
     clusterService: ClusterService,
     service: SimulatedProcess,
@@ -153,7 +153,7 @@ export class CopySupervisor {
     this.#hasCopy = true;
     const [service, clusterService] = [this.#machine.service(), this.#machine.clusterService()];
     if (service === undefined || clusterService === undefined) return;
-    // A service that stands still may hear of it twice before it goes on.
+    // A paused service may be notified twice before it resumes.
     service.run(() => this.process?.isAlive !== true && this.#startCopy(clusterService, service));
   }
 
@@ -186,14 +186,14 @@ export class CopySupervisor {
     if (process !== this.process) return;
     this.serving = undefined;
     if (this.#options.sharedHome === undefined) return;
-    // What it had applied is nothing that this machine has.
+    // On shared storage this machine keeps nothing of what the process had applied.
     this.copy = undefined;
     this.storage = undefined;
   }
 
   noteDurable(): void {
     const view = this.copy?.copy.view();
-    // A log that is closed, to be cut, says nothing.
+    // A log that is closed for truncation reports nothing.
     if (view !== undefined && view.state !== 'starting' && view.durableLsn > 0)
       this.#machine.home.noteDurable(this.process, view.durableLsn);
   }

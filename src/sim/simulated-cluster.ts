@@ -1,6 +1,6 @@
 /**
- * A whole cluster in one process: nodes, a share with the third vote, a hub, the network between them, and the clients.
- * All chance comes from one seed, all time from one queue, so the same seed tells the same story.
+ * A whole cluster in one process: nodes, a share with the third vote, a hub, the network and the clients. All
+ * randomness comes from one seed and all time from one queue, so the same seed gives the same history.
  */
 import { assert } from '../base/assert.ts';
 import { isProblem } from '../base/problem.ts';
@@ -72,7 +72,7 @@ export class SimulatedCluster {
   readonly #broken = Promise.withResolvers<never>();
   /** Activations that were seen: the first one and every failover or move after it. */
   activations = 0;
-  /** An administrator has taken a loss upon himself: what was acknowledged may be gone from then on. */
+  /** An administrator has accepted a loss, so acknowledged data may be missing from then on. */
   isLossAccepted = false;
   readonly revertedCopies = new Set<string>();
 
@@ -235,12 +235,12 @@ export class SimulatedCluster {
     return this.revertedCopies.has(name) && this.group?.unverified !== undefined;
   }
 
-  /** Lets the world turn until `work` has ended, or a promise is broken. */
+  /** Runs the simulation until `work` has ended or an invariant is violated. */
   run<T>(work: Promise<T>): Promise<T> {
     return this.time.run(Promise.race([work, this.#broken.promise]));
   }
 
-  /** Formed, started, one mailbox, every copy in sync. */
+  /** Forms and starts the cluster, and creates one mailbox. */
   async begin(): Promise<void> {
     await this.#form();
     for (const host of this.hosts) host.start();
@@ -284,13 +284,13 @@ export class SimulatedCluster {
     }
   }
 
-  /** A promise is broken, or something happened that is nobody's promise but ours: the story ends here. */
+  /** Ends the run with a violated invariant or an internal error. */
   break(error: unknown): void {
     this.story.tell('world', `ENDS: ${error instanceof Error ? error.message : String(error)}`);
     this.#broken.reject(error);
   }
 
-  /** An error that nobody handled: in a real process, the end of it; here, a finding. */
+  /** An unhandled error would end a real process. Here it is a finding. */
   unhandled(error: unknown): void {
     const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
     this.break(new Violation(isProblem(error) ? 'unhandled problem' : 'internal error', what));
@@ -300,7 +300,7 @@ export class SimulatedCluster {
     return [this.hub, ...(this.frontEnds?.all ?? []).map(({ hub }) => hub)].map(({ queue }) => queue);
   }
 
-  /** In all queues, and in dumpsters on their way to a second hub; undefined while one of them cannot be read. */
+  /** The messages in all queues, and in dumpsters on their way to a second hub; undefined while one is unreadable. */
   get queuedMessages(): number | undefined {
     const { queues } = this;
     return queues.includes(undefined)
@@ -320,7 +320,7 @@ export class SimulatedCluster {
     return this.#options.movesVotes === true;
   }
 
-  /** Of shared storage: whoever has the files open can be cut off from them. */
+  /** On shared storage: whether a host that has the files open can be fenced. */
   get fencesOff(): boolean {
     return this.#options.sharedStorage?.fence === 'works';
   }
@@ -329,7 +329,7 @@ export class SimulatedCluster {
     return this.register.isReadable(this.votes.indexOf(vote));
   }
 
-  /** The storage group as the register has it, for certain. */
+  /** The storage group in the chosen document. */
   get group(): StorageGroupRecord | undefined {
     return this.register.chosen()?.storageGroups[STORAGE_GROUP];
   }
@@ -343,13 +343,13 @@ export class SimulatedCluster {
     return best;
   }
 
-  /** Who serves, if the register agrees. */
+  /** The serving host, if the register agrees. */
   get owner(): SimulatedHost | undefined {
     const { group, serving } = this;
     return serving?.serving?.epoch === group?.epoch && serving?.name === group?.active ? serving : undefined;
   }
 
-  /** One copy serves, every copy is Healthy and, but in async, in sync. */
+  /** Whether one copy serves, and every copy is Healthy and, except in async, in sync. */
   isWell(): boolean {
     const { group, owner: active } = this;
     if (group === undefined || active === undefined) return false;
@@ -373,7 +373,7 @@ export class SimulatedCluster {
     return summaryCopyStatus(copyFacts(document, STORAGE_GROUP, host.name, host.isUp ? host.view : undefined));
   }
 
-  /** Why it is not well, in words. */
+  /** The state of the register and of each host, for error messages. */
   health(): string {
     const group = this.group;
     const lines = this.hosts.map(({ name, view, isUp, service }) => {
@@ -391,7 +391,7 @@ export class SimulatedCluster {
     return this.time.sleep(ms);
   }
 
-  /** Waits until `isSo`, at most `limitMs` of true time; false when it did not come. */
+  /** Waits until `isSo`, for at most `limitMs` of true time; false on a timeout. */
   async until(isSo: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = this.time.nowMs + limitMs;
     while (!isSo()) {

@@ -1,7 +1,6 @@
 /**
- * A machine of a simulated cluster: a disk, clocks, and, while it is up, the cluster service and one
- * copy, each a process of its own that can end at any moment. The production code runs in them unchanged;
- * what is simulated is everything it touches.
+ * A machine of a simulated cluster: a disk, clocks and, while it is up, the cluster service and one copy. Each of the
+ * two is a process that can end at any moment. The production code runs in them unchanged, on simulated ports.
  */
 import { present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -33,7 +32,7 @@ import { presentSoftware, type SimulatedSoftware } from './software.ts';
 const VOTE_FOLDER = 'cluster';
 /** From the death of the cluster service to its next start. */
 const RESTART_MS = 300;
-/** From the refusal of its version to its start with another one. */
+/** From the refusal of its software version to its start with another one. */
 const UPDATE_MS = 5_000;
 
 export class SimulatedHost {
@@ -42,7 +41,7 @@ export class SimulatedHost {
   readonly clock: MachineClock;
   readonly disk: SimulatedDisk;
   readonly #options: HostOptions;
-  /** Of its copy: on its disk, or where other machines reach it, too. */
+  /** Where its copy's files are: on its own disk, or on shared storage. */
   readonly home: CopyHome;
   #service: SimulatedProcess | undefined;
   readonly #supervisor: CopySupervisor;
@@ -87,7 +86,7 @@ export class SimulatedHost {
     return this.#service !== undefined && !this.#service.isRunning;
   }
 
-  /** For faults that befall one of them alone. */
+  /** For faults that hit only one of the processes. */
   get processes(): Readonly<Record<'service' | 'copy', SimulatedProcess | undefined>> {
     return { service: this.#service, copy: this.#supervisor.process };
   }
@@ -108,22 +107,22 @@ export class SimulatedHost {
     return present(this.#supervisor.copy, 'The host has a copy').copy;
   }
 
-  /** Of the present copy, or of the last one that ran; undefined before the first. */
+  /** The view of the current or last copy; undefined before the first. */
   get view(): CopyView | undefined {
     return this.#supervisor.copy?.copy.view();
   }
 
-  /** Of the copy that runs here now. */
+  /** The view of the copy, if its process is alive. */
   get liveView(): CopyView | undefined {
     return this.#supervisor.process?.isAlive === true ? this.view : undefined;
   }
 
-  /** Who asks its copy for mail. */
+  /** The clients that are connected to its copy. */
   get callers(): readonly string[] {
     return this.#supervisor.copy?.callers ?? [];
   }
 
-  /** How far its log is surely durable: as its copy says, or said before it ended. */
+  /** How far its log is certainly durable, as its copy last reported. */
   get durableLsn(): number {
     return this.home.durableLsn;
   }
@@ -132,21 +131,19 @@ export class SimulatedHost {
     return this.#supervisor.storage?.database;
   }
 
-  /** By which people come in, where nodes have one. */
   frontEnd: SimulatedFrontEnd | undefined;
   software: SimulatedSoftware;
-  /** Of a host that is up, where the set of votes changes. */
+  /** Set while the host is up, if the vote set can change. */
   acceptorSet: AcceptorSet | undefined;
-  /** Why its last start was not let into the cluster. */
+  /** Why the cluster refused its last start. */
   refusal: Problem | undefined;
-  /** It is not started again, whoever meant to: it is outside of what is mended. */
+  /** It is never started again, and repairs leave it out. */
   isGivenUp = false;
 
   /** How often its disk, or that of its vote, was replaced by an empty one, and its log or its database was damaged. */
   readonly losses = { disks: 0, votes: 0, logs: 0, databases: 0 };
   readonly shrinks = new OpenShrinks();
 
-  /** Everything that a start of the machine starts. */
   start(): void {
     if (this.#options.machine !== undefined) return this.#options.machine.start();
     if (this.#service !== undefined || this.isGivenUp) return;
@@ -191,17 +188,13 @@ export class SimulatedHost {
     this.frontEnd?.watchReach(clusterService, clock, story.logger(this.name));
   }
 
-  /** The machine starts. */
   #startOn(clusterService: ClusterService, service: SimulatedProcess): void {
     this.#service = service;
     this.#clusterService = clusterService;
     this.#supervisor.start(clusterService, service);
   }
 
-  /**
-   * It does as it is told: ends, for good when it was evicted; else after a while
-   * somebody installs what its message asks for.
-   */
+  /** Ends the host: for good if it was evicted, or else until the software that `problem` asks for is installed. */
   #shutOut(service: SimulatedProcess, problem?: Problem): void {
     if (this.#service !== service) return;
     this.refusal = problem;
@@ -213,7 +206,7 @@ export class SimulatedHost {
     });
   }
 
-  /** Of the next start. */
+  /** Takes effect at the next start. */
   install(software: SimulatedSoftware): void {
     this.#options.story.tell(this.name, `gets the ${software.software} version`);
     this.software = software;
@@ -284,7 +277,6 @@ export class SimulatedHost {
     this.#replaceCopyDisk();
   }
 
-  /** The plug is pulled. */
   losePower(): void {
     if (this.#options.machine !== undefined) return this.#options.machine.losePower();
     const hadFiles = this.#supervisor.process?.isAlive === true;
@@ -303,7 +295,7 @@ export class SimulatedHost {
     this.#replaceCopyDisk();
   }
 
-  /** There is an empty one in its place. */
+  /** Replaces the copy's disk with an empty one. */
   #replaceCopyDisk(): void {
     this.#supervisor.noteDurable();
     this.home.loseEverything();
@@ -319,7 +311,7 @@ export class SimulatedHost {
     this.#options.story.tell(this.name, 'the disk with its vote is lost');
   }
 
-  /** A loss of power, during which one bit of a log file turns over: any file, below what is known to be durable. */
+  /** A loss of power, during which one bit flips in any log file, below what is known to be durable. */
   rotLog(wanted?: string): boolean {
     const { random, story, logBounds } = this.#options;
     this.losePower();

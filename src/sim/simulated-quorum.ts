@@ -102,7 +102,7 @@ export class SimulatedQuorum {
     return { disk };
   }
 
-  /** Of an administrator, where the set of votes changes. */
+  /** An administrator's register, if the vote set can change. */
   #openSet(name: string, process: SimulatedProcess, clock: Clock, random: SeededRandom): AcceptorSet | undefined {
     const etcd = this.etcd?.access({
       machine: this.#world.clients,

@@ -1,4 +1,4 @@
-/** Changes of the register about addresses that move, and the front ends behind them. As in changes.ts. */
+/** Changes of the register for floating addresses and the state of front ends, in the form of register/changes.ts. */
 import { next } from '../register/changes.ts';
 import { type FloatingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
 import { addressOwners, changeAddresses } from './address-owners.ts';
@@ -7,12 +7,12 @@ import type { FrontEndState } from './front-end-state.ts';
 type Changed = RegisterDocument | undefined;
 
 export interface FloatingAddressSettings {
-  /** None: people use the hosts' own. */
+  /** Empty: clients use the hosts' own addresses. */
   readonly addresses: readonly string[];
   readonly command: string | undefined;
 }
 
-/** `owner`: a clustered mailbox server, or CLUSTER. The holder stays: it learns what is new. */
+/** `owner` is a clustered mailbox server, or CLUSTER. The holder stays, and applies the new settings. */
 export function setAddresses(document: RegisterDocument, owner: string, settings: FloatingAddressSettings): Changed {
   const { addresses, command } = settings;
   return changeAddresses(document, owner, ({ addressHolder }) => {
@@ -32,7 +32,7 @@ export function takeAddresses(document: RegisterDocument, owner: string, host: s
   });
 }
 
-/** Nobody need wait for the lease of a host that stops in good order. */
+/** For a clean stop, so that other hosts need not wait for the lease to expire. */
 export function giveAddressesBack(document: RegisterDocument, host: string): Changed {
   if (addressOwners(document).every(([, { addressHolder }]) => addressHolder !== host)) return undefined;
   const without = <T extends FloatingAddresses>(record: T): T => {

@@ -1,9 +1,9 @@
 /**
- * Who holds the addresses of a clustered mailbox server, or of the cluster? One host at a time, named in the register,
- * whose lease is that of its node. Every front end leads to every storage group, so it need not be the host that
- * serves; that one is preferred, because the way is shorter. Whoever should have them takes them, and nobody is asked
- * to let go: a host that is dead or cut off could not answer. The one before sees it in the register, or its lease
- * ends. A node in maintenance has them only while clients reach no other one as well.
+ * Decides which host holds the floating addresses of a clustered mailbox server or of the cluster. The register names
+ * one holder, under its node's lease. Every front end reaches every storage group, but the host with the active copies
+ * is preferred because the path is shorter. The new holder takes the addresses without asking, since a dead or
+ * partitioned host could not respond. The old holder lets go when it sees the change or its lease expires. A node in
+ * maintenance holds addresses only while clients reach no other node equally well.
  */
 
 import { hostOf } from '../copy-name.ts';
@@ -16,11 +16,10 @@ import { type FrontEndState, isBetterFrontEnd } from './front-end-state.ts';
 
 export interface HolderFacts {
   readonly document: RegisterDocument;
-  /** As in address-owners.ts. */
   readonly owner: string;
-  /** The one that might. */
+  /** The candidate. */
   readonly host: string;
-  /** Its own. Undefined: it has none, or they are still opening. */
+  /** The state of the candidate's front ends. Undefined if it has none, or they are still starting. */
   readonly frontEnd: FrontEndState | undefined;
   /** How long the holder's lease, or the lack of a holder, has been seen unchanged. */
   readonly stoodStillMs: number;
@@ -28,16 +27,16 @@ export interface HolderFacts {
 
 export interface Taking {
   readonly reason: string;
-  /** For so long it must stay so: what is about to come right needs no move. */
+  /** The reason must persist this long, so that a passing problem causes no move. */
   readonly delayMs: number;
 }
 
-/** What is known for certain, such as a cable that is out. */
+/** For a certain failure, such as an unplugged cable. */
 const CLOSED_DELAY_MS = 100;
-/** Two hosts that come back to each other notice it one after the other. */
+/** After a partition, two hosts notice each other at different moments. */
 const DOUBT_DELAY_MS = 500;
 
-/** undefined: this host leaves them where they are. */
+/** Undefined if this host should not take the addresses. */
 export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking | undefined {
   const { document, host, frontEnd, stoodStillMs } = facts;
   const record = addressOwner(document, facts.owner);
@@ -45,7 +44,7 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   const { addressHolder: holder, redundantMachines: machines } = record;
   if (holder === host || !machines.includes(host)) return undefined;
   const leading = busiestHost(document, record);
-  // The others hold back a little, so that they do not duel.
+  // Less preferred hosts wait a little longer, to avoid conflicts.
   const others = [...new Set([leading ?? [], machines].flat())].filter(
     (each) => each === host || (each !== holder && frontEndOf(document, each) !== 'closed'),
   );

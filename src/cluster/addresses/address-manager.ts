@@ -1,10 +1,9 @@
 /**
- * One host's part in the addresses that move: it tells the others how its front ends are, takes the addresses when it
- * should have them, and holds what the register gives to it for as long as its lease runs.
+ * Manages the floating addresses of one host. It publishes the state of the host's front ends, takes addresses when the
+ * host should have them, and holds those that the register assigns to it for as long as its lease runs.
  *
- * As with storage groups, what a peek shows is a ground to try. What is held follows from documents that were certainly
- * decided. Two hosts may hold an address for a moment all the same, and no harm comes of it: both lead to the one copy
- * that serves.
+ * As with storage groups, a peek only justifies an attempt, and only chosen documents decide what is held. Two hosts
+ * may still hold an address briefly. That is harmless, because both lead to the same active copy.
  */
 import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -25,15 +24,14 @@ import type { FrontEndState } from './front-end-state.ts';
 export interface FloatingAddress {
   /** `192.0.2.20` or `192.0.2.20/24`. */
   readonly address: string;
-  /** The program that moves it, where the host is not to do it. */
+  /** The program that moves the address, if the host should not do that itself. */
   readonly command?: string;
 }
 
-/** What the host does for it. */
 export interface AddressPort {
-  /** Whether people reach its front ends. Undefined: it has none, or they are still opening. */
+  /** The state of the host's front ends. Undefined if it has none, or they are still starting. */
   frontEnd(): FrontEndState | undefined;
-  /** All that it holds from now on; told again and again. */
+  /** Sets all the addresses that the host holds from now on. It is called repeatedly. */
   hold(addresses: readonly FloatingAddress[]): void;
 }
 
@@ -46,12 +44,12 @@ export interface AddressManagerOptions {
   readonly timing: ClusterTiming;
 }
 
-/** Whoever takes them looks at the register several times a second. */
+/** A host that wants the addresses polls the register several times a second. */
 const HANDOVER_LIMIT_MS = 1_000;
 
 interface Watched {
   readonly lease: LeaseWatcher;
-  /** Why it should be here, and since when. */
+  /** Why this host should take the addresses, and since when. */
   reason: string | undefined;
   sinceMs: number;
 }
@@ -63,39 +61,38 @@ export class AddressManager {
   #heldUntilMs = Number.NEGATIVE_INFINITY;
   #isBusy = false;
   #isStopped = false;
-  /** While this host stops: told when another one has the addresses. */
+  /** Set while this host stops, and called when another host has the addresses. */
   #onTaken: (() => void) | undefined;
 
   constructor(options: AddressManagerOptions) {
     this.#options = options;
   }
 
-  /** Then the lease of this host is to be renewed. */
+  /** While this is true, the host's lease must be renewed. */
   get isHolding(): boolean {
     return this.#held.length > 0 && !this.#isStopped;
   }
 
-  /** `document` is certainly the register's. */
   chosen(document: RegisterDocument): void {
     if (this.#onTaken !== undefined) return;
     this.#held = addressesHeldBy(document, this.#options.host);
     this.applyHeld();
   }
 
-  /** On the monotonic clock. */
+  /** `untilMs` is on the monotonic clock. */
   leaseHeldUntil(untilMs: number): void {
     this.#heldUntilMs = Math.max(this.#heldUntilMs, untilMs);
     this.applyHeld();
   }
 
-  /** Also while the register does not answer: that is when a lease ends. */
+  /** Also called while the register does not respond, since that is when a lease expires. */
   applyHeld(): void {
     const { port, clock } = this.#options;
     const isHeld = !this.#isStopped && clock.monotonicMs() < this.#heldUntilMs;
     port.hold(isHeld ? this.#held : []);
   }
 
-  /** `isTakingOver`: that brings the addresses along, and a change of their own would only make people wait for it. */
+  /** A failover brings the addresses along, so while `isTakingOver` a separate change would only delay it. */
   onPeek(document: RegisterDocument, nowMs: number, isTakingOver = false): void {
     const owners = addressOwners(document);
     if (owners.every(([, { addresses, addressHolder }]) => addresses === undefined || addressHolder !== undefined))
@@ -129,7 +126,7 @@ export class AddressManager {
     return taking !== undefined && nowMs - watched.sinceMs >= taking.delayMs;
   }
 
-  /** With the mail this host takes what should be where the mail is: nobody waits for two changes. */
+  /** Adds the addresses that should follow a failover to its change, so that clients wait for one change only. */
   withAddressesTaken(document: RegisterDocument): RegisterDocument {
     const { port, host, timing } = this.#options;
     const frontEnd = port.frontEnd();
@@ -141,7 +138,7 @@ export class AddressManager {
     return compose(document, changes) ?? document;
   }
 
-  /** Decided afresh on what the register really holds. */
+  /** Decides again on the register's real content. */
   async #take(facts: Omit<HolderFacts, 'stoodStillMs'>): Promise<void> {
     const { session, clock, logger, timing, host } = this.#options;
     const { owner } = facts;
@@ -158,7 +155,7 @@ export class AddressManager {
       { of: owner === CLUSTER ? 'the cluster' : owner, reason: watched?.reason },
       'this host takes addresses',
     );
-    // Whoever watches began to count when it saw the change, and so later.
+    // Watchers start to count when they see the change, which is later than this.
     this.leaseHeldUntil(sentMs + timing.leaseMs);
   }
 
@@ -171,19 +168,19 @@ export class AddressManager {
       });
   }
 
-  /** This run of the host has no say any more. */
+  /** Releases the addresses for good. */
   end(): void {
     this.#isStopped = true;
     this.applyHeld();
   }
 
-  /** People are answered here until another host has the addresses, if one wants them. */
+  /** Keeps serving clients until another host has taken the addresses, or the time limit has passed. */
   async stop(): Promise<void> {
     const { session, host, clock } = this.#options;
     if (this.isHolding) {
       const taken = Promise.withResolvers<void>();
       this.#onTaken = () => undefined;
-      // Its front ends close soon, and nobody need leave the addresses to it.
+      // This host's front ends close soon, so other hosts should not wait for it to take the addresses.
       await session.change((document) =>
         compose(document, [
           (current) => giveAddressesBack(current, host),

@@ -1,6 +1,6 @@
 /**
- * Whose addresses move: those of each clustered mailbox server, and the cluster's own, behind which any of its nodes
- * may answer. Both are kept, taken and given back in the same way.
+ * The owners of floating addresses: each clustered mailbox server, and the cluster itself, whose addresses any node may
+ * hold. Both kinds are stored, taken and released in the same way.
  */
 import { next } from '../register/changes.ts';
 import { changeServer } from '../register/configuration-changes.ts';
@@ -8,7 +8,7 @@ import { membersOf } from '../register/format-level.ts';
 import { type FloatingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
 import type { FloatingAddress } from './address-manager.ts';
 
-/** No server is called so. */
+/** No server has this name. */
 export const CLUSTER = '';
 
 export interface AddressOwner extends FloatingAddresses {

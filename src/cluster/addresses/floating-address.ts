@@ -1,6 +1,6 @@
 /**
- * An address that moves, as administrators write it: `192.0.2.20`, or with the length of its subnet, `192.0.2.20/24`.
- * The length says on which network card it belongs, where the card itself does not make that clear.
+ * Parses a floating address: `192.0.2.20`, or with a prefix length, `192.0.2.20/24`. The length selects the network
+ * card where the cards' own subnets leave that open.
  */
 import { type IpAddress, isLinkLocal, isSameSubnet, parseIpAddress } from '../networks/ip-address.ts';
 
@@ -11,7 +11,7 @@ export interface WrittenAddress {
   readonly prefixLength: number | undefined;
 }
 
-/** undefined for what is no address that a server could have. */
+/** Undefined if it is not an address that a server could have. */
 export function parseFloatingAddress(written: string): WrittenAddress | undefined {
   const [, address = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(written) ?? [];
   const ip = parseIpAddress(address);
@@ -22,12 +22,12 @@ export function parseFloatingAddress(written: string): WrittenAddress | undefine
   return { text, ip, prefixLength };
 }
 
-/** To compare two that people wrote: `192.0.2.20/24` and `192.0.2.20` are one address. */
+/** For comparisons: `192.0.2.20/24` and `192.0.2.20` are the same address. */
 export function bareAddress(written: string): string {
   return parseFloatingAddress(written)?.text ?? written;
 }
 
-/** One that this list has before, perhaps written otherwise. */
+/** The first duplicate in the list, in any notation. */
 export function findRepeated(list: readonly string[]): string | undefined {
   const bare = list.map(bareAddress);
   return list.find((_, index) => bare.indexOf(bare[index] ?? '') < index);
@@ -40,7 +40,7 @@ export function meansSubnet({ bytes }: IpAddress, prefixLength: number): boolean
   return ofMachine.length > 1 && (!ofMachine.includes('1') || (bytes.length === 4 && !ofMachine.includes('0')));
 }
 
-/** Neither "any", nor a group of receivers. */
+/** Neither the unspecified address nor a multicast one. */
 function isOfOneHost({ bytes }: IpAddress): boolean {
   const [first = 0] = bytes;
   return bytes.length === 4 ? first > 0 && first < 224 : first !== 0xff && bytes.some((byte) => byte !== 0);
@@ -50,18 +50,17 @@ export function isLoopback({ bytes }: IpAddress): boolean {
   return bytes.length === 4 ? bytes[0] === 127 : bytes.every((byte, index) => byte === (index === 15 ? 1 : 0));
 }
 
-/** An address that a network card has. */
 export interface CardAddress {
   readonly card: string;
   readonly address: string;
   readonly prefixLength: number;
 }
 
-/** The address of a card in whose subnet it is. */
+/** The card address whose subnet contains the floating address. */
 export function placeFor(moving: WrittenAddress, cards: readonly CardAddress[]): CardAddress | undefined {
   return cards.find(({ address, prefixLength }) => {
     const own = parseIpAddress(address);
-    // One that was given alone says nothing of the subnet around it.
+    // A /32 or /128 address says nothing about the subnet around it.
     const isAlone = prefixLength === (own?.bytes.length ?? 0) * 8;
     return own !== undefined && !isAlone && isSameSubnet(own, moving.ip, moving.prefixLength ?? prefixLength);
   });

@@ -1,13 +1,13 @@
 /**
- * Do people reach the front ends of this host? As far as it can tell from inside, in three steps, because the last one
- * is a comparison: who hears no other host over the clients' network cannot know whose cable it is. Such a front end is
- * doubtful, and gives way only to one that is not.
+ * Judges whether clients reach the front ends of this host. There are three states, because a host that receives no
+ * heartbeats over the clients' network cannot know whose cable has failed. Its front end is then doubtful, and yields
+ * only to an open one.
  */
 
 /** `closed`: its processes do not answer, or its network card has no cable. */
 export type FrontEndState = 'open' | 'doubtful' | 'closed';
 
-/** Whether people and other mail servers come in at a host with these roles. */
+/** Whether clients and other mail servers connect to a host with these roles. */
 export function isFrontEnd({ roles }: { readonly roles: readonly string[] }): boolean {
   return roles.includes('hub') || roles.includes('access');
 }
@@ -17,7 +17,7 @@ export interface FrontEndFacts {
   readonly answers: boolean;
   /** Whether the address where they listen is on a network card that is up. */
   readonly isConnected: boolean;
-  /** For each other host and network that clients use: whether it is heard. Empty where nothing tells. */
+  /** For each other host and client network: whether its heartbeats arrive. Empty if there are no heartbeats. */
   readonly heard: readonly boolean[];
 }
 
@@ -32,17 +32,17 @@ export function isBetterFrontEnd(one: FrontEndState, other: FrontEndState): bool
   return order.indexOf(one) > order.indexOf(other);
 }
 
-/** A process that is started again is back by then. */
+/** A restarted process is back within this time. */
 const SILENT_MS = 1_500;
 /**
- * A front end that was closed must prove itself: clients are led there, and would be cut off again. Until then it is
- * doubtful, so that it is there when no other one is.
+ * A front end that was closed counts as doubtful for this long, so that clients are not sent there and cut off again,
+ * yet it is still used if no other one is open.
  */
 const REOPENED_AFTER_MS = 5_000;
 /** Front ends that have not opened by then are closed. */
 const START_LIMIT_MS = 15_000;
 
-/** What is told to others: it follows what is seen, and forgives what is over at once. */
+/** The state that is published to other hosts. It follows the observations, but ignores brief failures. */
 export class SteadyFrontEnd {
   #reported: FrontEndState | undefined;
   #beganMs: number | undefined;

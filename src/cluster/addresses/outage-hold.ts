@@ -18,7 +18,7 @@ const CONFIRMATION_MS = 2_000;
 
 export interface AddressClaim {
   readonly hasMajority: boolean;
-  /** Those that are the node's by the last register that it saw. Two nodes may have seen different ones. */
+  /** The node's addresses in the last document that it saw. Two nodes may have seen different documents. */
   readonly addresses: readonly string[];
 }
 

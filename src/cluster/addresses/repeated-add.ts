@@ -2,7 +2,7 @@
  * Decides when the holder of a floating address runs the administrator's `add` again. A cloud's "unassign" takes the
  * address from whichever machine has it, and the previous holder may run its `remove` after this host's `add`: in every
  * planned move, and much later if it was frozen. That host sends a notice afterwards. In case the notice cannot arrive,
- * `add` is also repeated once after the takeover, and periodically while a host is unreachable.
+ * `add` is also repeated once after the failover, and periodically while a host is unreachable.
  */
 
 /** Longer than the program may run (platform/network/address-program.ts). */

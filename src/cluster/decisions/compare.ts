@@ -1,7 +1,7 @@
 /**
- * A disk cannot tell that it was rolled back to a snapshot, and the hint is too old to tell in every case. So a copy
- * that has not caught up with an active copy since its start compares logs before it leads (C15). These functions
- * decide which copies it asks, and what follows if some do not respond (C16).
+ * Decides which peers a copy compares logs with before it becomes active (C15), and what follows if some do not respond
+ * (C16). A disk cannot tell that it was rolled back to a snapshot, and the hint is too old to show it in every case. So
+ * a copy compares logs unless it has caught up with an active copy since its start.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { epochOf } from '../../base/lsn.ts';
@@ -18,7 +18,7 @@ export function isVerified({ verifiedEpoch = 0 }: CopyView, { hint }: StorageGro
   return verifiedEpoch > 0 && verifiedEpoch >= epochOf(hint.lsn);
 }
 
-/** Undefined if the takeover needs no comparison. */
+/** Undefined if the failover needs no comparison. */
 export function decideComparison(
   { copy, storageGroup, document, view }: FailoverFacts,
   decision: FailoverDecision,
@@ -27,7 +27,7 @@ export function decideComparison(
   const group = member(document.storageGroups, storageGroup);
   if (decision.kind !== 'take' || group === undefined || view === undefined) return undefined;
   if (formatLevelOf(document) < neededLevel.rollbacks || group.sharedStorage || group.epoch === 0) return undefined;
-  // A takeover with a loss gives up the other logs on purpose, and leaves a gap of its own.
+  // A lossy failover gives up the other logs on purpose, and leaves a gap of its own.
   const hasLoss = decision.lossy !== null || (group.lossy?.epoch ?? 0) > (view.logEpoch ?? 0);
   if (hasLoss || isVerified(view, group)) return undefined;
   const inSync = group.inSync.filter((other) => other !== copy);
@@ -44,8 +44,8 @@ export function decideComparison(
 }
 
 /**
- * Whether a copy that leads without a response from `silent` has to skip epochs and UIDs. One skip covers a whole
- * absence: a copy that crashes again and again must not use up the UIDs of its folders.
+ * Whether a copy that becomes active without a response from `silent` must skip epochs and UIDs. One skip covers a
+ * whole absence: a copy that crashes repeatedly must not use up the UIDs of its folders.
  */
 export function mustSkipAhead(group: StorageGroupRecord, silent: readonly string[]): boolean {
   const covered = uncomparedCopies(group);

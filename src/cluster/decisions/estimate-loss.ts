@@ -1,7 +1,7 @@
 /**
- * What a copy would lose if it were made active now, as far as anybody can know: the closed log files between the last
- * position that the old active published and the end of this copy's log. The open log file of the old active may hold
- * more; the first record of the new epoch makes up for what nobody can count (C6).
+ * Estimates the loss if a copy became active now: the closed log files between the end of its log and the last position
+ * that the old active copy published. That copy's open log file may hold more. The first record of the new epoch
+ * compensates for what cannot be counted (C6).
  */
 import type { AutoDatabaseMountDial, LogPosition } from '../register/register-document.ts';
 
@@ -23,7 +23,7 @@ export function estimateLoss(hint: LogPosition, mine: LogPosition): LossEstimate
   return { isLossy: true, missingGenerations: Math.max(0, hint.generation - mine.generation) };
 }
 
-/** Lossless tolerates no missing record that is known of, not even one of the open log file. */
+/** Lossless tolerates no record that is known to be missing, not even one of the open log file. */
 export function isWithinDial(loss: LossEstimate, dial: AutoDatabaseMountDial): boolean {
   if (!loss.isLossy) return true;
   return dial !== 'Lossless' && loss.missingGenerations <= DIAL_LOG_FILES[dial];

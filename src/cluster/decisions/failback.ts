@@ -1,17 +1,16 @@
 /**
- * Shall a storage group move back to the node that is preferred, after a failover took it away from
- * there? Never, unless an administrator said so: a move is a pause for clients, and the node that failed
- * once is the likelier one to fail again.
+ * Decides whether a storage group moves back to its preferred node after a failover. It does so only if an
+ * administrator has enabled it: a move pauses clients, and a node that has failed once is more likely to fail again.
  *
  *   prevent     the default: it stays where it is
  *   immediate   as soon as the preferred copy has been in sync for a while without a break
  *   window      the same, within certain hours of the day (UTC)
  *
- * Preferred is who stands first among `copies`. What an administrator moved stays where it was moved to. It is always a
- * move that loses nothing: only a copy in sync is a target, so in async nothing moves back by itself.
+ * The order of `copies` gives the preference. A storage group that an administrator moved stays there. A failback loses
+ * nothing: only an in-sync copy is a target, so in async there is none.
  *
- * A node in maintenance is no target. What it serves all the same, because no other copy could take over or because
- * Start-NodeMaintenance was interrupted, leaves it whatever the policy says.
+ * A node in maintenance is never a target. Whatever the policy, it moves away what it still serves, which happens if no
+ * other copy could take over or Start-NodeMaintenance was interrupted.
  */
 
 import { HOUR_MS } from '../../base/units.ts';
@@ -31,11 +30,10 @@ import {
 export interface FailbackFacts {
   readonly document: RegisterDocument;
   readonly storageGroup: string;
-  /** The active one. */
+  /** The active copy. */
   readonly copy: string;
   /** For how long a copy has been in sync without a break; 0 for one that is not. */
   readonly inSyncForMs: (copy: string) => number;
-  /** Milliseconds since 1970. */
   readonly wallMs: number;
 }
 
@@ -88,7 +86,7 @@ function fitAmong(document: RegisterDocument, group: StorageGroupRecord, copies:
   );
 }
 
-/** From one hour up to, and without, the other; over midnight when the first is the later one. */
+/** From `fromHour` up to but excluding `toHour`. The window spans midnight if `fromHour` is the later one. */
 function isWithin(failback: FailbackPolicy, wallMs: number): boolean {
   if (failback.policy !== 'window') return true;
   const hour = Math.floor(wallMs / HOUR_MS) % 24;

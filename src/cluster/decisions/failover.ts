@@ -1,15 +1,15 @@
 /**
- * Shall this host take a storage group over, now, and as what? The heart of C4 and C5; cases 2 to 11 of the protocol.
+ * Decides whether this host takes a storage group over now, and how (C4 and C5; cases 2 to 11 of the protocol).
  *
- *   owner-restart  the register names this host, but nothing runs here under that epoch: the lock on the data folder
- *                  proves that the earlier process is gone. No lease to wait for; the in-sync set stays, because
- *                  its members still hold everything acknowledged
- *   in-sync        the owner's lease stood still for the grace (or it gave up): this copy has all that was answered
- *   dial           async: at most as many closed log files are missing as the administrators tolerate
- *   forced-after   async: nobody better came for as many hours as they allowed
+ *   owner-restart  the register names this host, but nothing runs here under that epoch. The lock on the data folder
+ *                  proves that the earlier process has ended, so there is no lease to wait for. The in-sync set stays,
+ *                  because its members still hold everything acknowledged
+ *   in-sync        the owner gave up or did not renew for the grace, and this copy has everything acknowledged
+ *   dial           async: no more closed log files are missing than the mount dial tolerates
+ *   forced-after   async: no better copy appeared within the configured number of hours
  *
- * Everything else waits, with the reason in words. Several hosts that may: the later ones in the order of preference
- * hold back a little, so that they do not duel. Only a courtesy: the register's compare decides.
+ * In every other case the copy waits, with a reason. If several hosts may take over, the less preferred ones wait a
+ * little longer to avoid conflicts. Safety does not depend on that: the register's compare-and-set decides.
  */
 
 import { HOUR_MS } from '../../base/units.ts';
@@ -33,35 +33,35 @@ import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.t
 import { copyUnfit, type MayNotMount, mountObstacle } from './mount.ts';
 
 export interface FailoverFacts {
-  /** The one that might. */
+  /** The candidate. */
   readonly copy: string;
   readonly storageGroup: string;
   readonly document: RegisterDocument;
-  /** Undefined when it does not run. */
+  /** Undefined while the copy's process does not run. */
   readonly view: CopyView | undefined;
   /** How long the owner's lease, or the lack of an owner, has been seen unchanged. */
   readonly stoodStillMs: number;
   /** For how long the register has named this host while nothing runs here. */
   readonly ownedIdleMs: number;
-  /** It gave the group up a moment ago, for others to take. */
+  /** The copy has just given the storage group up, for other copies to take. */
   readonly isAbstaining: boolean;
   /** A peer has just proved that this copy lacks acknowledged records (C15). */
   readonly lack?: string | undefined;
-  /** The owner is another copy of the same host, and surely serves nobody: its lease need not be waited for. */
+  /** The owner is another copy on this host and certainly does not serve, so there is no lease to wait for. */
   readonly isOwnerIdle?: boolean;
-  /** By an administrator's word the copy was set back to an earlier point. */
+  /** An administrator has set the copy back to an earlier point. */
   readonly isSetBack?: boolean;
 }
 
-/** The epoch is drawn when it is taken. */
+/** The epoch is chosen later, by the driver. */
 type Loss = Omit<LossyFailover, 'epoch'>;
 
 export type FailoverDecision =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'wait'; readonly reason: string }
-  /** This host owns it, cannot lead, and another copy may: say so in the register. */
+  /** This copy is the owner but cannot serve, and another copy could. */
   | { readonly kind: 'give-up'; readonly reason: string }
-  /** Of shared storage: it could be taken, but for this copy, which may still write. */
+  /** On shared storage: the failover must wait until `copy`, which may still write, is fenced. */
   | { readonly kind: 'fence'; readonly copy: string }
   | {
       readonly kind: 'take';
@@ -70,14 +70,14 @@ export type FailoverDecision =
       readonly lossy: Loss | null;
     };
 
-/** How long the better placed host is left alone with cutting off an owner: such a command may take so long. */
+/** How long each more preferred host gets to fence the owner: a fence command may take this long. */
 const FENCE_TURN_MS = 15_000;
 /**
- * What a copy tells of itself may be this old when it is read here. After a move the hint is of this very moment, and a
- * log that looks too short for it is long enough as soon as the copy speaks again.
+ * A copy's view may be this old. After a move the hint is brand new, so a log that seems too short for it may be long
+ * enough in the copy's next report.
  */
 const VIEW_AGE_MS = 500;
-/** Hosts look at the register at different moments, so one look's head start does not decide who is first. */
+/** Hosts poll at different moments, so a head start of one poll does not decide which is first. */
 const MAINTENANCE_DELAY_POLLS = 4;
 
 export function decideFailover(facts: FailoverFacts, timing: ClusterTiming): FailoverDecision {
@@ -86,7 +86,7 @@ export function decideFailover(facts: FailoverFacts, timing: ClusterTiming): Fai
   if (decision.kind !== 'take' || group === undefined) return decision;
   const [other] = openElsewhere(group, facts.copy);
   if (other === undefined) return decision;
-  // Whoever steps down closes the files, and says so within moments. And one host that switches it off is enough.
+  // An owner that steps down closes the files and reports that soon. And it is enough that one host fences it.
   const detachMs = group.attachment === undefined ? 0 : DETACH_TIMEOUT_MS;
   const patienceMs = timing.graceMs + detachMs + rankOf(facts, group) * FENCE_TURN_MS;
   if (facts.stoodStillMs < patienceMs)
@@ -114,7 +114,7 @@ function decideOwnership(facts: FailoverFacts, timing: ClusterTiming): FailoverD
   return decideWithLoss(facts, group);
 }
 
-/** An administrator's word, given twice: any loss is accepted and recorded. A living owner is not overruled. */
+/** Manual activation, confirmed by the administrator: any loss is accepted and recorded. A live owner stays. */
 export function decideForced(facts: FailoverFacts, timing: ClusterTiming): FailoverDecision {
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (group === undefined || !group.copies.includes(facts.copy)) {
@@ -131,7 +131,7 @@ export function decideForced(facts: FailoverFacts, timing: ClusterTiming): Failo
   return take(facts, group, 'administrator', holdsAll ? null : lossRecord(facts, group, 'administrator'));
 }
 
-/** Nobody serves what is dismounted, so there is no lease to wait for. */
+/** A dismounted storage group is not served, so there is no lease to wait for. */
 function decideSetBack(facts: FailoverFacts, group: StorageGroupRecord): FailoverDecision {
   if (group.mounted) return { kind: 'wait', reason: 'it is mounted: run Dismount-Database first' };
   return take(facts, group, 'administrator', { ...lossRecord(facts, group, 'administrator'), isSetBack: true });
@@ -144,7 +144,7 @@ function decideAsOwner(
   timing: ClusterTiming,
 ): FailoverDecision {
   if (obstacle === undefined) {
-    // A move or a mode's change may have left the set as it was, with the owner in it; it stays (C5).
+    // The in-sync set stays as a move or a change of mode left it, with the owner in it (C5).
     return { kind: 'take', how: 'owner-restart', inSync: group.inSync, lossy: null };
   }
   const patienceMs = obstacle.obstacle === 'behind-hint' ? VIEW_AGE_MS : 0;
@@ -156,21 +156,21 @@ function decideAsOwner(
     : { kind: 'wait', reason: obstacle.reason };
 }
 
-/** Whether another copy may lead by itself once `owner` has given up. In async that one looks at the dial. */
+/** Whether another copy may activate itself once `owner` has given up. In async it still checks the mount dial. */
 export function hasPossibleSuccessor(group: StorageGroupRecord, owner: string): boolean {
   const isCandidate = (other: string): boolean => other !== owner && activatesItself(group, other);
   return hasFailoverTarget(group, owner) || (group.mode === 'async' && group.copies.some(isCandidate));
 }
 
 /**
- * A host renews one lease for all that it has, so a standby copy would wait for ever for an owner whose disk alone is
- * dead. One that recovers first takes the group back, which is why it must be able to do that by itself.
+ * A host renews one lease for all its copies, so a standby copy would wait for ever for an owner whose disk alone has
+ * failed. If the owner recovers first it takes the group back, so it must be able to activate itself.
  */
 function yieldsToStandby(group: StorageGroupRecord, owner: string): boolean {
   return activatesItself(group, owner) && group.copies.some((copy) => traitsOf(group, copy).standby !== undefined);
 }
 
-/** Where no other copy may lead, waiting helps nobody. The pause that is left keeps a failing copy from spinning. */
+/** Without a possible successor a long wait is useless. The remaining pause keeps a failing copy from spinning. */
 function abstains(facts: FailoverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
   const isForOthers = hasPossibleSuccessor(group, facts.copy) || yieldsToStandby(group, facts.copy);
   return facts.isAbstaining && (isForOthers || facts.stoodStillMs < timing.graceMs);
@@ -187,7 +187,7 @@ function isFree(facts: FailoverFacts, group: StorageGroupRecord, timing: Cluster
   return facts.stoodStillMs >= graceMs + (rank + furtherLooks) * timing.watchMs;
 }
 
-/** How many others, better placed, could take it as well. A node in maintenance comes last. */
+/** The number of more preferred copies that could take over too. A node in maintenance comes last. */
 function rankOf({ copy, document }: FailoverFacts, group: StorageGroupRecord): number {
   const candidates = group.mode === 'async' ? group.copies : group.copies.filter((each) => group.inSync.includes(each));
   const trying = candidates.filter((each) => mayTryNow(each, group));
@@ -219,10 +219,7 @@ function lossOf(facts: FailoverFacts, group: StorageGroupRecord): LossEstimate {
   return estimateLoss(group.hint, lastKept(facts));
 }
 
-/**
- * Who was not in sync may have lost records even if it reached the hint: the old
- * owner's last ones were published nowhere.
- */
+/** A copy that was not in sync may lack records even if it reached the hint: the last ones were never published. */
 function lossRecord(facts: FailoverFacts, group: StorageGroupRecord, cause: Loss['cause']): Loss {
   // A backup holds committed records only.
   const switchPoint = facts.view?.restored === true ? undefined : missedSwitchPoint(group, facts.view?.logEpoch);

@@ -1,13 +1,13 @@
 /**
- * What is the next step of a copy that is about to join the in-sync set (C3)? The order matters. First every
- * commit must wait for its word, and only then, when it holds everything, may the register name it: between the
- * two nothing is acknowledged that it lacks.
+ * Decides the next step of a copy that joins the in-sync set (C3). First every commit must wait for the copy's
+ * acknowledgement. The register may list the copy only after that, once it holds the whole log. In this order nothing
+ * is acknowledged that the copy lacks.
  */
 export interface GrowFacts {
   readonly isInSync: boolean;
-  /** It receives records as they are made, and no more from closed files. */
+  /** It receives records as they are written, and no longer from closed log files. */
   readonly isCaughtUp: boolean;
-  /** Every commit waits for its word already. */
+  /** Every commit already waits for its acknowledgement. */
   readonly isJoining: boolean;
   readonly durableLsn: number;
   /** The last record of the active copy's log. */

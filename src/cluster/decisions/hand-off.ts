@@ -1,8 +1,7 @@
 /**
- * May a clustered mailbox server be moved to another machine, and what has to move? The rules of
- * Move-ClusteredMailboxServer: the target is one of its redundant machines, and every copy there is Healthy, so that
- * the move loses nothing and is over at once. All objections are returned, not just the first: an administrator who has
- * to mend three things wants to know of three.
+ * Decides whether Move-ClusteredMailboxServer may move a server, and which storage groups move. The target must be one
+ * of its redundant machines, and every copy there Healthy, so that the move is quick and loses nothing. All objections
+ * are returned, so that the administrator can fix them together.
  */
 
 import type { SummaryCopyStatus } from '../copy-status.ts';

@@ -1,7 +1,8 @@
 /**
- * What it would mean if a node were switched off now, beside those that are in maintenance or down already. What would
- * stop mail is an objection, and no flag overrides it. What only weakens the cluster is a risk, which an administrator
- * may accept. A pair always has one, so its scripts always accept: that must not let them switch off both nodes.
+ * Judges what would happen if a node were switched off now, in addition to the nodes that are in maintenance or down.
+ * What would stop mail is an objection, which no flag overrides. What only weakens the cluster is a risk, which an
+ * administrator may accept. A pair always has a risk, so its scripts always accept; that must not let them stop both
+ * nodes.
  */
 
 import { abbreviatedList } from '../../base/problem.ts';

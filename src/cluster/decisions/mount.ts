@@ -1,9 +1,8 @@
 /**
- * May a copy lead its storage group, as far as the copy itself and the administrators' wishes go? Who owns it
- * is another question (failover.ts).
+ * Decides whether a copy is fit and allowed to be active. failover.ts decides whether it becomes the owner.
  *
- * A copy in sync must reach the hint (C10, case 10): if its log ends earlier, the disk forgot what was promised on it,
- * and to lead with it would turn a local loss into everybody's.
+ * An in-sync copy must reach the hint (C10, case 10). If its log ends earlier, its disk has lost acknowledged records,
+ * and activating it would spread that loss to all copies.
  */
 import type { CopyView } from '../copy-control.ts';
 import type { ClusteredMailboxServerRecord, StorageGroupRecord } from '../register/register-document.ts';
@@ -30,13 +29,11 @@ export type MountObstacle =
 
 export interface MayNotMount {
   readonly obstacle: MountObstacle;
-  /** For the status, in words. */
   readonly reason: string;
-  /** The copy will not get over it alone: another one should lead if it can. */
+  /** The obstacle will not clear by itself, so another copy should become active if one can. */
   readonly isLasting: boolean;
 }
 
-/** undefined: nothing stands in the way. */
 export function mountObstacle(facts: MountFacts): MayNotMount | undefined {
   const behindPeer = facts.lack === undefined ? undefined : lasting('behind-peer', facts.lack);
   return administrativeObstacle(facts) ?? copyUnfit(facts.view) ?? behindHint(facts) ?? behindPeer;
@@ -49,7 +46,7 @@ function administrativeObstacle({ copy, group, server }: MountFacts): MayNotMoun
   return comment === undefined ? undefined : obstacle('suspended', `the copy on ${copy} is suspended: ${comment}`);
 }
 
-/** What even an administrator's force does not override: there is nothing here that could serve. */
+/** The obstacles that even manual activation does not override, because the copy cannot serve at all. */
 export function copyUnfit(view: CopyView | undefined): MayNotMount | undefined {
   if (view === undefined || view.state === 'starting' || view.state === 'stopped') {
     return obstacle('not-ready', 'the copy is starting');
@@ -69,8 +66,8 @@ function behindHint({ copy, group, view }: MountFacts): MayNotMount | undefined 
   }
   if (group.sharedStorage || view === undefined) return undefined;
   const isInSync = group.inSync.includes(copy);
-  // Whoever led wrote a record, and who joined the set held it: an empty log beside that is a new disk, not a small
-  // loss, however few log files the dial tolerates.
+  // Every active copy wrote a record, and every copy that joined the in-sync set held it. So an empty log means a new
+  // disk and not a small loss, whatever the mount dial tolerates.
   if (view.durableLsn === 0 && group.epoch > 0 && !(isInSync && group.inSync.length === 1)) {
     return lasting(
       'behind-hint',

@@ -1,16 +1,15 @@
 /**
- * How long a supervisor waits before it starts a process again that has ended. One that dies as soon as it runs finds
- * its disk or its peer no better a moment later, so each further death in a row doubles the pause, up to a bound.
+ * The pause before a supervisor restarts a process. A process that dies at once will not find its disk or peer in a
+ * better state a moment later, so each further death in a row doubles the pause, up to a limit.
  */
 const FIRST_MS = 100;
 const LONGEST_MS = 5_000;
-/** A process that ran this long is started at once again. */
+/** After a run of this length the pause is reset. */
 const GOOD_RUN_MS = 30_000;
 
 export class RestartPause {
   #nextMs = FIRST_MS;
 
-  /** `ranMs`: from its last start to its end. */
   afterRun(ranMs: number): number {
     const pauseMs = ranMs > GOOD_RUN_MS ? FIRST_MS : this.#nextMs;
     this.#nextMs = Math.min(pauseMs * 2, LONGEST_MS);

@@ -1,15 +1,14 @@
 /**
- * A copy's process died on a healthy host (case 18). The first time it is restarted where it is, which is the quickest
- * way back. If it dies again within the period, something here does not let it live, and another copy leads if one can.
- * The same after a hang: people have waited long enough.
+ * Decides what follows when a copy's process dies on a healthy host (case 18). The first time it is restarted in place,
+ * which is quickest. A second death within the period points to a local cause, so another copy takes over if one can.
+ * The same follows a hang, because clients have already waited long.
  */
 export interface RestartFacts {
   /** Times of its deaths on the monotonic clock, this one included. */
   readonly deathsMs: readonly number[];
   readonly nowMs: number;
-  /** Its host ended it, because it made no progress. */
+  /** Its host killed it because it made no progress. */
   readonly hasHung?: boolean;
-  /** Another copy could lead. */
   readonly hasSuccessor: boolean;
 }
 

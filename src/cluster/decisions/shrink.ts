@@ -1,24 +1,22 @@
 /**
- * Without which copy shall the active one go on? A copy that leaves commits waiting for longer than
- * its bound costs every client that time; shrinking the set costs nobody an answer, but from then
- * on fewer copies may lead (cases 1, 15).
+ * Decides which copy leaves the in-sync set. A slow copy delays every client's commits. Shrinking the set ends the
+ * delay, but leaves fewer copies that may take over (cases 1, 15).
  *
- * One that came back older than it was leaves at once: what it acknowledged before, it may no longer
- * have (C10). One that is not yet in the set and only joining is disconnected instead: it begins to join
- * again, and nobody waits for it meanwhile.
+ * A copy that reconnects with a shorter log leaves at once: it may have lost records that it acknowledged (C10). A copy
+ * that is only joining is disconnected instead. It starts to join again, and no commit waits for it meanwhile.
  */
 import type { ReplicationMode } from '../register/register-document.ts';
 
 /** Another copy, as the active one knows it. */
 export interface CopyDelay {
   readonly host: string;
-  /** The register names it in sync, for certain. */
+  /** The register certainly lists it as in sync. */
   readonly isInSync: boolean;
-  /** A change with it has an unknown outcome: the register may name it. */
+  /** A change that concerns it has an unknown outcome, so the register may list it. */
   readonly isUndecided: boolean;
   /** Its log ends before what it had acknowledged. */
   readonly isOutdated: boolean;
-  /** The oldest commit waits for its word. */
+  /** The oldest commit waits for its acknowledgement. */
   readonly isAwaited: boolean;
   /** Since when it has no connection; undefined while it has one. Monotonic, as `nowMs`. */
   readonly absentSinceMs: number | undefined;
@@ -38,9 +36,9 @@ export interface ShrinkFacts {
 export interface ShrinkPolicy {
   /** How long a commit waits for a copy that is connected and does not acknowledge. */
   readonly slowCopyMs: number;
-  /** For one whose connection is gone. */
+  /** How long it waits for a copy that has disconnected. */
   readonly absentCopyMs: number;
-  /** For one that has not been connected yet: after a takeover it is on its way. */
+  /** How long it waits for a copy that has not connected yet, as after a failover. */
   readonly firstConnectionMs: number;
 }
 
@@ -50,7 +48,7 @@ export interface ShrinkDecision {
   readonly why: string;
 }
 
-/** undefined: wait. sync-strict always waits, async never does, so neither gives a copy up. */
+/** Undefined means wait. Only mode sync drops a copy: sync-strict always waits, and async never does. */
 export function decideShrink(facts: ShrinkFacts, policy: ShrinkPolicy): ShrinkDecision | undefined {
   if (facts.mode !== 'sync') return undefined;
   const outdated = facts.copies.find(({ isOutdated, isInSync }) => isOutdated && isInSync);

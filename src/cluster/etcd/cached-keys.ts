@@ -1,7 +1,7 @@
 /**
- * One host's cache of the keys below register/ (register-keys.ts), and the document that they make. The state is always
- * whole, as of one revision: the head's checksum proves it. Each lease is as new as it was last heard of. Answers may
- * come in any order; an older one changes nothing.
+ * One host's cache of the keys below register/ (register-keys.ts), and the document that they form. The state is always
+ * complete as of one revision, which the head's checksum proves. Each lease has its last received value. Responses may
+ * arrive in any order; an older one changes nothing.
  */
 import { assert } from '../../base/assert.ts';
 import { MAX_REGISTER_VALUE_BYTES } from '../limits.ts';
@@ -45,7 +45,7 @@ export class CachedKeys {
     return this.#revision;
   }
 
-  /** Of anything that it has taken. etcd never answers a later request with an earlier one. */
+  /** The highest revision received. etcd never responds to a later request with an earlier revision. */
   get newestRevision(): number {
     return Math.max(this.#revision, this.#leaseRevision);
   }

@@ -1,7 +1,7 @@
 /**
- * Keeps a host's cache (cached-keys.ts) up to date, and decides when etcd may be believed. Every transaction of the
- * register passes through here. At first, after a failure and after a silence, etcd is checked before anything else is
- * asked of it (etcd-vote.ts): it may have been replaced or restored meanwhile.
+ * Keeps a host's cache (cached-keys.ts) up to date, and decides when etcd can be trusted. Every transaction of the
+ * register passes through here. At the start, after a failure and after a silence, etcd is checked before any other
+ * request (etcd-vote.ts), because it may have been replaced or restored meanwhile.
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
@@ -101,7 +101,7 @@ export class EtcdReader {
     await this.takeState(result, hosts, deadlineMs);
   }
 
-  /** Of a transaction that has read the head and the leases of `hosts`. */
+  /** Takes the result of a transaction that has read the head and the leases of `hosts`. */
   async takeState(result: TransactionResult, hosts: readonly string[], deadlineMs: number): Promise<void> {
     const isKnown = valueIn(result.found, HEAD) === this.cache.head || result.revision < this.cache.revision;
     this.takeLeases(result, hosts);

@@ -1,5 +1,5 @@
 /**
- * The register in etcd, for clusters in which one document that everybody rewrites and polls would be too much.
+ * The register in etcd, for clusters that are too large for one document that every host rewrites and polls.
  * register-keys.ts has its keys.
  *
  *   a change    read what has changed, decide, and write by one transaction. That compares the head, so that all
@@ -7,8 +7,8 @@
  *   a renewal   decide on the cache, write the host's own lease key, and read the head in the same transaction. It does
  *               not compare the head, so no crowd of changes can starve it. If the head has moved, it reads on
  *
- * A takeover compares the owner's lease key. So it comes before a renewal, which then sees it, or it fails. Leases are
- * never etcd's own: those would be timed on a clock that is neither the holder's nor the watcher's.
+ * A failover compares the owner's lease key. So it either precedes a renewal, which then sees it, or it fails. etcd's
+ * own leases are not used: they run on a clock that is neither the holder's nor the watcher's.
  *
  * A timeout is no failure: etcd may apply the write later. So each write also replaces the id in its host's writer key,
  * and compares the one before. The next read shows whether it has happened; the next write makes sure that it never
@@ -48,7 +48,6 @@ export interface EtcdRegisterOptions extends EtcdReaderOptions {
   readonly logger: Logger;
 }
 
-/** One call of change(). */
 interface Call {
   readonly decide: Decide;
   readonly isRenewal: boolean;
@@ -61,7 +60,6 @@ interface Call {
   failure: string;
 }
 
-/** A decision, as a transaction needs it. */
 interface Plan {
   /** None: it leaves the register alone. */
   readonly writes: readonly KeyValue[];
@@ -203,7 +201,7 @@ export class EtcdRegister implements Register {
     return { writes, hosts: [...new Set([...read, ...changed.leases.keys()])], isLeaseOnly };
   }
 
-  /** False: somebody else was faster. */
+  /** False if another host wrote first. */
   async #write(call: Call, { writes, hosts, isLeaseOnly }: Plan): Promise<boolean> {
     const reader = this.#reader;
     const id = `${this.#run}-${++this.#writeCounter}`;

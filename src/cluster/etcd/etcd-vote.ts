@@ -1,14 +1,14 @@
 /**
- * etcd as the only vote. So the register moves there and back as it does between any two sets of votes
- * (quorum/move-votes.ts), and a host that comes late learns from etcd where it has gone. It takes no ballots for single
- * changes: those are transactions (etcd-register.ts). The key `vote` holds an acceptor's state, and what that has
- * accepted lies spread over the register's keys.
+ * etcd as the only vote. The register thus moves into and out of etcd as between any two vote sets
+ * (quorum/move-votes.ts), and a late host finds out from etcd where it has gone. Single changes are transactions
+ * without ballots (etcd-register.ts). The key `vote` holds an acceptor's state, whose accepted value is spread over the
+ * register's keys.
  *
- * It also notices that etcd has gone back, in two ways. The version is below what this host has read before. Or etcd
- * has more revisions than its Raft log accounts for: each revision takes an entry, and a restore from a snapshot keeps
- * the revisions and begins a new log. The second needs no memory, so it also stops a host that was off. Whoever notices
- * writes it down in etcd, and from then on no host's transaction passes. A host that runs may also see the revision
- * fall (etcd-reader.ts); it deletes the owner key, to the same effect.
+ * It also detects a rollback of etcd, in two ways. The version is below one that this host has read. Or etcd has more
+ * revisions than its Raft log accounts for: each revision takes an entry, and a restore from a snapshot keeps the
+ * revisions but begins a new log. The second needs no memory, so it also stops a host that was off. The host that
+ * detects it records that in etcd, and from then on every host's transactions fail. A running host may also see the
+ * revision fall (etcd-reader.ts); it deletes the owner key, to the same effect.
  */
 import * as v from 'valibot';
 import { assert } from '../../base/assert.ts';
@@ -43,7 +43,7 @@ const EVERYTHING: Read = { prefix: REGISTER, changedAfter: 0 };
 const recordSchema = v.object({
   /** Its accepted value is empty. */
   state: v.custom<AcceptorState>(isAcceptorState),
-  /** Of the place as which it has the register. */
+  /** The `since` of the EtcdPlace under which this etcd holds the register. */
   since: v.number(),
   /** Raft index less revision, when it was admitted. Absent: etcd did not tell. */
   spareEntries: v.optional(v.number()),
@@ -59,7 +59,7 @@ interface Loaded {
   /** The most that etcd can have had when it was read, and the least. */
   readonly spareEntries: { readonly now: number; readonly atLeast: number } | undefined;
   readonly version: number;
-  /** Than what this host has read before. */
+  /** The version is below one that this host has read before. */
   readonly isBehind: boolean;
   readonly hasOwner: boolean;
 }
@@ -126,7 +126,7 @@ export class EtcdVote {
     );
   }
 
-  /** undefined: somebody else was faster. */
+  /** Undefined if another host wrote first. */
   async #step(loaded: Loaded, request: AcceptorRequest): Promise<AcceptorReply | undefined> {
     const { record } = loaded;
     this.#mustBeOurs(record, request.identity);

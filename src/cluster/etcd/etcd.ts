@@ -16,7 +16,7 @@ export type KeyValue = readonly [key: string, value: string | undefined];
 export interface StoredKey {
   readonly key: string;
   readonly value: string;
-  /** Of its last change (`mod_revision`). */
+  /** The revision of its last change (`mod_revision`). */
   readonly revision: number;
 }
 
@@ -36,7 +36,7 @@ export interface Transaction {
 
 export interface TransactionResult {
   readonly isAsExpected: boolean;
-  /** Of the whole store, after the transaction. */
+  /** The revision of the whole store after the transaction. */
   readonly revision: number;
   /** What the reads found, all in one list. */
   readonly found: readonly StoredKey[];
@@ -52,12 +52,12 @@ export interface KeyWatcher {
   onEnd(reason: string): void;
 }
 
-/** Of one member, which may lag. */
+/** The status of one member, which may lag. */
 export interface MemberStatus {
   readonly revision: number;
   /**
    * Entries that its Raft log has committed. `etcdctl snapshot restore` begins a new log. Entries that are not yet
-   * applied count too, so while anybody writes, `raftIndex - revision` is too high by those, and falls again. With the
+   * applied count too, so during writes, `raftIndex - revision` is too high by those, and falls again. With the
    * revision of a transaction that began after this answer, the difference is never too high.
    */
   readonly raftIndex: number;
@@ -69,7 +69,7 @@ export interface Etcd {
   watch(key: string, watcher: KeyWatcher): Cancel;
   /** undefined: this user may not ask. */
   status(timeoutMs: number): Promise<MemberStatus | undefined>;
-  /** Drops the history before `revision`, of the whole store. It is no failure if somebody has done so already. */
+  /** Drops the whole store's history before `revision`. It is no failure if that has been done already. */
   compact(revision: number, timeoutMs: number): Promise<void>;
   /** Ends its watches and connections. */
   close(): void;

@@ -1,7 +1,7 @@
 /**
- * What a node watches in place of polling: the head, and the leases of the hosts that it may take something over from.
- * A silent watch proves nothing, since it may be stuck on a member that is cut off. So a key of which nothing is heard
- * is read, and a watch that turns out to have missed a change is opened again.
+ * The keys that a node watches instead of polling: the head, and the leases of the hosts that it may take over from. A
+ * silent watch proves nothing, since it may be stuck on a partitioned member. So a key without events is read, and a
+ * watch that has missed a change is reopened.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -115,7 +115,7 @@ export class KeyWatches {
       this.#options.reader.cache.takeLease(host, value, revision);
     } catch (error) {
       if (!isProblem(error)) throw error;
-      // The read finds the same, and has somebody to tell.
+      // The read hits the same error, and has a caller to report it to.
       this.#isReadDue = true;
     }
   }

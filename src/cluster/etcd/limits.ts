@@ -8,24 +8,23 @@ export function scaledMs(usualMs: number, document: RegisterDocument | undefined
   return Math.round(usualMs * timeoutScale(document?.takeoverMs ?? 0));
 }
 
-/** Of one request, while etcd is quick. A member that hangs must leave time to ask another one before a lease ends. */
+/** The request timeout while etcd is quick. It leaves time to try another member before a lease ends. */
 export const REQUEST_TIMEOUT_MS = 500;
 /** Once requests have timed out: all members may be slow. And of administrators, who may write the whole register. */
 export const LONG_TIMEOUT_MS = 1_400;
-/** A watched key of which nothing was heard for so long is read. Between a renewal's interval and the grace. */
+/** A watched key without an event for this long is read. It lies between the renewal interval and the grace. */
 export const WATCH_SILENCE_MS = 1_000;
 /** After so long without an answer, etcd is checked before it is believed: it may have been restored meanwhile. */
 export const OUTAGE_MS = 1_400;
 /**
- * After an outage all leases have stood still. Their holders get this long to renew before anybody takes over: a
- * request that the outage has swallowed must time out first.
+ * No lease was renewed during an outage. The holders get this long to renew before a failover, because a request that
+ * the outage swallowed must time out first.
  */
 export const AFTER_OUTAGE_MS = LONG_TIMEOUT_MS + 250;
 /** A change waits this long at most for its host's disk to have the register too. */
 export const KEEP_WAIT_MS = 200;
-/** Between two attempts after a failure. */
 export const RETRY_PAUSE_MS = 50;
-/** Whoever writes a revision that is a multiple of this compacts etcd's history. */
+/** The host that writes a revision that is a multiple of this compacts etcd's history. */
 export const COMPACT_EVERY_REVISIONS = 10_000;
 /** About 30 MB. */
 export const KEPT_REVISIONS = 50_000;
@@ -41,7 +40,7 @@ export const COMPACTION_OVERDUE_MS = 2 * HOUR_MS;
 export const SURVEY_INTERVAL_MS = 20_000;
 /** All hosts would see the same, so only the first nodes survey etcd. */
 export const SURVEYING_NODES = 3;
-/** Of a change of the vote that others keep changing. */
+/** The attempts to change the vote while other hosts keep changing it. */
 export const MAX_VOTE_ATTEMPTS = 8;
 /** While etcd does not answer, a host asks a node this often whether the register has left it. */
 export const ASK_AROUND_EVERY_MS = 1_000;

@@ -1,7 +1,7 @@
 /**
- * Which lease keys a decision depends on. A transaction must compare each of them, and cannot compare all: among 64
- * nodes one renews every 6 ms. Decisions are functions of the whole document and say nothing of what they read. So they
- * are given a document that notes it, and no decision that is written later can forget to tell.
+ * Records which lease keys a decision reads. A transaction must compare each of those, and cannot compare all: among 64
+ * nodes one renews every 6 ms. Decisions are functions of the whole document, so they get a document that records the
+ * reads, and no future decision can forget to declare them.
  */
 import { hostOf } from '../copy-name.ts';
 import type { NodeRecord, RegisterDocument, StorageGroupRecord } from '../register/register-document.ts';

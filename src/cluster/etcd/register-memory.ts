@@ -1,7 +1,7 @@
 /**
- * The port by which a host keeps the newest document that it has read in etcd. etcd is somebody else's store: it can be
- * restored from an old snapshot, or be lost. A version below the one kept shows that, and the newest document among all
- * nodes is the register, because whoever changes it keeps it before he acts on it.
+ * The port by which a host stores the newest document that it has read from etcd. etcd is an external store: it can be
+ * lost, or restored from an old snapshot, which a version below the stored one reveals. The newest document among all
+ * nodes is the register, because a host stores each of its changes before acting on it.
  */
 import { member, type RegisterDocument } from '../register/register-document.ts';
 
@@ -13,8 +13,8 @@ export interface RegisterMemory {
 }
 
 /**
- * The register as these hosts have kept it, with the furthest hint that any has seen. The leases are set back to 0,
- * which no owner has: whoever watches one begins to count again, and outwaits every lease of the time before.
+ * The newest of these hosts' documents, with the furthest hint that any has seen. The leases are reset to 0, which no
+ * owner has, so every watcher restarts its count and outwaits every earlier lease.
  */
 export function newestKept(documents: readonly RegisterDocument[]): RegisterDocument | undefined {
   const [newest] = documents.toSorted((left, right) => right.version - left.version);

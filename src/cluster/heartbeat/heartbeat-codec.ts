@@ -1,8 +1,7 @@
 /**
- * A heartbeat as it travels: one small datagram, authenticated with the cluster's key. Its layout stands in
- * docs/internals/formats.md. The code is checked before anything else is read, so that only hosts of this cluster reach
- * the parser; the parser takes any bytes all the same. Sender, receiver and network are inside, so that a datagram
- * cannot be sent back to where it came from, or played on another network.
+ * Encodes and parses a heartbeat: one small datagram, authenticated with the cluster's key (docs/internals/formats.md).
+ * The MAC is checked first, so only hosts of this cluster reach the parser, which accepts any bytes all the same. The
+ * datagram names sender, receiver and network, so it cannot be reflected or replayed on another network.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
@@ -13,7 +12,7 @@ export interface Beat {
   readonly network: string;
   /** 16 hex digits, drawn by every start of the sender. */
   readonly run: string;
-  /** The run of the receiver that the sender last heard: only who hears us can know it. */
+  /** The receiver's run as the sender last received it, which proves that the other direction works. */
   readonly echo: string;
   /** Grows with every datagram of a run. */
   readonly sequence: number;

@@ -1,26 +1,25 @@
 /**
- * What one host can say of the way to one other host over one network. Facts in: a heartbeat came, time passed, this
- * process stood still. Out: up or not.
+ * Tracks whether the link to one other host over one network is up. Its inputs are received heartbeats, the time, and
+ * pauses of this process.
  *
- * A heartbeat counts only when it echoes the run that this process drew at its start. So it proves two things at once:
- * both directions work, and it is not one that somebody recorded before. Within a run the sequence must grow; a run of
- * the peer that was followed by another never counts again.
+ * A heartbeat counts only when it echoes the run id that this process drew at its start. That proves that both
+ * directions work, and that it is not a replay. Within a run the sequence must grow, and a peer's run that was followed
+ * by another never counts again.
  *
- * After it was down, a network is up again only after several heartbeats in a row: one that flaps is not worth the
- * change, and while it flaps the others carry everything.
+ * A link that was down is up again only after several heartbeats in a row, because a flapping network is not worth
+ * switching to while the others carry the traffic.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { HeartbeatSettings } from '../networks/cluster-network.ts';
 import { NOBODY_HEARD } from './heartbeat-codec.ts';
 
-/** `starting`: not heard yet, and not for long enough to call it down. */
+/** `starting`: no heartbeat has arrived yet, and it is too early to call the link down. */
 export type LinkState = 'starting' | 'up' | 'one-way' | 'down';
 export type Received = 'counted' | 'greeting' | 'refused';
 
 /**
- * Whether what runs over the network is to be given up: it worked, or was not known not to. One that
- * was down and is heard again, without being heard itself, is on its way back: what has come about over
- * it since proves more than heartbeats do.
+ * Whether connections over the link should be dropped. Not when a link that was down starts to work one way: it is
+ * recovering, and a connection made since is better evidence than heartbeats.
  */
 export function isLoss(before: LinkState, after: LinkState): boolean {
   const isLost = (state: LinkState): boolean => state === 'down' || state === 'one-way';
@@ -38,7 +37,7 @@ export class HeartbeatLink {
   #sequence = 0;
   #peerRun = NOBODY_HEARD;
   #peerSequence = 0;
-  /** A run that speaks and has not proved yet that it hears us. */
+  /** A run of the peer that has not yet proved that it receives this host's heartbeats. */
   #greetingRun = NOBODY_HEARD;
   #greetedAtMs = Number.NEGATIVE_INFINITY;
   readonly #retiredRuns = new BoundedMap<string, true>(MAX_RETIRED_RUNS);
@@ -61,8 +60,8 @@ export class HeartbeatLink {
   }
 
   /**
-   * What the next datagram to the peer says. Whoever is not heard any more is told so soon: he may hear everybody, and
-   * would believe that all is well with him.
+   * The next datagram to the peer. A peer whose heartbeats no longer arrive is notified soon, because it may still
+   * receive all heartbeats and assume that all is well.
    */
   next(nowMs: number): { readonly sequence: number; readonly echo: string } {
     this.#sequence += 1;
@@ -93,12 +92,11 @@ export class HeartbeatLink {
     this.#peerRun = run;
   }
 
-  /** This process did not run for so long: what it did not hear then says nothing of the network. */
+  /** This process was paused for that long, so the heartbeats that it missed say nothing about the network. */
   stoodStill(forMs: number): void {
     this.#heardAtMs += forMs;
   }
 
-  /** The state as of now. */
   update(nowMs: number): LinkState {
     const silentMs = nowMs - this.#heardAtMs;
     if (silentMs > this.#toleranceMs) {

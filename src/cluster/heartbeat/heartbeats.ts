@@ -1,7 +1,7 @@
 /**
- * Heartbeats between the hosts, on every network that carries more than clients. They say which network works between
- * whom: for the choice of the network of a connection, for giving up connections over a lost one before they fall
- * silent for long, and for the status. They decide nothing about ownership: a lost packet never costs a failover.
+ * Heartbeats between the hosts, on every network that is not for clients only. They show which network works between
+ * which hosts. That serves to choose a connection's network, to drop connections over a lost one early, and for the
+ * status. They decide nothing about ownership: a lost packet never causes a failover.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -31,8 +31,8 @@ export interface HeartbeatsOptions {
 }
 
 /**
- * Hosts hear one after the other of other settings. For so long each sends as often as either wants, and is patient for
- * as long as either allows: no network is lost by a change.
+ * Hosts receive new settings at different times. For this long each uses the shorter interval and the longer timeout of
+ * the old and new settings, so that a change does not make a network seem lost.
  */
 const CHANGE_MS = 60_000;
 

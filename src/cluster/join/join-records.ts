@@ -1,6 +1,6 @@
 /**
- * What the register knows of tokens for new machines, and how that changes. A token is of one use: the first machine
- * that shows it claims it with its key, and may repeat each step until it is a node. Nobody else can.
+ * The register's records of join tokens, and their changes. A token is for one use: the first machine that presents it
+ * claims it with its key. Only that machine may repeat each step, until it is a node.
  */
 
 import { Problem } from '../../base/problem.ts';
@@ -21,19 +21,19 @@ export interface JoinRecord {
    * From format level 7 on.
    */
   readonly kind?: 'witness' | 'with-copies';
-  /** Who has shown it first. */
+  /** The machine that presented the token first. */
   readonly claimedBy?: Claim;
 }
 
 export interface Claim {
   readonly host: string;
-  /** Of its certificate: SHA-256 of the public key, in hex. */
+  /** The SHA-256 of its certificate's public key, in hex. */
   readonly key: string;
 }
 
-/** At once; more are a script that runs wild. */
+/** More open tokens than this indicate a runaway script. */
 export const MAX_JOIN_RECORDS = 16;
-/** By which the clocks of two hosts may differ. */
+/** How far the clocks of two hosts may differ. */
 const CLOCK_TOLERANCE_MS = 5 * MINUTE_MS;
 
 type Changed = RegisterDocument | undefined;

@@ -1,7 +1,7 @@
 /**
- * The token that makes another machine a host of this cluster, as a person carries it: one word. It says where to reach
- * the cluster and whom to trust there, and has a secret. It is in hexadecimal: no letter case, and no sign at which a
- * double click or a shell would stop. Its length and a checksum tell a token that was cut off from a wrong one.
+ * The token with which a machine joins the cluster. It holds the cluster's addresses, the authority to trust, and a
+ * secret. It is one hexadecimal word, so that letter case, a double click or a shell cannot damage it. Its length and a
+ * checksum tell a truncated token from a wrong one.
  *
  *   format u8 · length of all u8 · authority 16 · secret 16 · count of places u8 · places · CRC-32 u32
  *   place: length u8 (+ 128 for a name) · address · port u16
@@ -17,7 +17,7 @@ export interface JoinPlace {
 }
 
 export interface JoinToken {
-  /** Of the cluster's authority: the first half of the SHA-256 of its certificate. */
+  /** The first half of the SHA-256 of the certificate of the cluster's authority. */
   readonly authority: Buffer;
   readonly secret: Buffer;
   /** Hosts that may be asked, best first. */

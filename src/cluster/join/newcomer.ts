@@ -1,6 +1,6 @@
 /**
- * Where a machine that joins is to be found, from what it says of its network cards: on each network of the cluster the
- * card in that subnet. So one line is enough on an ordinary machine, and what is given by hand counts more.
+ * Derives the addresses of a joining machine from its network cards: for each cluster network, the card in that subnet.
+ * So an ordinary machine needs no options. Addresses that the administrator gives take precedence.
  */
 import { Problem } from '../../base/problem.ts';
 import { checkNetworks } from '../networks/check-networks.ts';
@@ -15,7 +15,7 @@ export interface Newcomer {
   readonly networks: Readonly<Record<string, string>>;
   /** Its addresses, first the one by which it has come. */
   readonly cards: readonly string[];
-  /** Absent: it is. */
+  /** Absent: true. */
   readonly isNode?: boolean;
 }
 

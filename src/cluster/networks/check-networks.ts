@@ -1,12 +1,11 @@
 /**
- * Are these networks fit for a cluster? Asked when a cluster is formed, whenever a host reads its configuration, and by
- * Test-ReplicationHealth. What cannot work, or works until the first fault and then not, is refused; what works and
- * leaves one thing on which everything depends is a warning. All findings are returned: who has to mend three things
- * wants to know of three.
+ * Checks a cluster's networks: at formation, whenever a host reads its configuration, and in Test-ReplicationHealth.
+ * What cannot work, or fails at the first fault, is refused. A single point of failure is a warning. All findings are
+ * returned, so that the administrator can fix them together.
  *
- * Refused: an address that is not fixed, addresses of one network in different subnets, two networks in one subnet
- * (which way a packet takes is then the machine's choice, and both go with one cable), nodes without a common network
- * for their traffic, clients or hubs without a way to a node.
+ * It refuses an address that is not fixed, addresses of one network in different subnets, two networks in one subnet
+ * (the machine then chooses the route, and one cable takes both down), nodes without a common network, and clients or
+ * hubs without a route to a node.
  */
 import { addressOn, type ClusterNetwork, mayCarry, type NetworkHost } from './cluster-network.ts';
 import { type IpAddress, isLinkLocal, isPrivateRange, isSameSubnet, parseIpAddress } from './ip-address.ts';

@@ -6,9 +6,9 @@
  *   public    clients only, hubs and access roles among them: nothing between nodes, no heartbeats
  *   mixed     both
  *
- * Which connection takes which network is a pure question: the ones that may carry it, those that are up before those
- * that are not, then by priority. One that heartbeats call down is put last and never left out: heartbeats advise, and
- * a connection that comes about is better evidence than a datagram that did not.
+ * A connection tries the networks that may carry it, first those that are up, then by priority. A network that
+ * heartbeats report as down comes last but is never skipped: a successful connection is better evidence than a lost
+ * datagram.
  */
 export type NetworkRole = 'private' | 'public' | 'mixed';
 

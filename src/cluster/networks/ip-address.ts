@@ -1,6 +1,6 @@
 /**
- * As much of IP addresses as the rules for networks need: read one, compare two by subnet, know the private ranges and
- * those that a machine gives to itself when no server answered it. By hand: the cluster's part imports nothing.
+ * Parses IP addresses, compares subnets, and recognises private and link-local ranges. It is written by hand because
+ * the cluster layer does not import `node:net`.
  */
 
 export interface IpAddress {
@@ -60,7 +60,7 @@ export function nearbyV4(ip: IpAddress, prefixLength: number, taken: readonly st
   return undefined;
 }
 
-/** RFC 3927 and RFC 4291: what a machine draws for itself. */
+/** RFC 3927 and RFC 4291. */
 export function isLinkLocal({ bytes }: IpAddress): boolean {
   const [first = 0, second = 0] = bytes;
   return bytes.length === 4 ? first === 169 && second === 254 : first === 0xfe && (second & 0xc0) === 0x80;

@@ -1,8 +1,7 @@
 /**
- * Changes of the cluster's networks while everything runs, as functions of the list: what a network is for
- * and how much it is preferred; a replication host name, that is, one more address of a node for what nodes
- * say to each other. Each host applies a change to its own list, and a change that is made already changes
- * nothing, so an order may be given again.
+ * Changes of a running cluster's networks, as functions of their list: a network's role and priority, and replication
+ * host names (further addresses of a node for traffic between nodes). Each host applies a change to its own list.
+ * Changes are idempotent, so a command may be repeated.
  */
 import type { ClusterNetwork, HeartbeatSettings, NetworkRole } from './cluster-network.ts';
 import { isSameSubnet, parseIpAddress } from './ip-address.ts';
@@ -81,7 +80,6 @@ export function hostCalled(network: ClusterNetwork, hostName: string): string | 
   return Object.entries(network.hostNames ?? {}).find(([, called]) => called.toLowerCase() === wanted)?.[0];
 }
 
-/** The network in whose subnet `address` is. */
 export function networkOfSubnet(networks: readonly ClusterNetwork[], address: string): ClusterNetwork | undefined {
   const parsed = parseIpAddress(address);
   if (parsed === undefined) return undefined;

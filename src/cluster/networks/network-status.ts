@@ -1,14 +1,13 @@
 /**
- * The state of each cluster network, from what the heartbeats of all hosts say. Two hosts may say different things of
- * one way, each of its own direction; a way works when nobody who was asked calls it lost.
+ * The state of each cluster network, from the heartbeat reports of all hosts. The two ends of a link each report their
+ * own direction, and may disagree. A link works if no queried host reports it as lost.
  */
 import type { LinkStatus } from '../heartbeat/heartbeats.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
 
-/** `Unknown`: nothing is heard of it, because it is for clients only or its hosts run without heartbeats. */
+/** `Unknown`: the network has no heartbeats, because it is for clients only or its hosts run without them. */
 export type NetworkState = 'Up' | 'Partitioned' | 'Down' | 'Unknown';
 
-/** What one host says. */
 export interface HeartbeatReport {
   readonly host: string;
   readonly links: readonly LinkStatus[];

@@ -17,7 +17,7 @@ import type { OverloadWatch } from './overload-watch.ts';
 import type { MoveResponse } from './planned-move.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
-/** A copy that is called to lead begins within this time, unless something is wrong with it. */
+/** A copy that the register names as the owner starts within this time, unless it has a problem. */
 const CALLED_MS = 1_000;
 
 export interface ActivatorOptions extends FailoverDriverOptions, FencingOptions {
@@ -61,7 +61,7 @@ export class Activator {
       inBackground(logger, resource, this.#settle(resource, resource.unsettledEpoch));
   }
 
-  /** Something is about to be served here. */
+  /** Whether a copy on this host is about to become active. */
   isActivating(nowMs: number): boolean {
     const isCalled = [...this.#options.resources.values()].some(
       ({ ownedIdleSinceMs: sinceMs = Number.NEGATIVE_INFINITY }) => nowMs - sinceMs < CALLED_MS,
@@ -70,8 +70,8 @@ export class Activator {
   }
 
   /**
-   * An administrator's force: leads with what is here, and records the loss. Not while another may be active.
-   * `isSetBack`: the copy's log was cut before, on purpose.
+   * Manual activation: the copy becomes active with the log that it has, and the loss is recorded. Refused while
+   * another copy may be active. `isSetBack`: the copy's log was truncated beforehand, on purpose.
    */
   async force(
     resource: CopyResource | undefined,
@@ -97,7 +97,7 @@ export class Activator {
       : { kind: 'moved' };
   }
 
-  /** The register names another copy of this host, and that one neither leads nor is about to. */
+  /** Whether the owner is another copy on this host that is neither active nor about to be. */
   #isOwnerIdle(resource: CopyResource, document: RegisterDocument): boolean {
     const owner = member(document.storageGroups, resource.storageGroup)?.active;
     return isOn(owner, this.#options.host) && !this.#options.hasBusySibling(resource);
@@ -114,9 +114,7 @@ export class Activator {
     return resource.whileBusy(() => this.#driver.settle(resource, epoch));
   }
 
-  /**
-   * The lease is told first, so that a copy that is quick may serve at once. Recovery may take long; renewals go on.
-   */
+  /** The copy gets the lease first, so that it can serve as soon as it is ready. Renewals continue during recovery. */
   async #activate(
     resource: CopyResource,
     { group, formatLevel, sent, previousActive, calledMs }: Acquired,

@@ -1,6 +1,6 @@
 /**
- * What a host does for the storage groups that it leads, at every look at the register: gives one up whose copy hangs
- * while another copy could serve, and moves one back to the node that is preferred, or off a node in maintenance.
+ * Checks the active copies of this host at every poll. It gives a storage group up if its copy hangs and another copy
+ * could serve, and moves one back to its preferred node or off a node in maintenance.
  */
 
 import type { Clock } from '../../base/clock.ts';
@@ -41,13 +41,13 @@ export class ActiveMonitor {
     this.#options = options;
   }
 
-  /** What is to be done for this resource now; resolves when it is done. undefined: nothing. */
+  /** Starts what is due for this copy and returns its promise, or undefined if nothing is due. */
   onPeek(resource: CopyResource, document: RegisterDocument, nowMs: number): Promise<unknown> | undefined {
     const group = member(document.storageGroups, resource.storageGroup);
     if (resource.active === undefined || group === undefined) return undefined;
     const { timing, clock, steppingDown } = this.#options;
     const view = resource.control.view();
-    // Also while it is busy: it may hang in its activation, or in a move.
+    // This comes before the check of `isBusy`: the copy may hang in its activation or in a move.
     if (decideHang(view, group, resource.copy) === 'give-up')
       return steppingDown.giveUpFailed(resource, resource.active.epoch, view.failedMessage ?? '');
     if (resource.isBusy) return undefined;

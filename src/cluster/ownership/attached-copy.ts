@@ -1,10 +1,10 @@
 /**
- * A copy on a file system that only one machine may have mounted. A mount writes by itself, so the files count as open
- * from before the command that attaches until one that detaches has succeeded. Until then the register goes on naming
- * this host in `openedBy`, and another one mounts only after fencing it.
+ * A copy on a file system that only one machine may mount. A mount writes by itself, so the files count as open from
+ * before the attach command until a detach command has succeeded. Until then the register lists this host in
+ * `openedBy`, and another host mounts only after fencing it.
  *
- * Nothing is known of an earlier run of the service, so each run begins by detaching. And nothing is attached that was
- * not detached before: a mount that has outlived another host's writes has a wrong picture of the disk.
+ * The state of an earlier run is unknown, so each run begins by detaching. Every attach follows a detach, because a
+ * mount that has outlived another host's writes has a stale cache of the disk.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -14,7 +14,7 @@ import { DETACH_RETRY_MS } from '../limits.ts';
 import { type OpenFiles, SharedCopy, type SharedCopyOptions } from './shared-copy.ts';
 
 export interface AttachedCopyOptions extends SharedCopyOptions {
-  /** Resolves when the step is surely done, and no earlier one can still have an effect. Ends within a bound. */
+  /** Resolves when the step is certainly done and no earlier one can still take effect. It has a timeout. */
   readonly run: (step: 'attach' | 'detach') => Promise<void>;
   readonly storageGroup: string;
   readonly clock: Clock;
@@ -34,7 +34,7 @@ export class AttachedCopy extends SharedCopy {
     this.#options = options;
   }
 
-  /** Once, when no process of an earlier run has the files. */
+  /** Call it once, when no process of an earlier run has the files open. */
   async start(): Promise<void> {
     if (!this.#hasEnded) await this.#detach();
   }
@@ -76,7 +76,7 @@ export class AttachedCopy extends SharedCopy {
     }
   }
 
-  /** Resolves after one attempt, however it went; further ones follow by themselves. */
+  /** Resolves after one attempt, whatever its result. Retries follow in the background. */
   #detach(): Promise<void> {
     this.#state = 'detaching';
     this.#attempt = this.#options.run('detach').then(

@@ -12,29 +12,28 @@ export class CopyResource {
   readonly storageGroup: string;
   readonly control: CopyControl;
   readonly watcher = new LeaseWatcher();
-  /** Set while this run leads the group: from the moment the register says so until it stepped down. */
+  /** Set from the moment the register names this copy as the owner until it steps down. */
   active: ActivationGrant | undefined;
-  /** On the monotonic clock: the copy may answer until then, unless it has said that it has stepped down. */
+  /** The copy may serve until this monotonic time, unless it has confirmed that it stepped down. */
   leasedUntilMs = Number.NEGATIVE_INFINITY;
   #changesUnderWay = 0;
-  /** Outcome of a takeover that is not known: it stays fenced at this epoch. */
+  /** The epoch of a failover whose outcome is unknown. The copy stays fenced at it. */
   unsettledEpoch: number | undefined;
-  /** The last epoch that was settled: asking once more would bring nothing new. */
+  /** The last epoch whose outcome was found out; there is no need to query it again. */
   settledEpoch = 0;
-  /** Before this time others may lead, not this host. */
+  /** Until this time the copy leaves the storage group to other copies. */
   abstainUntilMs = Number.NEGATIVE_INFINITY;
   /** Since when the register has named this host while nothing runs here. */
   ownedIdleSinceMs: number | undefined;
-  /** It serves, and the register does not say so yet. */
+  /** Set while the copy serves and the register has not recorded that yet. */
   served: NowServed | undefined;
-  /** Why nothing happens, for the status. */
+  /** Why the copy is not activated, for status commands. */
   waitReason: string | undefined;
   isDetached = false;
   /** A change that records its findings is in progress. */
   isReporting = false;
-  /** Why its last comparison forbade it to lead, and until when that holds without asking the peers again. */
+  /** Why the last log comparison forbade activation, and until when that holds without a new comparison. */
   lack: { readonly reason: string; readonly untilMs: number } | undefined;
-  /** Who has a copy, as it was told last. */
   #sentCopyList = '';
 
   constructor(copy: string, storageGroup: string, control: CopyControl) {
@@ -43,7 +42,7 @@ export class CopyResource {
     this.control = control;
   }
 
-  /** A takeover or a move is under way; nothing else is begun, but the way back of a copy that hangs in it. */
+  /** A failover or a move is in progress. Nothing else starts meanwhile, except giving up a copy that hangs. */
   get isBusy(): boolean {
     return this.#changesUnderWay > 0;
   }
@@ -58,8 +57,8 @@ export class CopyResource {
   }
 
   /**
-   * A copy that has promised an epoch which the register does not know (its host died over a takeover) refuses its
-   * active for ever, unless somebody finds out that the takeover came to nothing.
+   * If a host dies during a failover, its copy may have promised an epoch that the register does not know. That copy
+   * would refuse the active copy for ever, so the service must find out whether the failover happened.
    */
   notePromise(document: RegisterDocument): void {
     const epoch = this.control.view().epochSeen;
@@ -77,7 +76,7 @@ export class CopyResource {
     this.control.copiesChanged(known);
   }
 
-  /** An activation leaves the copy with the list of its grant, which may be older or newer than the one told last. */
+  /** An activation gives the copy the list in its grant, which may be older or newer than the one sent last. */
   invalidateCopyList(): void {
     this.#sentCopyList = '';
   }

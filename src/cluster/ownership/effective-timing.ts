@@ -1,8 +1,8 @@
 /**
- * The times that this host goes by, as parts of one ClusterTiming that is read whenever it is needed. What is in use is
- * never a longer lease nor a shorter grace than the register has of this host (takeover-times.ts): what is safe at once
- * is done before it is said, the rest after. A change whose outcome is not known is obeyed as if it had happened, until
- * the register answers again. The register's timeouts grow with the grace.
+ * The timing in effect on this host, as one ClusterTiming with live getters. The host never uses a longer lease or a
+ * shorter grace than the register records for it (takeover-times.ts). It applies a safe change before recording it, and
+ * any other change afterwards. A change with an unknown outcome counts as possibly made until the register responds
+ * again. The register's timeouts grow with the grace.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -17,18 +17,18 @@ export interface EffectiveTimingOptions {
   readonly session: Pick<NodeSession, 'change' | 'isCurrentIn'>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** As long as nobody has changed anything. */
+  /** The timing while no administrator has changed it. */
   readonly timing: ClusterTiming;
 }
 
 export class EffectiveTiming {
   readonly timing: ClusterTiming;
   readonly #options: EffectiveTimingOptions;
-  /** As the register certainly had it. */
+  /** This host's times in the last chosen document. */
   #recorded: TakeoverTimes;
-  /** What this host has tried to say. */
+  /** Times that this host tried to record, with an unknown outcome. */
   #attempted: TakeoverTimes | undefined;
-  /** How far it may go, as it has seen since `#aimedMs`. */
+  /** The times that the host may move to, as seen since `#aimedMs`. */
   #aim: TakeoverTimes | undefined;
   #aimedMs = 0;
   #isBusy = false;
@@ -74,7 +74,6 @@ export class EffectiveTiming {
     return [this.#attempted, this.#aim].reduce<TakeoverTimes>((one, other) => safest(one, other), this.#recorded);
   }
 
-  /** `document` is certainly the register's. */
   chosen(document: RegisterDocument): void {
     this.#guessedScale = undefined;
     const node = member(document.nodes, this.#options.host);
@@ -82,7 +81,7 @@ export class EffectiveTiming {
     this.#recorded = isUsual ? this.#options.timing : obeyedBy(node);
   }
 
-  /** What a peek shows: what is safe to follow is followed, the rest is asked of the register. */
+  /** Applies at once what is safe, and requests the rest from the register. */
   onPeek(document: RegisterDocument, nowMs: number): void {
     const aim = reachableTimes(document);
     if (aim?.leaseMs !== this.#aim?.leaseMs) this.#aimedMs = nowMs;
@@ -109,7 +108,6 @@ export class EffectiveTiming {
     if (outcome.kind === 'changed') logger.info({ ...this.#recorded }, 'the takeover time changes');
   }
 
-  /** Undefined: there is nothing new to say. */
   #next(document: RegisterDocument): TakeoverTimes | undefined {
     const reachable = reachableTimes(document);
     const before = obeyedBy(member(document.nodes, this.#options.host));
@@ -127,7 +125,7 @@ export class EffectiveTiming {
   }
 }
 
-/** What is right whichever of the two is in the register. */
+/** The times that are safe whichever of the two is in the register. */
 function safest(one: TakeoverTimes, other: TakeoverTimes | undefined): TakeoverTimes {
   if (other === undefined) return one;
   return { leaseMs: Math.min(one.leaseMs, other.leaseMs), graceMs: Math.max(one.graceMs, other.graceMs) };

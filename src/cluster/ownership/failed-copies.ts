@@ -1,7 +1,7 @@
 /**
- * Copies of this host that own a storage group and cannot serve it. The host renews one lease for all that it has, so
- * no other copy would ever see that lease end: the group has to be given up from here. That happens by itself after
- * the death of a process (case 18), and by an administrator's word where no copy may lead without one.
+ * Gives up storage groups whose owning copy on this host cannot serve. The host renews one lease for all its copies, so
+ * no other host would see that lease expire. It happens automatically after a process has died (case 18), and on an
+ * administrator's command where no other copy may activate itself.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { RequestResult } from '../copy-control.ts';
@@ -12,23 +12,22 @@ import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
-/** Of each copy. */
+/** Per copy. */
 const MAX_REMEMBERED_DEATHS = 16;
 
 export interface FailedCopiesOptions {
   readonly clock: Clock;
   readonly timing: ClusterTiming;
   readonly steppingDown: SteppingDown;
-  /** As last seen. */
   readonly groupOf: (resource: CopyResource) => StorageGroupRecord | undefined;
-  /** Another copy of the same storage group on this host leads, or is about to. */
+  /** Whether another copy of the same storage group on this host is active, or about to be. */
   readonly hasBusySibling: (resource: CopyResource) => boolean;
 }
 
 export interface Death {
-  /** It was ended because it made no progress. */
+  /** The process was killed because it made no progress. */
   readonly hasHung: boolean;
-  /** Under which it served. */
+  /** The epoch under which it served, if it did. */
   readonly epoch: number | undefined;
 }
 
@@ -41,12 +40,11 @@ export class FailedCopies {
     this.#options = options;
   }
 
-  /** Of the process that died last. */
   lastResource(key: string): CopyResource | undefined {
     return this.#dead.get(key)?.resource;
   }
 
-  /** `resource` is detached. 'give-up' has been asked of the register when it resolves. */
+  /** `resource` is already detached. If the result is 'give-up', that change has been sent to the register. */
   async died(
     key: string,
     resource: CopyResource,
@@ -57,7 +55,7 @@ export class FailedCopies {
     const deathsMs = [...(this.#dead.get(key)?.deathsMs ?? []), nowMs].slice(-MAX_REMEMBERED_DEATHS);
     this.#dead.set(key, { resource, deathsMs });
     const group = groupOf(resource);
-    // A takeover in async may lose something. It is worth that only where a restart is unlikely to help.
+    // A failover in async may lose data, so it is worthwhile only where a restart is unlikely to help.
     const inherits = servedEpoch === undefined || hasHung ? hasPossibleSuccessor : hasFailoverTarget;
     const isInherited = group !== undefined && inherits(group, resource.copy);
     const decision = decideRestart({ deathsMs, nowMs, hasHung, hasSuccessor: isInherited }, timing);
@@ -81,7 +79,7 @@ export class FailedCopies {
     );
   }
 
-  /** Under which the register names a copy that serves nobody, such as one that dies at each start. */
+  /** The epoch under which the register names a copy that does not serve, such as one that dies at each start. */
   #idleEpoch(resource: CopyResource): number | undefined {
     const group = this.#options.groupOf(resource);
     return group?.active === resource.copy && !this.#options.hasBusySibling(resource) ? group.epoch : undefined;

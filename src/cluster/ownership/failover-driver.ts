@@ -1,7 +1,7 @@
 /**
- * Performs a takeover: compare logs (C15), fence, change, and only then lead (C4). What makes it safe is what it does
- * not do: it never acts on a document that it has not changed itself, decides afresh on what the register really holds,
- * and never lifts a fence while a change that was sent may still come true.
+ * Performs one failover: compare logs (C15), fence the copy, then change the register (C4). Three rules make it safe.
+ * It acts only on a document that it has changed itself. It decides again on the register's real content. It never
+ * lifts a fence while a change that it sent may still take effect.
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
@@ -31,7 +31,7 @@ export interface Acquired {
   /** When the change was sent: the lease counts from here. */
   readonly sent: ClockReading;
   readonly previousActive: string | null;
-  /** On the monotonic clock: since when this copy was to lead. */
+  /** The monotonic time since which this copy was due to become active. */
   readonly calledMs: number;
 }
 
@@ -40,7 +40,7 @@ export interface FailoverDriverOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timing: ClusterTiming;
-  /** What moves with the mail. */
+  /** Floating addresses move in the same change. */
   readonly addresses: Pick<AddressManager, 'withAddressesTaken'> | undefined;
 }
 
@@ -60,12 +60,12 @@ export class FailoverDriver {
     this.#addresses = options.addresses;
   }
 
-  /** A takeover asks the register now, or is about to. */
+  /** Whether a failover is in progress. */
   get isTaking(): boolean {
     return this.#underWay > 0;
   }
 
-  /** undefined: not taken, or not known (then `resource.unsettledEpoch` is set). `seen`: what the watcher saw last. */
+  /** Undefined if it failed or the outcome is unknown (which sets `unsettledEpoch`). `seen` is the last peek. */
   async take(
     resource: CopyResource,
     seen: RegisterDocument,
@@ -90,8 +90,7 @@ export class FailoverDriver {
     const silent = await this.#compare(resource, seen, decide);
     if (silent === undefined) return undefined;
     const skips = mustSkipAhead(group, silent);
-    // The copy may have promised more than the register ever got to know: in a
-    // run that died before its change was made.
+    // The copy may have promised a higher epoch than the register knows, in a run that died before its change.
     const epoch = Math.max(group.epoch + (skips ? UNVERIFIED_EPOCH_SKIP : 0), resource.control.view().epochSeen) + 1;
     if (epoch > MAX_EPOCH || !(await this.#fence(resource, epoch))) return undefined;
     const draws = this.#session.leaseDraws();
@@ -112,7 +111,7 @@ export class FailoverDriver {
       const claim = { ...draws.next(), copy, storageGroup, expected, epoch, inSync, lossy, isAlone };
       const taken = failOver(document, claim);
       if (taken === undefined) return undefined;
-      // One change: nobody who leads is taken for a late or a suspended copy, whoever dies after it.
+      // All in one change, so that no crash leaves an active copy marked as standby or suspended.
       const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
       const led = endStandby(resumed, storageGroup, copy) ?? resumed;
       const view = resource.control.view();
@@ -127,7 +126,7 @@ export class FailoverDriver {
     return taken && { ...taken, calledMs };
   }
 
-  /** The peers that the copy leads without (C16); undefined if it must not lead, unless an administrator says so. */
+  /** Returns the peers that did not respond (C16), or undefined if only manual activation may use this copy. */
   async #compare(
     resource: CopyResource,
     seen: RegisterDocument,
@@ -149,7 +148,7 @@ export class FailoverDriver {
     return undefined;
   }
 
-  /** `taken` with its story. An owner that goes on where it was has none. */
+  /** Adds the failover to the history in `taken`. An owner's restart is not listed. */
   #withHistory(
     before: RegisterDocument,
     taken: RegisterDocument,
@@ -166,17 +165,17 @@ export class FailoverDriver {
     return withPastFailover(taken, { storageGroup, epoch, from, to: copy, how, ...reason, atMs, silentMs, lossy });
   }
 
-  /** Finds out what became of a takeover whose outcome is unknown. */
+  /** Finds out whether a failover with an unknown outcome took effect. */
   async settle(resource: CopyResource, epoch: number): Promise<void> {
     const outcome = await this.#session.change(() => undefined);
     if (outcome.kind !== 'unchanged') return;
     resource.unsettledEpoch = undefined;
     resource.settledEpoch = epoch;
-    // If it did happen, the next look finds this host the owner, and takes it again under a higher epoch (C5).
+    // If it did, the next poll shows this host as the owner, and it takes over again under a higher epoch (C5).
     if (outcome.document !== undefined) await this.#unfenceUnlessUsed(resource, epoch, outcome.document);
   }
 
-  /** An epoch that somebody leads is no broken promise: the fence is right where it is. */
+  /** If the register has reached the promised epoch, that epoch is in use and the fence must stay. */
   async #unfenceUnlessUsed(resource: CopyResource, epoch: number, document: RegisterDocument): Promise<void> {
     const group = member(document.storageGroups, resource.storageGroup);
     if (group === undefined || group.epoch < epoch) await this.#unfence(resource, epoch);
@@ -189,7 +188,7 @@ export class FailoverDriver {
       if (await withDeadline(this.#clock, deadlineMs, 'fence the copy', resource.control.fence(epoch))) return true;
     } catch (error) {
       reason = messageOf(error);
-      // It may yet be stored. But nothing was asked of the register, so it need not stay.
+      // The copy may still store the fence. Nothing was sent to the register, so it can be lifted.
       if (resource.unsettledEpoch === undefined) await this.#unfence(resource, epoch);
     }
     resource.waitReason = reason;
@@ -206,7 +205,7 @@ export class FailoverDriver {
   ): Promise<Omit<Acquired, 'calledMs'> | undefined> {
     const document = documentOf(outcome);
     if (document === undefined) {
-      // 'unavailable' says that this change was never sent; one before it, still unknown, may have been.
+      // 'unavailable' means that this change was never sent. An earlier one with an unknown outcome may have been.
       const isSafe = outcome.kind !== 'unknown' && resource.unsettledEpoch === undefined;
       if (isSafe) await this.#unfence(resource, epoch);
       else resource.unsettledEpoch = epoch;
@@ -223,7 +222,7 @@ export class FailoverDriver {
   }
 
   async #unfence(resource: CopyResource, epoch: number): Promise<void> {
-    // A copy that hangs must not keep its resource busy. It hears its orders in their order when it goes on.
+    // A hung copy must not keep its resource busy. It handles its commands in order when it resumes.
     const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
     try {
       await withDeadline(this.#clock, deadlineMs, 'unfence the copy', resource.control.unfence(epoch));

@@ -1,8 +1,8 @@
 /**
- * Before a host takes over files that another one may still have open, that one must be cut off from them: a lease that
- * has run out does not hold back a write that a paused machine sends when it wakes, and plain storage refuses nothing.
- * What cuts it off is the administrator's own command, which switches the machine or its way to the storage off. Only
- * when it has succeeded the register hears that the files are closed, and the takeover goes on as any other.
+ * Fences a host that may still have shared files open, before another host takes them over. An expired lease does not
+ * stop a write that a paused machine sends when it wakes, and plain storage refuses nothing. The administrator's fence
+ * command switches off the machine or its path to the storage. Only when it has succeeded does the register record the
+ * files as closed, and the failover continues as usual.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -13,7 +13,7 @@ import type { StorageGroupRecord } from '../register/register-document.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
 
-/** Resolves when `host` surely writes no more, however it was paused. */
+/** Resolves when `host` can no longer write, even if it is only paused. */
 export type FenceHost = (host: string, command: string) => Promise<void>;
 
 export interface FencingOptions {

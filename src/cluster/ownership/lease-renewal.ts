@@ -1,7 +1,6 @@
 /**
- * The renewals of a host's lease: one change of the register that carries the lease, the hints, what was given up, and
- * who serves since a takeover. Its answer extends the leases of the copies that are active here, counted from when the
- * change was sent.
+ * Renews a host's lease. One change of the register carries the lease, the hints, the storage groups given up, and the
+ * ends of failovers. Its outcome extends the leases of the active copies, counted from when the change was sent.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { AddressManager } from '../addresses/address-manager.ts';
@@ -37,12 +36,11 @@ export class LeaseRenewal {
     this.#hints = new PendingHints(options.host);
   }
 
-  /** Rides on the next renewal. */
   postHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestResult> {
     return this.#hints.post(storageGroup, epoch, hint);
   }
 
-  /** Whoever waits for a hint learns that its fate is not known. */
+  /** Resolves all pending hints as 'unknown'. */
   dropHints(): void {
     this.#hints.take().settle(undefined);
   }
@@ -73,7 +71,7 @@ export class LeaseRenewal {
     if (document !== undefined && reading !== undefined) this.#extendAll(document, reading);
   }
 
-  /** `sent`: when the change that holds the lease was sent. It is one for all that this host has. */
+  /** `sent` is when the change with the lease was sent. One lease covers all copies and addresses of the host. */
   extend(resource: CopyResource, epoch: number, sent: ClockReading): void {
     const { monotonicMs: sentMs } = sent;
     const untilMs = sentMs + this.#options.timing.leaseMs;
@@ -88,14 +86,13 @@ export class LeaseRenewal {
     return steppingDown.givenUp.length > 0 || [...resources.values()].some((resource) => resource.active !== undefined);
   }
 
-  /** What the register knows now. */
   #forget(served: readonly NowServed[]): void {
     for (const resource of this.#options.resources.values()) {
       if (resource.served !== undefined && served.includes(resource.served)) resource.served = undefined;
     }
   }
 
-  /** One line when it begins to fail, one when it is over. */
+  /** Logs once when renewals begin to fail, and once when they recover. */
   #note(outcome: ChangeOutcome): void {
     const isRenewed = outcome.kind === 'changed';
     if (isRenewed !== this.#isRenewing) {

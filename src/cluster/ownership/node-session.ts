@@ -1,6 +1,6 @@
 /**
- * One run of a host in the register: its incarnation, its lease numbers, and every change it makes. Whatever a change
- * proves to be in the register is handed on, in order, before the change's caller goes on.
+ * One run of a host in the register: its incarnation, its lease numbers, and every change that it makes. Each chosen
+ * document is passed to `onChosen`, in order, before the caller of the change continues.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -20,11 +20,11 @@ export interface NodeSessionOptions {
   /** The timeout with the default takeover time. */
   readonly retryMs: number;
   readonly onJoinTimedOut: () => void;
-  /** A document that was certainly the register's, never older than the one before. */
+  /** Gets each chosen document, never one that is older than the one before. */
   readonly onChosen: (document: RegisterDocument) => void;
   readonly onSuperseded: () => void;
   readonly formats: SoftwareFormats;
-  /** The cluster writes what this run's software does not read: it does nothing more (C11). */
+  /** This run's software cannot read the cluster's format level, so the run does nothing more (C11). */
   readonly onUnfit: (problem: Problem) => void;
 }
 
@@ -56,14 +56,14 @@ export class NodeSession {
 
   /**
    * The register has a lease number of this run that this process has not drawn: the machine was reverted to a snapshot
-   * with its memory. All that its processes believe is outdated, so they have to start again (C15).
+   * with its memory. The state of all its processes is outdated, so they must restart (C15).
    */
   #wasRolledBack(document: RegisterDocument): boolean {
     const node = member(document.nodes, this.host);
     return node !== undefined && node.incarnation === this.#incarnation && node.lease > this.#lease;
   }
 
-  /** Draws an incarnation. Tried again until it is known which one: until then this run does nothing else. */
+  /** Draws an incarnation. The service retries this, and does nothing else, until it knows its incarnation. */
   async join(): Promise<void> {
     const { clock, retryMs, onJoinTimedOut } = this.#options;
     const startMs = clock.monotonicMs();
@@ -134,8 +134,8 @@ export class NodeSession {
 }
 
 /**
- * The lease numbers that one change tried, each drawn once and never again, with the moment it was drawn: before
- * anybody can have seen it. Which of them took effect, and so from when the lease counts, shows in the document.
+ * The lease numbers that the attempts of one change drew, each with the time of the draw, which is before any other
+ * host can have seen it. No number is reused. The document shows which one took effect, and so when the lease began.
  */
 export class LeaseDraws {
   readonly #draw: () => NodeClaim;

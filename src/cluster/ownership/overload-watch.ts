@@ -77,7 +77,7 @@ export class OverloadWatch {
     if (deposed.length > 0) this.#noteFailover(nowMs);
   }
 
-  /** Whether a takeover that is due should wait, because the owner is probably only slow. */
+  /** Whether a failover that is due should wait, because the owner is probably only slow. */
   delays(resource: CopyResource, document: RegisterDocument, nowMs: number): boolean {
     const group = member(document.storageGroups, resource.storageGroup);
     if (group === undefined || group.active === null || group.active === resource.copy) return false;
@@ -96,7 +96,7 @@ export class OverloadWatch {
     return { failovers, stalls: this.#recentStalls(nowMs).length, graceMs: this.#timing.graceMs };
   }
 
-  /** True once for each takeover that followed the expiry of this copy's lease. */
+  /** True once for each failover that followed the expiry of this copy's lease. */
   #wasDeposed(resource: CopyResource, { takeOvers = [] }: RegisterDocument): boolean {
     if (resource.active !== undefined) this.#servedEpochs.set(resource, resource.active.epoch);
     const servedEpoch = this.#servedEpochs.get(resource);

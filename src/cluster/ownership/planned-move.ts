@@ -1,6 +1,6 @@
 /**
- * Case 16, for one storage group that is active here: drain it to the target, then hand it over in the register.
- * Whether it should be moved is hand-off.ts's question.
+ * A planned move of one active storage group (case 16): drain the log to the target, then hand over in the register.
+ * decisions/hand-off.ts decides whether the move is allowed.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -58,10 +58,10 @@ export class PlannedMove {
       const silentMs = clock.monotonicMs() - startedMs;
       return moved && withPastFailover(moved, { ...story, atMs: clock.wallMs(), silentMs });
     });
-    // What follows from it here, the service has done already: it has seen the new epoch, and made this copy step down.
+    // The service has already seen the new epoch and made this copy step down.
     if (outcome.kind === 'changed') return { kind: 'moved' };
     if (outcome.kind === 'unknown') {
-      // Stepping down is right both ways: if the move did not happen, this host takes its group again.
+      // Stepping down is safe either way: if the move did not happen, this host activates its copy again.
       await steppingDown.stepDown(resource, 'the outcome of its move is not known');
       return { kind: 'unknown', reason: outcome.reason };
     }

@@ -1,6 +1,6 @@
 /**
- * Looks whether people reach the storage groups that a host serves, and hands one over when they would reach it better
- * elsewhere (reachability.ts). The other hosts are asked only when something is wrong here.
+ * Checks whether clients reach the active copies of this host, and moves a storage group that they would reach better
+ * elsewhere (reachability.ts). Other hosts are queried only when there is a problem here.
  */
 
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
@@ -14,37 +14,33 @@ import { timeoutScale } from '../timing.ts';
 import { betterReached, isCloseBehind, reachOf, successorsOf } from './reachability.ts';
 
 const CHECK_INTERVAL_MS = 500;
-/** A front end that is started again finds its copies one after the other. Grows with the takeover time. */
+/** A restarted front end connects to its copies one after the other. The delay grows with the takeover time. */
 const MOVE_DELAY_MS = 1_000;
 
-/** A copy of a storage group. */
 export interface WatchedCopy {
   readonly storageGroup: string;
   readonly copy: string;
 }
 
 export interface ReachWatchOptions {
-  /** Hosts that have front ends. */
   readonly frontEndHosts: () => readonly string[];
   readonly cluster: Pick<ClusterService, 'status' | 'handOff' | 'timing'>;
-  /** Of this host. */
+  /** The copies on this host. */
   readonly copies: {
     readonly all: readonly WatchedCopy[];
     view(storageGroup: string, copy: string): CopyView | undefined;
   };
-  /** Of another host; undefined when that does not answer. */
+  /** Queries a copy on another host; undefined if that host does not respond. */
   readonly askView: (copy: WatchedCopy) => Promise<CopyView | undefined>;
   /**
-   * Of shared storage: so long it stays while no front end at all is connected. Its heirs have no process that a front
-   * end could find, so a move is a guess, and a wrong one while the front ends start again. Absent: no longer than any
-   * other.
+   * On shared storage: how long to wait while no front end at all is connected. The successors have no process that a
+   * front end could find, so a move is a guess, and a wrong one while front ends restart. Absent: the usual delay.
    */
   readonly unreachedPatienceMs?: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Looks from now on. */
 export function watchReach(options: ReachWatchOptions): PeriodicTask {
   const { clock, logger } = options;
   const watch = new ReachWatch(options);
@@ -53,7 +49,7 @@ export function watchReach(options: ReachWatchOptions): PeriodicTask {
 
 export class ReachWatch {
   readonly #options: ReachWatchOptions;
-  /** Storage groups that people would reach better elsewhere, since when. While no front end runs, none would. */
+  /** Since when clients would reach each storage group better elsewhere. While no front end runs, there is none. */
   readonly #sinceMs = new Map<string, number>();
 
   constructor(options: ReachWatchOptions) {
@@ -88,7 +84,7 @@ export class ReachWatch {
     if (response.kind !== 'moved') logger.warn({ storageGroup, target, ...response }, 'not handed over');
   }
 
-  /** Those that do not answer are left out. */
+  /** Successors that do not respond are left out. */
   async #reachOfSuccessors(
     document: RegisterDocument,
     storageGroup: string,

@@ -1,8 +1,7 @@
 /**
- * Serving means that people reach it. A copy is reached through the front ends that are connected to it, and by people
- * only through those of them that are open. Where a front end is better connected to the copy of another host than to
- * the one that serves, the storage group moves there. What nobody could do better stays. It is always a move that loses
- * nothing: the target gets everything first, and both copies reach each other.
+ * Decides whether clients would reach a storage group better on another host. They reach a copy only through open front
+ * ends that are connected to it. If another host's copy has a better front end than the active copy, the storage group
+ * moves there. The move loses nothing: the two copies reach each other, and the target gets the whole log first.
  */
 
 import { type FrontEndState, isBetterFrontEnd } from '../addresses/front-end-state.ts';
@@ -11,16 +10,13 @@ import { hostOf } from '../copy-name.ts';
 import { isInMaintenance } from '../register/node-maintenance.ts';
 import { activatesItself, member, type RegisterDocument } from '../register/register-document.ts';
 
-/**
- * How people come to a copy, by the best of the front ends that are connected to it; `hosts`: those that have front
- * ends.
- */
+/** The state of the best front end that is connected to a copy. `hosts` are the hosts that have front ends. */
 export function reachOf(
   document: RegisterDocument,
   view: Partial<Pick<CopyView, 'doors'>> | undefined,
   hosts: readonly string[],
 ): FrontEndState {
-  // A copy of an earlier version does not say it.
+  // A copy of an earlier version does not report its front ends.
   if (view !== undefined && view.doors === undefined) return 'open';
   const states = (view?.doors ?? [])
     .filter((host) => hosts.includes(host))
@@ -28,7 +24,7 @@ export function reachOf(
   return states.reduce<FrontEndState>((best, state) => (isBetterFrontEnd(state, best) ? state : best), 'closed');
 }
 
-/** Copies that could serve instead, in the order of preference. A node in maintenance is better than no way in. */
+/** The copies that could serve instead, in order of preference. A node in maintenance is better than an outage. */
 export function successorsOf(document: RegisterDocument, storageGroup: string): readonly string[] {
   const group = member(document.storageGroups, storageGroup);
   if (group === undefined || !group.mounted) return [];
@@ -46,12 +42,12 @@ export function successorsOf(document: RegisterDocument, storageGroup: string): 
     );
 }
 
-/** Of an heir that is not in sync. A move waits for the rest of the log, and nobody is served meanwhile. */
+/** For a successor that is not in sync. A move waits for the rest of the log, and no client is served meanwhile. */
 export function isCloseBehind({ state, initializing, copyQueueLength }: CopyView): boolean {
   return state === 'passive' && !initializing && copyQueueLength <= 1;
 }
 
-/** The first heir that people reach better than the copy that serves. */
+/** The first successor that clients reach better than the active copy. */
 export function betterReached(here: FrontEndState, heirs: ReadonlyMap<string, FrontEndState>): string | undefined {
   return [...heirs].find(([, there]) => isBetterFrontEnd(there, here))?.[0];
 }

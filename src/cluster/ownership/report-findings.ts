@@ -1,4 +1,4 @@
-/** Records in the register what a copy has learned by comparing logs, so that it outlives the copy's process. */
+/** Records in the register what a copy has found by comparing logs, and that it has closed shared files. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { closeFiles, compose } from '../register/changes.ts';
 import { formatLevelOf } from '../register/format-level.ts';
@@ -7,7 +7,7 @@ import { noteCompared, recordFork } from '../register/rollback-findings.ts';
 import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
 
-/** Called at every look at the register; does nothing if `seen` has it all. */
+/** Called at every poll, so that findings outlive the copy's process. Does nothing if `seen` has them all. */
 export async function reportFindings(
   resource: CopyResource,
   seen: RegisterDocument,

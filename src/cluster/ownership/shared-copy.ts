@@ -1,10 +1,9 @@
 /**
- * A copy on storage that several hosts reach (SCC), as one of these hosts sees it. There is one set of files, and two
- * processes that write them destroy them. So nothing runs here until the register has given the storage group to this
- * host, and nothing runs any more when it is given up: `isClosed` in the view says so, and the register notes who has
- * the files open (`openedBy`).
+ * One host's view of a copy on shared storage (SCC). There is one set of files, and two writers would destroy them. So
+ * the copy's process runs only while the register gives the storage group to this host. The view reports `isClosed`
+ * otherwise, and the register records which copies may have the files open (`openedBy`).
  *
- * To the cluster service it is a copy like any other, and the process behind it is one: it knows of no other copies.
+ * The cluster service treats it like any other copy. The process behind it knows of no other copies.
  */
 import { Mutex } from '../../base/async/mutex.ts';
 import { type ActivationGrant, type Comparison, type CopyControl, type CopyView, STOPPED } from '../copy-control.ts';
@@ -12,7 +11,7 @@ import { type ActivationGrant, type Comparison, type CopyControl, type CopyView,
 /** The process that has the files. */
 export interface OpenFiles {
   readonly control: CopyControl;
-  /** Resolves when it has ended, and never before: whoever comes next relies on it. */
+  /** Resolves when the process has ended, and never before: the next owner relies on that. */
   close(): Promise<void>;
 }
 
@@ -20,11 +19,11 @@ export interface SharedCopyOptions {
   readonly copy: string;
   /** Starts the process; resolves when it has opened the files. */
   readonly open: () => Promise<OpenFiles>;
-  /** A planned move came to nothing, and the files are closed: this copy is to be attached again. */
+  /** A planned move failed after the files were closed, so this copy must be attached again. */
   readonly onClosed: () => void;
 }
 
-/** It has what the files have, whoever wrote them. */
+/** A closed copy is always fit to take over: it has whatever the files hold. */
 const CLOSED: CopyView = { ...STOPPED, state: 'passive', mayTakeOver: true, isClosed: true };
 
 type Lease = Parameters<CopyControl['leaseHeldUntil']>;
@@ -33,9 +32,8 @@ export class SharedCopy implements CopyControl {
   readonly #options: SharedCopyOptions;
   #files: OpenFiles | undefined;
   #isOpening = false;
-  /** As it was told last: it comes before the process is there. */
+  /** The last lease, which arrives before the process exists. */
   #lease: Lease | undefined;
-  /** Opening and closing, one after the other. */
   readonly #steps = new Mutex();
 
   constructor(options: SharedCopyOptions) {
@@ -52,7 +50,7 @@ export class SharedCopy implements CopyControl {
     return { silent: [] };
   }
 
-  /** Without a process there is nobody who acknowledges anything. */
+  /** Without a process nothing is acknowledged, so there is nothing to fence. */
   async fence(epoch: number): Promise<boolean> {
     return (await this.#files?.control.fence(epoch)) ?? true;
   }
@@ -94,7 +92,7 @@ export class SharedCopy implements CopyControl {
     // and follows none.
   }
 
-  /** The lease goes at once; the process ends by itself, or is ended. */
+  /** The lease ends at once. The process then exits or is killed. */
   stepDown(epoch: number, reason: string): Promise<void> {
     this.#files?.control.stepDown(epoch, reason).catch(() => undefined); // its end is awaited below
     return this.#steps.run(() => this.#close());
@@ -114,7 +112,7 @@ export class SharedCopy implements CopyControl {
     else this.#files.control.resume(epoch);
   }
 
-  /** For good, when the host stops or has the storage group no more. */
+  /** Closes the files for good, when the host stops or no longer has the storage group. */
   end(): Promise<void> {
     return this.#steps.run(() => this.#close());
   }

@@ -1,10 +1,7 @@
 /**
- * The way back of an owner: step down, then give up. The order must not be broken. First the copy
- * here answers nothing more under its epoch, then the register learns that nobody owns the group; the
- * other way round two could answer at once.
- *
- * What was given up stays noted until the register certainly says so, and rides
- * on every change of the lease until then.
+ * Ends ownership in two steps, whose order must not be broken. First the copy steps down and stops serving under its
+ * epoch. Then the host gives the storage group up in the register. In the reverse order two copies could serve at once.
+ * Every renewal repeats the second step until a chosen document confirms it.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -36,7 +33,6 @@ export class SteppingDown {
     this.#options = options;
   }
 
-  /** What the register may not know yet. */
   get givenUp(): readonly GivenUp[] {
     return [...this.#givenUp.values()];
   }
@@ -45,7 +41,6 @@ export class SteppingDown {
     return this.#givenUp.get(storageGroup)?.epoch === epoch;
   }
 
-  /** `document` is certainly the register's. */
   noteChosen(document: RegisterDocument): void {
     for (const [storageGroup, claim] of this.#givenUp) {
       if (!isOwner(document, claim)) this.#givenUp.delete(storageGroup);
@@ -79,8 +74,9 @@ export class SteppingDown {
   }
 
   /**
-   * For a copy that may hang, and so never come to an end with stepping down. It need not: from here on its lease is
-   * not extended, and when that has run out it answers nobody, whatever it still does. Only then is the group given up.
+   * For a copy that may hang and so never finish stepping down. Its lease is no longer extended, and once that has
+   * expired the copy cannot respond to any client. The storage group is given up only after one of the two has
+   * happened.
    */
   async giveUpFailed(resource: CopyResource, epoch: number, reason: string): Promise<RequestResult> {
     const { clock, logger } = this.#options;
@@ -96,7 +92,7 @@ export class SteppingDown {
     });
   }
 
-  /** Nothing here answers under `epoch` any more. */
+  /** The caller ensures that nothing on this host serves under `epoch` any more. */
   async giveUp(resource: CopyResource, epoch: number, reason: string): Promise<RequestResult> {
     const { host, logger, session } = this.#options;
     const { storageGroup } = resource;
@@ -111,7 +107,6 @@ export class SteppingDown {
     return outcome.kind === 'unchanged' ? 'refused' : 'unknown';
   }
 
-  /** Others go first. */
   #abstain(resource: CopyResource): void {
     resource.abstainUntilMs = this.#options.clock.monotonicMs() + this.#options.timing.abstainMs;
   }

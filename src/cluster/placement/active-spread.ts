@@ -1,15 +1,13 @@
 /**
- * Which copy of each storage group should be the active one, so that all nodes serve equally many. A storage group can
- * go only where it has a copy, so the busiest node may be relieved only by a chain: it gives one to a neighbour, which
- * gives another one on. Chains are searched breadth first until none is left that helps. Then no assignment is more
- * even (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite graphs and load balancing"), and a second plan is
- * empty. They are counted and not weighed: mailboxes are spread over storage groups by weight (mailbox-spread.ts), and
- * a count does not change from minute to minute.
+ * Chooses each storage group's active copy so that all nodes serve equally many. A group can go only where it has a
+ * copy, so relieving the busiest node may take a chain of moves. Chains are searched breadth first until none helps.
+ * Then no assignment is more even (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite graphs and load
+ * balancing"), and a second plan is empty. Groups are counted and not weighed: mailbox-spread.ts evens out their
+ * weights, and a count does not change from minute to minute.
  */
 
 export interface ServedGroup {
   readonly name: string;
-  /** The node that serves it. */
   readonly active: string;
   /** Nodes that could take it now and are not in maintenance, in the order of preference. */
   readonly heirs: readonly string[];
@@ -56,7 +54,7 @@ class Assignment {
     this.#groupsOf.set(node, (this.#groupsOf.get(node) ?? new Set<ServedGroup>()).add(group));
   }
 
-  /** Who has the least choice chooses first. */
+  /** The storage group with the fewest options chooses first. */
   empty(leaving: ReadonlySet<string>): void {
     const going = [...this.#nodeOf.keys()].filter(({ active }) => leaving.has(active));
     for (const group of going.toSorted((one, other) => one.heirs.length - other.heirs.length)) {

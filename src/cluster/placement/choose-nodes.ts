@@ -1,7 +1,7 @@
 /**
- * The nodes for new copies of a storage group, one after the other. Safety decides first: another site than the copies
- * so far, then another rack. Among equals the least load does, in which storage groups that two nodes share already
- * count against them: with fixed pairs, one node would get all the work of a dead one, and send all its seeds.
+ * Chooses the nodes for new copies of a storage group, one at a time. Safety comes first: a different site than the
+ * existing copies, then a different rack. Ties go to the least load, which includes the storage groups that two nodes
+ * already share: with fixed pairs, one node would get all the work of a dead one, and send all its seeds.
  */
 import { hostOf } from '../copy-name.ts';
 import { isInMaintenance } from '../register/node-maintenance.ts';
@@ -15,14 +15,14 @@ export interface NodeRequest {
   readonly among: readonly string[];
   /** The copies that it has and keeps. None: it is new, and the first node that is chosen serves it. */
   readonly beside: readonly string[];
-  /** Of one copy. */
+  /** The size of one copy. */
   readonly sizeBytes: number;
 }
 
 export type Unfitness = 'has a copy' | 'does not answer' | 'is in maintenance' | 'has too little free space';
 
 export interface NodeChoice {
-  /** Fewer than were wished when no more are fit. */
+  /** Fewer than requested if no more nodes are fit. */
   readonly nodes: readonly string[];
   readonly unfit: ReadonlyMap<string, Unfitness>;
 }

@@ -1,9 +1,8 @@
 /**
- * The storage groups for new mailboxes. Rights work only within one, and a message to several people in one is stored
- * once, so a domain's people go where most of them are, while that storage group is below its targets. Whoever does not
- * fit goes to the one that is emptiest, has the most room and whose node has the least else to serve.
- *
- * Targets steer and never refuse: a mailbox that is not made is mail that is not taken.
+ * Chooses storage groups for new mailboxes. Rights work only within one group, and a message to several recipients in
+ * one group is stored once. So a domain's mailboxes go where most of them are, while that group is below its targets.
+ * The rest go to the group that is emptiest, has the most free space, and whose node serves the least else. Targets
+ * never refuse a mailbox, since that would refuse its mail.
  */
 import { hostOf } from '../copy-name.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
@@ -15,12 +14,12 @@ export interface MailboxRequest {
   readonly domain: string;
   /** A shared mailbox is of use only beside its people, so it goes to them whatever the targets say. */
   readonly staysWithDomain?: boolean;
-  /** Somebody has named it. The others of the domain follow. */
+  /** The storage group that was requested for it. The domain's other mailboxes follow. */
   readonly storageGroup?: string | undefined;
 }
 
 export interface GroupChoice {
-  /** One for each wish. */
+  /** One for each request. */
   readonly storageGroups: readonly string[];
   /** As they will be with these mailboxes. */
   readonly measures: Measures;

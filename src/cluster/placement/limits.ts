@@ -1,9 +1,9 @@
-/** The figures by which places are chosen. */
+/** The constants of automatic placement. */
 import { GIB } from '../../base/units.ts';
 import { provisioningSettings } from '../../settings/provisioning-settings.ts';
 
 export const placementLimits = {
-  /** Of a storage group without targets of its own. */
+  /** The targets of a storage group without its own. */
   targetMailboxes: provisioningSettings.targetMailboxes.byDefault,
   targetBytes: provisioningSettings.targetBytes.byDefault,
   /** When all are full, a domain stays together until its storage group is fuller than the emptiest by this factor. */
@@ -19,7 +19,7 @@ export const placementLimits = {
   partnerWeight: 2,
 };
 
-/** Of Optimize-Cluster: by how much two storage groups differ, as a share of what the average one holds. */
+/** For Optimize-Cluster: differences between two storage groups, as a share of what the average one holds. */
 export const spreadLimits = {
   /** Beyond this, mailboxes begin to move. */
   unevenShare: 0.3,

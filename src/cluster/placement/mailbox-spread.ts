@@ -1,10 +1,10 @@
 /**
- * Which mailboxes move, so that storage groups are about equally full. Again and again the fullest gives to the
- * emptiest what comes closest to making them equal. Each step lowers the sum of the squares of fullness, so it ends.
+ * Plans mailbox moves that make storage groups about equally full. In each step the fullest gives the emptiest what
+ * comes closest to making them equal. Each step lowers the sum of the squares of fullness, so the loop ends.
  *
- * A move costs a copy of the mail and a reconnection. So nothing moves until two differ widely, and then it goes on
- * until all differ little: a second plan is empty, also after some days of mail. People of one domain that fits into a
- * storage group move together or not at all, since they can share folders only there.
+ * A move costs a copy of the mail and a reconnection. So moves start only when two groups differ widely, and continue
+ * until all differ little: a second plan is empty, even after some days of mail. The mailboxes of a domain that fits
+ * into one storage group move together or not at all, since they can share folders only there.
  */
 import { placementLimits, spreadLimits } from './limits.ts';
 import { hasFreeSpace, type NodeMeasure } from './measures.ts';
@@ -140,7 +140,7 @@ function fullnessOf({ weight, group }: Holding): number {
   return weight / group.capacity;
 }
 
-/** In bytes: a person counts as much as his share of a storage group's target size, beside his mail. */
+/** In bytes: a mailbox weighs its share of a storage group's target size, plus its mail. */
 export function weightOfAll(mailboxes: readonly WeighedMailbox[]): number {
   const personBytes = Math.round(placementLimits.targetBytes / placementLimits.targetMailboxes);
   return mailboxes.length * personBytes + sizeOfAll(mailboxes);

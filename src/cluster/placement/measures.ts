@@ -1,14 +1,13 @@
 /**
- * What was measured, and the load that follows from it and the register. Every choice of a place is a pure function of
- * these two, so a command measures once (admin/placement/measure.ts) and may then try as many plans as it likes, each
- * on a changed document.
+ * Measurements, and the load that follows from them and the register. Placement is a pure function of these two, so a
+ * command measures once (admin/placement/measure.ts) and can then try many plans, each on a changed document.
  */
 import { hostOf } from '../copy-name.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
 import { placementLimits as limits } from './limits.ts';
 
 export interface NodeMeasure {
-  /** Of the disk with its data folder. Null: it does not tell, and is taken to have room. */
+  /** For the disk with its data folder. Null: unknown, which counts as enough. */
   readonly freeBytes: number | null;
 }
 
@@ -16,7 +15,7 @@ export interface GroupMeasure {
   readonly mailboxes: number;
   /** The sum of its mailboxes as quotas count them: an estimate of what one more copy needs. */
   readonly sizeBytes: number;
-  /** The least on the disks of its copies. Null: none tells. */
+  /** The minimum over the disks of its copies. Null: none reports it. */
   readonly freeBytes: number | null;
   /** Its mailboxes by canonical domain. */
   readonly domains: ReadonlyMap<string, number>;
@@ -31,9 +30,9 @@ export interface Measures {
 
 /** In weights (`weightOf`), except for the bytes. */
 export interface NodeLoad {
-  /** Of its active copies. */
+  /** For its active copies only. */
   served: number;
-  /** Of all its copies. */
+  /** For all its copies. */
   held: number;
   heldBytes: number;
 }
@@ -49,7 +48,7 @@ export function weightOf(measure: Pick<GroupMeasure, 'mailboxes' | 'sizeBytes'> 
   return limits.emptyWeight + Math.max(mailboxes / limits.targetMailboxes, sizeBytes / limits.targetBytes);
 }
 
-/** Of every node that was measured or has a copy. */
+/** The load of every node that was measured or has a copy. */
 export function nodeLoads(document: RegisterDocument, measures: Measures): Map<string, NodeLoad> {
   const idle = (): NodeLoad => ({ served: 0, held: 0, heldBytes: 0 });
   const loads = new Map([...measures.nodes.keys()].map((node) => [node, idle()]));

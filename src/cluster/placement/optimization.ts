@@ -1,7 +1,7 @@
 /**
- * The plan of Optimize-Cluster, in three parts: storage groups for nodes that have no copy, the spread of active
- * copies, and the spread of mailboxes. A mailbox moves only between storage groups that promise it the same, so no plan
- * makes anybody's mail less safe or changes his quota.
+ * The plan of Optimize-Cluster, in three parts: storage groups for nodes without a copy, the spread of active copies,
+ * and the spread of mailboxes. A mailbox moves only between storage groups with the same guarantees, so no plan makes a
+ * user's mail less safe or changes a quota.
  */
 
 import { hostOf, placeOf } from '../copy-name.ts';
@@ -33,7 +33,7 @@ export interface Survey {
   readonly document: RegisterDocument;
   readonly measures: Measures;
   readonly served: readonly ServedGroup[];
-  /** Of the storage groups that are not left out (`whyLeftOut`), as far as they answer. */
+  /** For the storage groups that respond and are not left out (`whyLeftOut`). */
   readonly contents: ReadonlyMap<string, GroupContents>;
 }
 
@@ -155,7 +155,7 @@ function withPlanned(document: RegisterDocument, server: string, group: NewStora
   return assignStorageGroup(added, server, group.name) ?? added;
 }
 
-/** Of the pool that holds the most. One with shared storage, a second disk or a standby copy is made by people. */
+/** Uses the fullest pool. Only administrators create groups with shared storage, a second disk or a standby copy. */
 function modelOf(document: RegisterDocument, contents: Survey['contents']): string | undefined {
   const isPlain = (name: string): boolean => {
     const group = document.storageGroups[name]!;

@@ -1,4 +1,4 @@
-/** What administrators tell the register about places. Same shape as register/changes.ts. */
+/** Administrators' changes of locations and provisioning, in the form of register/changes.ts. */
 import type { provisioningSettings } from '../../settings/provisioning-settings.ts';
 import type { ChangeOf } from '../../settings/setting.ts';
 import { next, withGroup } from '../register/changes.ts';
@@ -6,10 +6,9 @@ import { type HostLocation, member, type RegisterDocument } from '../register/re
 
 type Changed = RegisterDocument | undefined;
 
-/** Of a site or a rack. */
 export const LOCATION_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._/-]{0,62}$/u;
 export const LOCATION_NAME_RULE = 'letters, digits, spaces and . _ / -, at most 63';
-/** In a command it takes a name back, so nothing is called so. */
+/** In a command this value removes a name, so no location may have it. */
 export const NO_LOCATION = 'none';
 
 export function locationOf({ locations = {} }: RegisterDocument, host: string): HostLocation {
@@ -20,7 +19,7 @@ export function isSameLocation(one: HostLocation = {}, other: HostLocation = {})
   return one.site === other.site && one.rack === other.rack;
 }
 
-/** What is left out stays; null takes it back. */
+/** Omitted values stay; null removes a value. */
 export function setLocation(
   document: RegisterDocument,
   host: string,
@@ -33,7 +32,7 @@ export function setLocation(
   return { ...next(rest), ...(Object.keys(locations).length > 0 && { locations }) };
 }
 
-/** What is left out stays; null takes it back. */
+/** Omitted values stay; null removes a value. */
 export function setProvisioning(
   document: RegisterDocument,
   storageGroup: string,

@@ -1,9 +1,7 @@
 /**
- * Copies that the cluster owes a storage group. The register says how many it is to have, written in the same change
- * that takes an evicted node's copy away, so no interruption loses the debt. Whoever pays it (service/placement/
- * copy-maker.ts) keeps nothing of his own, and anybody can go on where he stopped.
- *
- * Nothing here removes a copy that has ever counted. The only one that may go is a new one before its seed is done.
+ * The copies that the cluster must still add to a storage group. The wanted number is written in the same change that
+ * removes an evicted node's copy, so no interruption loses it. The task that adds copies keeps no state of its own, so
+ * any host can continue. Nothing here removes a copy that has ever counted, only a new one that is not yet seeded.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { hostOf, placeOf } from '../copy-name.ts';

@@ -1,17 +1,14 @@
 /**
- * The set of acceptors as one host uses it: the register over it, under the incarnation that this host last learned.
+ * One host's register over the vote set with the newest incarnation that the host knows.
  *
- * No host has to be told that the set has changed: an acceptor that has moved on refuses requests of the older
- * incarnation and says which set it knows; then this host makes a new register over that one. `onLearned` lets it be
- * kept on disk, for a host that starts when every acceptor it knew of is gone.
+ * A change of the set needs no announcement. An acceptor that has advanced refuses older requests and reports its set,
+ * and the host then opens a new register over that set. `onLearned` lets the host store it, in case all acceptors that
+ * it knew are gone at its next start. The old register object is never reused, because it may hold promises of a lost
+ * vote. Its pending calls end by themselves, since a majority of its acceptors refuses them.
  *
- * The old register object is never carried over: it may hold promises of a vote that was lost. What it still has
- * under way ends by itself, because a majority of its acceptors refuses it from then on.
- *
- * A change (vote-set.ts) is decided in the register and carried out (move-votes.ts) by whoever sees it first: the host
- * that was asked, or, if that died, any host that uses the register.
- *
- * A set that is etcd has a register of another kind (etcd/etcd-register.ts). It comes and goes like any other.
+ * A change (vote-set.ts) is decided in the register and carried out (move-votes.ts) by the host that got the command
+ * or, if that one dies, by any host that uses the register. An etcd set has its own kind of register
+ * (etcd/etcd-register.ts).
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
@@ -58,7 +55,7 @@ import { OutdatedVotes } from './outdated-votes.ts';
 
 const RESPONSE_TIMEOUT_MS = 3_000;
 const RUN_ID_BYTES = 8;
-/** Between two tries to complete a set on what this host sees by the way. */
+/** The pause between two background attempts to complete a set. */
 const COMPLETE_PAUSE_MS = 1_000;
 const HOW_TO_EMPTY =
   'Stop its host, remove the file "acceptor" from the folder "acceptor" there (for the share: all files), start the host, and try again';
@@ -69,12 +66,12 @@ export interface Vote {
   readonly ask: AskAcceptor;
 }
 
-/** What is known of a set; a vote of the first one knows nothing more. */
+/** A vote of the cluster's first set knows only the incarnation and the places. */
 export type KnownSet = Pick<VoteSet, 'incarnation' | 'places'> & Partial<VoteSet>;
 
 export interface AcceptorSetOptions {
   readonly clusterId: string;
-  /** As the cluster was formed, or as `onLearned` was told last. */
+  /** The set that the cluster was formed with, or the last one passed to `onLearned`. */
   readonly first: KnownSet;
   readonly openVote: (place: Exclude<AcceptorPlace, EtcdPlace>) => Vote;
   /** Absent: etcd is never among its votes. */
@@ -82,7 +79,7 @@ export interface AcceptorSetOptions {
   /** The factor for the timeout of one request (timing.ts). Absent: 1. */
   readonly timeoutScale?: () => number;
   readonly onLearned?: (set: KnownSet) => void;
-  /** As for a register. */
+  /** As in CasPaxosOptions. */
   readonly proposer: string;
   readonly clock: Clock;
   readonly random: Random;
@@ -129,7 +126,7 @@ export class AcceptorSet implements Register {
     return this.#present.set.incarnation;
   }
 
-  /** Once more when the set turned out to be a newer one, and nothing was written. */
+  /** Retries once if the set turned out to be outdated and nothing was written. */
   async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
     const used = this.#present;
     const outcome = await used.register.change(decide, options);
@@ -146,9 +143,9 @@ export class AcceptorSet implements Register {
     const used = this.#present;
     const peeked = await used.register.peek(options);
     if (peeked !== undefined) return peeked;
-    // A host that serves nothing only looks: it must go on with a set that whoever decided it did not live to complete.
+    // A host that serves nothing only peeks, yet it must complete a set whose proposer died before doing so.
     this.#completeWhatWasBegun();
-    // Only etcd would tell that the register has left it, and it may have been switched off since.
+    // Only etcd would report that the register has left it, and it may have been switched off since.
     if (etcdAmong(this.places) !== undefined) void this.askAround(this.#etcd.nextToAsk());
     return used === this.#present ? undefined : this.#present.register.peek(options);
   }
@@ -160,8 +157,8 @@ export class AcceptorSet implements Register {
   }
 
   /**
-   * Gives its vote back to the acceptor `name`, which is empty or outdated; a majority of the others has to answer.
-   * Problem('CannotAdmit' | 'VotesNotMoved' | 'AcceptorOutbid' | 'NoQuorum' | 'VotesChanged')
+   * Admits the empty or outdated acceptor `name` again. A majority of the others must respond. Problem('CannotAdmit' |
+   * 'VotesNotMoved' | 'AcceptorOutbid' | 'NoQuorum' | 'VotesChanged')
    */
   async admit(name: string): Promise<void> {
     await this.#readDocument();
@@ -171,9 +168,9 @@ export class AcceptorSet implements Register {
   }
 
   /**
-   * Replaces, adds or removes votes, in as many steps as it takes; broken off, it leaves a set on the
-   * way, and may be given again. Problem('VotesSame' | 'CannotAdmit' | 'VotesNotMoved' |
-   * 'AcceptorOutbid' | 'NoQuorum' | 'VotesChanged')
+   * Replaces, adds or removes votes, in as many steps as needed. If interrupted, it leaves an intermediate set and may
+   * be repeated. Problem('VotesSame' | 'CannotAdmit' | 'VotesNotMoved' | 'AcceptorOutbid' | 'NoQuorum' |
+   * 'VotesChanged')
    */
   async changePlaces(wanted: readonly AcceptorPlace[]): Promise<void> {
     await this.#readDocument();
@@ -192,7 +189,7 @@ export class AcceptorSet implements Register {
    */
   async restoreEtcd(kept: RegisterDocument | undefined): Promise<void> {
     const { set } = this.#present;
-    // A move out of etcd may have been carried out, and no node has heard of it.
+    // A move out of etcd may have been carried out without any node knowing.
     await this.askAround(kept?.votes?.places.filter(({ kind }) => kind !== 'etcd') ?? []);
     if (set !== this.#present.set)
       throw cannotAdmit(ETCD_NAME, 'the set of votes has changed. Check Get-ClusterQuorum');
@@ -211,7 +208,7 @@ export class AcceptorSet implements Register {
     );
   }
 
-  /** Ends what it watches. */
+  /** Ends the watches on etcd. */
   close(): void {
     const { register } = this.#present;
     if (register instanceof EtcdRegister) register.close();
@@ -238,7 +235,7 @@ export class AcceptorSet implements Register {
     await this.#complete(decided, false);
   }
 
-  /** Asked before anything is decided: afterwards there is no way back without them. */
+  /** Checked before anything is decided, because afterwards even going back needs that majority. */
   async #mustHaveMajority(places: readonly AcceptorPlace[], newcomers: readonly AcceptorPlace[]): Promise<void> {
     const kept = places.filter((place) => !newcomers.includes(place));
     const votes = await Promise.all(kept.map((place) => this.#doesVote(place)));
@@ -261,8 +258,8 @@ export class AcceptorSet implements Register {
   }
 
   /**
-   * `overwritten`: up to which incarnation their state may be forgotten. A vote that is in the present set may have
-   * come back since it was found lost: then it has voted, and forgets nothing.
+   * `overwritten` is the highest incarnation whose state may be erased. A vote of the present set may have come back
+   * since it was found lost. It has then voted, and keeps its state.
    */
   async #invite(newcomers: readonly AcceptorPlace[], overwritten: number): Promise<Record<string, string>> {
     const invitations: Record<string, string> = {};
@@ -278,7 +275,7 @@ export class AcceptorSet implements Register {
     return invitations;
   }
 
-  /** One at a time. Afterwards this host uses `set`, and what has arrived is noted. */
+  /** Afterwards this host uses `set`, and the arrivals are recorded. Only one call may run at a time. */
   async #complete(set: VoteSet, isInForce: boolean): Promise<void> {
     const move = {
       set,
@@ -287,8 +284,7 @@ export class AcceptorSet implements Register {
       clock: this.#options.clock,
     };
     const arrived = await moveVotes({ ...move, isInForce }).catch((error: unknown) => {
-      // A majority of the new set does as well (vote-set.ts, `isCloseTo`), where
-      // votes of the old one are gone meanwhile.
+      // If votes of the old set are gone, a majority of the new set is enough (vote-set.ts, `isCloseTo`).
       if (isInForce || !isProblem(error, 'VotesNotMoved')) throw error;
       return moveVotes({ ...move, isInForce: true });
     });
@@ -300,9 +296,7 @@ export class AcceptorSet implements Register {
     );
   }
 
-  /**
-   * A change that somebody decided and nobody completed: found in the register, or by refusals that leave no majority.
-   */
+  /** Completes a change that was decided but not finished, as the document or the lack of a majority shows. */
   #completeIfPending(outcome: ChangeOutcome): void {
     const { set } = this.#present;
     const decided = 'document' in outcome ? outcome.document?.votes : undefined;
@@ -353,7 +347,7 @@ export class AcceptorSet implements Register {
     };
   }
 
-  /** Whether one of them knows a newer set. One that does not answer says nothing of it. */
+  /** Finds out whether one of these votes knows a newer set. Votes that do not respond are ignored. */
   async askAround(places: readonly AcceptorPlace[]): Promise<void> {
     const { incarnation } = this.#present.set;
     await Promise.allSettled(places.map((place) => this.#acceptor(place, incarnation).peek()));
@@ -369,7 +363,7 @@ export class AcceptorSet implements Register {
     });
   }
 
-  /** An invited vote stands in no set, and still knows the last one that it heard of. */
+  /** An invited vote belongs to no set, but still reports the last one that it knew. */
   #learnFrom(refusal: Extract<AcceptorReply, { kind: 'not-admitted' }>): void {
     const { why, incarnation = 0, set } = refusal;
     if (set !== undefined) this.#learn(set);
@@ -385,7 +379,7 @@ export class AcceptorSet implements Register {
     this.#options.onLearned?.(set);
   }
 
-  /** One object for each place: it makes its requests take turns. */
+  /** There is one object per place, because it serialises that vote's requests. */
   #voteAt(place: AcceptorPlace): Vote {
     if (place.kind === 'etcd') return this.#etcd.at(place).vote;
     const key = JSON.stringify([place.kind, place.name, pathOf(place)]);
@@ -422,7 +416,7 @@ export class AcceptorSet implements Register {
     );
   }
 
-  /** The incarnation at which a vote that does not count stands; 0 if it is empty. */
+  /** The incarnation of a vote that does not count; 0 if it is empty. */
   async #lostIncarnation(place: AcceptorPlace): Promise<number> {
     const { name } = place;
     const [{ incarnation }, isExcluded] = [this.#present.set, this.isExcluded(name)];

@@ -3,7 +3,7 @@
  * survivors know.
  *
  * Their newest document may be old: the absent hosts may have decided and acknowledged anything since. So its in-sync
- * sets prove nothing. Every storage group continues as after a takeover with a loss (C6), on the surviving copy with
+ * sets prove nothing. Every storage group continues as after a lossy failover (C6), on the surviving copy with
  * the longest log, and far enough ahead that no epoch, UID or MODSEQ of the absent hosts is used again.
  */
 import { present } from '../../base/assert.ts';
@@ -32,7 +32,7 @@ import { missedSwitchPoint } from '../register/switch-points.ts';
 import { gapsUpTo } from '../register/uid-gaps.ts';
 import { type ForcedDocument, forcedSet } from './forced-set.ts';
 
-/** Takeovers that the absent hosts may have made. As many as a restore from backups allows for. */
+/** Failovers that the absent hosts may have made. As many as a restore from backups allows for. */
 export const SKIPPED_EPOCHS = 100;
 /** Years of lease renewals. A front end that has followed the absent hosts ignores versions below theirs. */
 const SKIPPED_VERSIONS = 1_000_000_000;
@@ -48,7 +48,7 @@ export interface SurvivingCopy {
 export interface Survivors {
   /** The newest that any of them knows. */
   readonly document: RegisterDocument;
-  /** Of the newest set of votes that any of them knows. */
+  /** The incarnation of the newest vote set that any survivor knows. */
   readonly incarnation: number;
   /** The first one gets the vote. */
   readonly nodes: readonly string[];

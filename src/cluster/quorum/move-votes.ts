@@ -1,14 +1,13 @@
 /**
- * Carries out what the register has decided about its votes (vote-set.ts), in two steps that may be repeated, by
- * several hosts at once, and broken off anywhere: whoever sees a set that is not complete goes on with it.
+ * Carries out a decided change of the vote set (vote-set.ts) in two steps. They may be repeated, run on several hosts
+ * at once, and be interrupted anywhere: any host that sees an incomplete set continues.
  *
  *   1. A majority of the set before moves to the new incarnation and promises one ballot. From then on nothing can be
  *      decided under the old one, and what these votes have accepted contains everything that ever was.
  *   2. The newcomers begin with the newest of it, and with that promise.
  *
- * Votes of the old set that are in the new one need no more than the first step, and may take it
- * late. Once the new set can decide, late ones are brought along by a majority of the new set
- * instead: votes of the old one may be gone for good.
+ * Votes that are in both sets need only the first step, and may take it late. Once the new set can decide, a majority
+ * of the new set advances the late ones, because votes of the old set may be gone for good.
  */
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
@@ -19,16 +18,15 @@ import { quorumRound } from '../votes/quorum-round.ts';
 
 export interface VoteMove {
   readonly set: VoteSet;
-  /** The set can decide already: only those that are awaited are brought along. */
+  /** The set can already decide, so only the awaited votes are advanced. */
   readonly isInForce: boolean;
-  /** A vote under the set's incarnation. Each of its calls ends in time. */
+  /** Opens a vote under the set's incarnation. Each of its calls has a timeout. */
   readonly open: (place: AcceptorPlace) => Acceptor;
-  /** As for a register: unique to this run. */
+  /** Unique to this run. */
   readonly proposer: string;
   readonly clock: Clock;
 }
 
-/** Ballots that may be outbid before it is left to the next try. */
 const MAX_ATTEMPTS = 16;
 
 /**
@@ -84,7 +82,7 @@ async function promiseOfMajority(
   throw temporaryProblem('AcceptorOutbid', 'Cannot change the set of votes: the register is too busy. Try again.');
 }
 
-/** In a set that is in force, a vote that is not awaited and stands behind is one that was put back to what it was. */
+/** In a set that is in force, a vote that is behind but not awaited was rolled back, and must not advance. */
 function promiseOf(move: VoteMove, place: AcceptorPlace, ballot: Ballot): Promise<PrepareReply> {
   const { set, isInForce } = move;
   const vote = move.open(place);
@@ -92,13 +90,13 @@ function promiseOf(move: VoteMove, place: AcceptorPlace, ballot: Ballot): Promis
   return mayMove ? vote.advance(ballot, set, invitationOf(set, place)) : vote.prepare(ballot);
 }
 
-/** Of a newcomer in the place that is meant: the vote of that name in another place is another vote. */
+/** The newcomer's invitation. A vote with the same name in another place is a different vote. */
 function invitationOf(set: VoteSet, place: AcceptorPlace): string | undefined {
   const isMeant = set.places.some((other) => isSamePlace(other, place));
   return isMeant ? set.awaited[place.name] || undefined : undefined;
 }
 
-/** Who does not answer now is asked again later, by whoever sees it awaited. */
+/** A vote that does not respond stays awaited, and any host that sees that tries again. */
 async function noting(arrived: Set<string>, name: string, arrive: () => Promise<boolean>): Promise<void> {
   try {
     if (await arrive()) arrived.add(name);
@@ -107,7 +105,7 @@ async function noting(arrived: Set<string>, name: string, arrive: () => Promise<
   }
 }
 
-/** A vote that fails may do so with whatever its disk or its connection says. */
+/** A vote may fail with any error of its disk or connection. */
 function isExpected(error: unknown): boolean {
   return isProblem(error) || error instanceof Error;
 }

@@ -12,7 +12,7 @@ import { formatLevelOf } from '../register/format-level.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { AcceptorReply } from '../votes/acceptor.ts';
 
-/** A vote also looks outdated while somebody else changes the set. That takes less time than this. */
+/** A vote also seems outdated while another host changes the set, which takes less time than this. */
 const OUTDATED_FOR_MS = 5_000;
 
 export interface OutdatedVotesOptions {
@@ -31,7 +31,7 @@ export class OutdatedVotes {
     this.#options = options;
   }
 
-  /** Of a prepare. */
+  /** Takes the reply to a prepare. */
   noteReply(vote: string, reply: AcceptorReply): void {
     const lastMs = this.#options.clock.monotonicMs();
     if (reply.kind !== 'not-admitted' || reply.why !== 'older-incarnation') this.#outdated.delete(vote);

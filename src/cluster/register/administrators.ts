@@ -1,12 +1,10 @@
 /**
- * Administrators who log in by name and password, in the register: so they can log in while no copy serves, and at
- * every host. The token of the cluster is no administrator, and goes on working whoever is removed here.
+ * The administrators who log in by name and password. They are stored in the register, so they can log in at every
+ * host, even while no copy serves. The cluster's token is not an administrator, and keeps working after any removal.
+ * Changes are serialised: if two administrators remove each other at once, the second is refused.
  *
- * Changes are functions of the document, as all others. Two people who remove each other at the same moment are one
- * after the other here, and the second one is refused.
- *
- * Those who are bound to domains stand in a field of their own. A version that knows nothing of domains would overlook
- * the binding and give them the whole cluster; this way it does not know them at all.
+ * Domain administrators are stored in a separate field. An earlier version would ignore their binding and give them the
+ * whole cluster; this way it does not see them at all.
  */
 import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS, MAX_SECURITY_KEYS } from '../limits.ts';
 import { member, type RegisterDocument } from './register-document.ts';
@@ -24,17 +22,16 @@ export interface SecurityKey {
   readonly site: string;
   /** What its owner calls it. */
   readonly title: string;
-  /** Milliseconds since 1970, for people. */
   readonly addedMs: number;
 }
 
 export interface AdministratorRecord {
   readonly role: AdministratorRole;
-  /** Canonical. His role holds for these alone. Absent: for the whole cluster. */
+  /** The canonical domains to which the role is limited. Absent: it applies to the whole cluster. */
   readonly domains?: readonly string[] | undefined;
   /** PHC form, as of a mailbox. */
   readonly credential: string;
-  /** That of the owner's hand when he set this password himself: its hash. It goes on; all others end. */
+  /** The hash of the session in which the administrator changed their own password. All other sessions end. */
   readonly keptSession?: string | undefined;
   /** Absent: the password is enough. */
   readonly keys?: readonly SecurityKey[];
@@ -64,7 +61,7 @@ export function addAdministrator(document: RegisterDocument, name: string, recor
   return withAdministrators(document, { ...administratorsOf(document), [name]: record });
 }
 
-/** What is not given stays. undefined: there is none of this name, or no room for one of his new kind. */
+/** Keeps values that are not given. Undefined if the name is unknown, or the limit for the new kind is reached. */
 export function changeAdministrator(
   document: RegisterDocument,
   name: string,
@@ -80,13 +77,13 @@ export function removeAdministrator(document: RegisterDocument, name: string): C
   return removed && withAdministrators(document, others);
 }
 
-/** Whether nobody but `name` may do everything: without him only the token is left. */
+/** Whether `name` is the last administrator with all rights, without whom only the token is left. */
 export function isLastWithAll({ administrators = {} }: RegisterDocument, name: string): boolean {
   const holders = Object.keys(administrators).filter((each) => administrators[each]?.role === 'all');
   return holders.length === 1 && holders[0] === name;
 }
 
-/** undefined: he is gone, has other credentials by now, or has too many keys. */
+/** Undefined if the administrator was removed, has other credentials by now, or has too many keys. */
 export function addSecurityKey(
   document: RegisterDocument,
   { name, credential, key }: { readonly name: string; readonly credential: string; readonly key: SecurityKey },
@@ -98,7 +95,7 @@ export function addSecurityKey(
   return changeAdministrator(document, name, { keys: [...keys, key] });
 }
 
-/** undefined: they are too many. */
+/** Undefined if there are too many. */
 function withAdministrators(before: RegisterDocument, all: ByName): Changed {
   const { domainAdministrators: _, ...document } = before;
   const free = Object.entries(all).filter(([, { domains }]) => domains === undefined);

@@ -1,7 +1,4 @@
-/**
- * Whether a register says something new, for whoever shows the cluster to people. It changes several times a second
- * because of what only hosts care about: renewals of leases, and how far a log has come.
- */
+/** Detects changes of the register that matter for display, and ignores the frequent ones of leases and hints. */
 import type { RegisterDocument } from './register-document.ts';
 
 export class RegisterChangeDetector {

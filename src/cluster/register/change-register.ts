@@ -1,11 +1,11 @@
-/** A change of the register for an administrator. Where it is not decided, the problem says what to do. */
+/** Changes the register for an administrator's command, and turns a failure into a Problem with advice. */
 import { temporaryProblem } from '../../base/problem.ts';
 import type { ChangeOutcome, Decide, Register } from './register.ts';
 import type { RegisterDocument } from './register-document.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 
-/** True when it was changed; `onChanged` gets what it is now. Problem('NoQuorum' | 'OutcomeUnknown') */
+/** True if it was changed; `onChanged` gets the new document. Problem('NoQuorum' | 'OutcomeUnknown') */
 export async function changeRegister(
   register: Register,
   change: (document: RegisterDocument) => RegisterDocument | undefined,
@@ -30,8 +30,8 @@ export async function changeRegister(
 }
 
 /**
- * A vote has a second to answer, which suits a lease. One slow sync of a disk takes as long, and a person would be told
- * to start hosts that run. So a command asks once more, where it is certain that nothing has happened.
+ * A vote has one second to respond, which suits a lease. But one slow disk sync takes that long, and the administrator
+ * would be told to start hosts that are running. So a command retries once, if it is certain that nothing has changed.
  */
 export async function askRegister(register: Pick<Register, 'change'>, decide: Decide): Promise<ChangeOutcome> {
   const outcome = await register.change(decide, { timeoutMs: REGISTER_TIMEOUT_MS });

@@ -1,7 +1,7 @@
 /**
- * Every change of the register that ownership depends on, as a function of the document: it checks its condition (the
- * compare of the compare-and-set) and returns the next document, or undefined when the condition does not hold. What
- * administrators configure is in configuration-changes.ts.
+ * The changes of the register that ownership depends on. Each is a function of the document: it checks its condition
+ * (the compare of the compare-and-set) and returns the next document, or undefined if the condition fails.
+ * Administrators' changes are in configuration-changes.ts.
  */
 import { isOn } from '../copy-name.ts';
 import { isSameMark, type LeaseMark, leaseMarkOf } from '../lease.ts';
@@ -20,10 +20,7 @@ import {
 import { timesToJoinWith } from './takeover-times.ts';
 import { gapsUpTo } from './uid-gaps.ts';
 
-/**
- * An owner speaks for one group under one epoch; under any other it has no say. An epoch belongs to one copy, so that
- * its host need not say which.
- */
+/** An owner may change one group under one epoch. An epoch belongs to one copy, so the claim need not name it. */
 export interface OwnerClaim {
   readonly storageGroup: string;
   readonly host: string;
@@ -39,15 +36,15 @@ export interface NodeClaim {
 
 export interface FailoverClaim extends NodeClaim {
   readonly storageGroup: string;
-  /** The one of this host that takes it. */
+  /** The successor, a copy on this host. */
   readonly copy: string;
-  /** What the successor has watched standing still. Any other mark means that somebody else moved in between. */
+  /** The mark that the successor saw unchanged. A different mark means that another change came in between. */
   readonly expected: LeaseMark;
-  /** Above the group's. Not always by one: a copy may have promised more in an attempt that came to nothing. */
+  /** Above the group's epoch, and by more than one if the copy promised a higher one in a failed attempt. */
   readonly epoch: number;
   readonly inSync: readonly string[];
   readonly lossy: Omit<LossyFailover, 'epoch'> | null;
-  /** An administrator says so: who had the files of shared storage open writes no more. */
+  /** An administrator confirms that no other host writes to the shared storage any more. */
   readonly isAlone?: boolean;
 }
 
@@ -62,8 +59,8 @@ export function formCluster(
 }
 
 /**
- * A start of a host's cluster service: the run before it, if it still lives, is superseded. undefined when its software
- * does not read what the cluster writes (C11), and for a host that was evicted.
+ * Records a start of a host's cluster service, which supersedes any earlier run that is still alive. Undefined if the
+ * host was evicted, or its software cannot read the cluster's format level (C11).
  */
 export function startNode(
   document: RegisterDocument,
@@ -102,8 +99,8 @@ export function failOver(document: RegisterDocument, claim: FailoverClaim): Regi
 }
 
 /**
- * An owner that takes its own group again does not compete with its own renewals for other groups. Nor does anybody
- * with those of an owner that serves nobody, because the group was dismounted.
+ * Renewals are ignored in two cases: an owner that takes its own group again renews for its other groups, and the owner
+ * of a dismounted group does not serve it.
  */
 function isAsExpected(mark: LeaseMark | undefined, claim: FailoverClaim, isUnserved: boolean): boolean {
   const { expected, host } = claim;
@@ -133,7 +130,7 @@ export function shrinkInSync(
   return withGroup(document, claim.storageGroup, { ...group, inSync: claim.inSync });
 }
 
-/** C3. In async nobody but the active holds everything acknowledged, however small the distance. */
+/** C3. In async only the active copy holds everything acknowledged, however small the lag. */
 export function growInSync(
   document: RegisterDocument,
   claim: OwnerClaim & { readonly joiner: string },
@@ -155,13 +152,13 @@ export function publishHint(
 }
 
 export interface GivenUp extends OwnerClaim {
-  /** Of shared storage: no process of the owner has the files open. */
+  /** On shared storage: no process of the owner has the files open. */
   readonly isClosed: boolean;
-  /** For people. */
+  /** For display only. */
   readonly reason?: string;
 }
 
-/** Nobody owns it; whoever may take it over need not wait for the grace. The owner must have stopped before. */
+/** Leaves the group without an owner, so a successor need not wait for the grace. The owner must have stopped. */
 export function giveUp(document: RegisterDocument, claim: GivenUp): RegisterDocument | undefined {
   const group = ownedGroup(document, claim);
   if (group === undefined) return undefined;
@@ -173,8 +170,8 @@ export function giveUp(document: RegisterDocument, claim: GivenUp): RegisterDocu
 }
 
 /**
- * Of shared storage: the process of `copy` has ended, or its machine was cut off. Under another epoch than the one that
- * this was seen in, the files may be open again.
+ * On shared storage: the process of `copy` has ended, or its machine was fenced. This holds only for the epoch in which
+ * it was observed: under another one the files may be open again.
  */
 export function closeFiles(
   document: RegisterDocument,
@@ -186,9 +183,9 @@ export function closeFiles(
 }
 
 /**
- * Case 16: the owner, drained, hands over. The in-sync set stays: the old owner holds everything up to this point, and
- * every later commit needs it until the new owner shrinks the set, so the move exposes nothing. In async the target is
- * the new and only holder. Of shared storage all stay holders, and the drained owner has closed the files.
+ * Case 16: the drained owner hands over. The in-sync set stays: the old owner holds everything so far, and every later
+ * commit waits for it until the new owner shrinks the set, so the move risks nothing. In async the target becomes the
+ * only member. On shared storage all copies stay members, and the drained owner has closed the files.
  */
 export function moveTo(
   document: RegisterDocument,
@@ -237,7 +234,7 @@ export function next(document: RegisterDocument): RegisterDocument {
   return { ...document, version: document.version + 1 };
 }
 
-/** Several changes as one: those whose condition fails are left out; undefined when all are. */
+/** Combines changes into one. Those whose condition fails are skipped; the result is undefined if all are. */
 export function compose(
   document: RegisterDocument,
   changes: readonly ((document: RegisterDocument) => RegisterDocument | undefined)[],

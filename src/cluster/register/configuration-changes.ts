@@ -1,4 +1,7 @@
-/** Changes of the register that administrators make. Same shape as changes.ts: undefined when the condition fails. */
+/**
+ * Administrators' changes of the register. As in changes.ts, each returns undefined if its condition fails. Functions
+ * that take partial settings keep the values that are not given.
+ */
 
 import { neededLevel } from '../../base/format-levels.ts';
 import { hostOf } from '../copy-name.ts';
@@ -33,7 +36,7 @@ export interface NewStorageGroup {
   readonly circularLogging: boolean;
 }
 
-/** Born at epoch 0 with an empty log: its first owner raises the epoch before it writes, like every owner. */
+/** It starts at epoch 0 with an empty log. Its first owner raises the epoch before it writes, like every owner. */
 export function addStorageGroup(document: RegisterDocument, group: NewStorageGroup): Changed {
   const first = group.copies[0];
   if (first === undefined || member(document.storageGroups, group.name) !== undefined) return undefined;
@@ -53,8 +56,8 @@ export function addStorageGroup(document: RegisterDocument, group: NewStorageGro
 }
 
 /**
- * The storage group goes on at a later epoch than `epoch`. It is as if its owner had taken it and died: it sees that,
- * steps down and begins the next.
+ * Makes the storage group continue above `epoch`, as if its owner had taken it over and died. The owner sees that,
+ * steps down and begins the next epoch.
  */
 export function passEpoch(document: RegisterDocument, storageGroup: string, epoch: number): Changed {
   return changeGroup(document, storageGroup, (group) =>
@@ -62,7 +65,7 @@ export function passEpoch(document: RegisterDocument, storageGroup: string, epoc
   );
 }
 
-/** Only what nobody owns or is wanted: dismount it first. */
+/** Refuses a storage group that is mounted. */
 export function removeStorageGroup(document: RegisterDocument, name: string): Changed {
   const group = member(document.storageGroups, name);
   if (group === undefined || group.mounted) return undefined;
@@ -76,7 +79,7 @@ export function removeStorageGroup(document: RegisterDocument, name: string): Ch
   return { ...next(document), storageGroups, clusteredMailboxServers };
 }
 
-/** With `comment` it begins suspended: it has nothing yet, and is to be seeded first. */
+/** With `comment` the copy begins suspended, because it must be seeded first. */
 export function addCopy(
   document: RegisterDocument,
   storageGroup: string,
@@ -97,7 +100,7 @@ export function addCopy(
   );
 }
 
-/** A failback leads there from now on. */
+/** Makes the copy the target of a failback. */
 export function preferCopy(document: RegisterDocument, storageGroup: string, copy: string): Changed {
   return changeGroup(document, storageGroup, (group) =>
     group.copies.indexOf(copy) > 0
@@ -115,10 +118,10 @@ export function setTraits(document: RegisterDocument, storageGroup: string, copy
 }
 
 /**
- * Not the owner's, and not the last one that holds everything acknowledged. Whoever makes the in-sync set smaller, the
- * owner goes on waiting for the copy until it has seen that (C3), and the copy itself may not take over from now on.
- * That another one in sync is really there the register cannot say: `servingEpoch` is the epoch under which somebody
- * was seen to serve a moment ago. An owner that has given up since may be the very copy that is to go.
+ * Refuses the owning copy, and the last copy that holds everything acknowledged. When the in-sync set shrinks, the
+ * owner keeps waiting for the copy until it has seen that (C3), and the copy may no longer take over. The register
+ * cannot know that another in-sync copy is really alive, so `servingEpoch` gives the epoch under which a copy was just
+ * seen serving. An owner that has given up since may be the very copy that is to be removed.
  */
 export function removeCopy(
   document: RegisterDocument,
@@ -163,9 +166,9 @@ export function setMounted(document: RegisterDocument, storageGroup: string, mou
 }
 
 /**
- * The owner learns the mode with its next epoch, which it raises when it sees the difference. Until then it obeys the
- * old mode with the set recorded here, which is right both ways: on the way to async it goes on waiting for the others,
- * although nobody but itself may lead without a look at the dial any more.
+ * The owner sees the difference and applies the mode with its next epoch. Until then it uses the old mode with the set
+ * recorded here, which is safe in both directions. On the way to async it still waits for the other copies, although
+ * they may now take over only within the mount dial.
  */
 export function setMode(document: RegisterDocument, storageGroup: string, mode: ReplicationMode): Changed {
   return changeGroup(document, storageGroup, (group) => {
@@ -185,7 +188,7 @@ export function setCircularLogging(
   );
 }
 
-/** null: people cut a host off before another one takes over. */
+/** null: an administrator fences a host before a failover. */
 export function setFenceCommand(document: RegisterDocument, storageGroup: string, command: string | null): Changed {
   return changeGroup(document, storageGroup, ({ fenceCommand, ...group }) =>
     !group.sharedStorage || (fenceCommand ?? null) === command
@@ -194,7 +197,7 @@ export function setFenceCommand(document: RegisterDocument, storageGroup: string
   );
 }
 
-/** Whether a storage group is attached is settled when it is made: its hosts look at that once. */
+/** Whether a storage group is attached is fixed at its creation, because its hosts read that only once. */
 export function setAttachment(
   document: RegisterDocument,
   storageGroup: string,
@@ -214,7 +217,7 @@ export function renameStorageGroup(document: RegisterDocument, storageGroup: str
   );
 }
 
-/** `copy` undefined: the command has come to its end. */
+/** `copy` is undefined when the command has finished. */
 export function setReplacedBy(document: RegisterDocument, storageGroup: string, copy: string | undefined): Changed {
   return changeGroup(document, storageGroup, ({ replacedBy, ...group }) =>
     replacedBy === copy ? undefined : { ...group, ...(copy !== undefined && { replacedBy: copy }) },
@@ -249,14 +252,14 @@ export function addServer(document: RegisterDocument, server: NewServer): Change
   });
 }
 
-/** Nothing else is called after it: what it has and serves stays. */
+/** Nothing else is named after a server, so its storage groups and addresses stay. */
 export function renameServer(document: RegisterDocument, name: string, wanted: string): Changed {
   const { [name]: server, ...others } = document.clusteredMailboxServers;
   if (server === undefined || member(others, wanted) !== undefined) return undefined;
   return { ...next(document), clusteredMailboxServers: { ...others, [wanted]: server } };
 }
 
-/** Not the last one, and none that serves something. */
+/** Refuses the last server, and one that has storage groups. */
 export function removeServer(document: RegisterDocument, name: string): Changed {
   const { [name]: removed, ...clusteredMailboxServers } = document.clusteredMailboxServers;
   if (removed === undefined || removed.storageGroups.length > 0) return undefined;
@@ -279,7 +282,6 @@ export function setFailback(document: RegisterDocument, server: string, failback
   return changeServer(document, server, (record) => ({ ...record, failback }));
 }
 
-/** undefined: nobody is named any more. */
 export function setPostmaster(
   document: RegisterDocument,
   server: string,
@@ -292,13 +294,12 @@ export function setPostmaster(
   );
 }
 
-/** That of the first server that has one: it holds for the whole cluster. */
+/** The postmaster of the first server that has one applies to the whole cluster. */
 export function configuredPostmaster({ clusteredMailboxServers }: RegisterDocument) {
   const record = Object.values(clusteredMailboxServers).find(({ postmaster }) => postmaster !== undefined);
   return record?.postmaster === undefined ? undefined : { address: record.postmaster, guid: record.postmasterGuid };
 }
 
-/** A machine that may serve it from now on. */
 export function addMachine(document: RegisterDocument, server: string, host: string): Changed {
   return changeServer(document, server, (record) =>
     record.redundantMachines.includes(host)
@@ -307,7 +308,7 @@ export function addMachine(document: RegisterDocument, server: string, host: str
   );
 }
 
-/** It leads from now on and has everything, and its host may serve later, too. Other traits stay. */
+/** The copy is now active and has everything, and its host may serve later too. Its other traits stay. */
 export function endStandby(document: RegisterDocument, storageGroup: string, copy: string): Changed {
   const group = member(document.storageGroups, storageGroup);
   const { standby, ...traits } = group === undefined ? {} : traitsOf(group, copy);
@@ -325,9 +326,7 @@ export function removeMachine(document: RegisterDocument, server: string, host: 
   );
 }
 
-/**
- * Its copies and its vote are gone before. It learns it from here, should it come back, and so does who still lists it.
- */
+/** Remove its copies and its vote first. The record informs the node if it returns, and hosts that still list it. */
 export function evictNode(document: RegisterDocument, host: string): Changed {
   const { evicted = [], places = {}, keys = {}, ...others } = endMaintenance(document, host) ?? document;
   if (evicted.includes(host)) return undefined;
@@ -342,7 +341,7 @@ export function evictNode(document: RegisterDocument, host: string): Changed {
   };
 }
 
-/** Who did not hear of it learns it from here. The key of its certificate stays until another one is given. */
+/** For hosts that missed the command. The key of the host's certificate stays unless another one is given. */
 export function placeNode(document: RegisterDocument, host: string, place: HostPlace): Changed {
   const before = member(document.places ?? {}, host);
   const { key = before?.key ?? member(document.keys ?? {}, host), ...where } = place;
@@ -351,7 +350,6 @@ export function placeNode(document: RegisterDocument, host: string, place: HostP
   return { ...next(document), places: { ...document.places, [host]: after } };
 }
 
-/** What is not given stays. */
 export function setTransport(document: RegisterDocument, settings: HubSettings): Changed {
   return { ...next(document), transport: { ...document.transport, ...settings } };
 }
@@ -362,12 +360,10 @@ export function withArchive(document: RegisterDocument, archive: RegisterDocumen
   return (archive ?? before) && { ...rest, ...(archive && { archive }) };
 }
 
-/** What is not given stays. */
 export function setImap(document: RegisterDocument, settings: NonNullable<RegisterDocument['imap']>): Changed {
   return { ...next(document), imap: { ...document.imap, ...settings } };
 }
 
-/** What is not given stays. */
 export function setSwitched(
   document: RegisterDocument,
   protocol: 'pop' | 'manageSieve' | 'selfService',
@@ -376,7 +372,6 @@ export function setSwitched(
   return { ...next(document), [protocol]: { ...document[protocol], ...settings } };
 }
 
-/** What is not given stays. */
 export function setInternet(document: RegisterDocument, settings: NonNullable<RegisterDocument['internet']>): Changed {
   return { ...next(document), internet: { ...document.internet, ...settings } };
 }

@@ -1,7 +1,7 @@
 /**
- * From format level 5 on the register describes what all hosts have in common: accepted domains, storage groups with
- * their ports, and the settings of networks. A host's file is the cache of it for the start. What the register does not
- * say yet is as the files have it.
+ * From format level 5 on, the register describes what all hosts share: accepted domains, storage groups with their
+ * ports, and network settings. A host's file caches this for its start, and supplies what the register does not have
+ * yet.
  */
 
 import { neededLevel } from '../../base/format-levels.ts';

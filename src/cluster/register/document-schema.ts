@@ -1,7 +1,6 @@
 /**
- * What a register document may be: the shape of each field, and the relations between them. Everything is bounded
- * before it is looked into. A field that this version does not know is let through, for a later one may have written
- * it.
+ * The schema of the register's document: the shape of each field, and the relations between fields. Sizes are checked
+ * before contents. Unknown fields are accepted, because a later version may have written them.
  */
 import * as v from 'valibot';
 import { count, text } from '../../base/wire/schemas.ts';

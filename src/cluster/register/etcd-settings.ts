@@ -1,4 +1,4 @@
-/** What the settings of etcd may be, wherever they come from: a command, a plan, holdfast.yaml, or a set of votes. */
+/** Validates the settings of etcd, whether they come from a command, a plan, holdfast.yaml or a vote set. */
 import type { EtcdSettings } from '../etcd/etcd.ts';
 import { MAX_ETCD_ENDPOINTS, MAX_ETCD_SETTING_LENGTH } from '../limits.ts';
 
@@ -6,7 +6,6 @@ export const DEFAULT_PREFIX = '/holdfast/';
 
 const FILES = ['authorityFile', 'certificateFile', 'keyFile', 'passwordFile'] as const;
 
-/** Of a parsed JSON value. */
 export function isEtcdSettings(value: unknown): value is EtcdSettings {
   if (typeof value !== 'object' || value === null) return false;
   const fields = value as Record<string, unknown>;

@@ -1,6 +1,6 @@
 /**
- * The last tests of a takeover (Test-Failover), as reports to keep. They stand in the register: every host shows them,
- * whichever carried a test out and whether or not it is still there. Nothing is decided by them.
+ * The reports of the last runs of Test-Failover. They are stored in the register so that every host can show them, even
+ * if the host that ran a test is gone. No decision depends on them.
  */
 import { MAX_COMMENT_LENGTH, MAX_FAILOVER_TESTS } from '../limits.ts';
 import type { RegisterDocument } from './register-document.ts';

@@ -1,12 +1,10 @@
 /**
- * Which formats two hosts with different versions of the software have in common (C11): kinds of records, frames
- * between copies, fields of the register. Each version reads a range of levels. The register carries the one at
- * which the cluster writes, and it stays where it is, whatever is installed, until an administrator raises it:
- * up to then a host may go back to the version that it had. Raised by itself the moment the last host is
- * updated, that way back would be gone unasked.
+ * Format levels let hosts with different software versions agree on formats (C11): kinds of records, frames between
+ * copies, fields of the register. Each version reads a range of levels. The register holds the level at which the
+ * cluster writes. Only an administrator raises it, because until then a host can still be downgraded.
  *
- * A level only rises, and never above what every member has announced in the register; who cannot read it does not
- * join. Both are decided on the same document, so whichever comes first is seen by the other.
+ * A level only rises, and never above what every member has announced in the register. A host that cannot read it does
+ * not join. Both are decided on the same document, so whichever comes first is seen by the other.
  */
 import { FIRST_LEVEL, HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
@@ -19,7 +17,6 @@ export interface FormatRange {
   readonly highest: number;
 }
 
-/** What a host announces when it joins. */
 export interface SoftwareFormats extends FormatRange {
   /** For display: the version, and from 0.4.0 on the build. See `softwareName`. */
   readonly software: string;

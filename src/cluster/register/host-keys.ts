@@ -1,7 +1,6 @@
 /**
- * The key that each host is known by. The cluster's authority says that a name is true, and whoever gets hold of the
- * authority's key could say so of himself. So a host tells once which key is its own, and from then on only that key is
- * that host. An administrator's command puts another one in its place, and nobody else.
+ * Pins each host's key in the register. A certificate alone is not enough, since a thief of the authority's key could
+ * issue any name. So a host announces its key once, and only an administrator's command replaces it.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { next } from './changes.ts';
@@ -25,7 +24,7 @@ export function setKey(document: RegisterDocument, host: string, key: string): C
   return { ...next(document), keys: { ...document.keys, [host]: key } };
 }
 
-/** Undefined where one is known already: the first word counts. */
+/** Undefined if a key is already known: the first announcement counts. */
 export function announceKey(document: RegisterDocument, host: string, key: string): Changed {
   const isOpen = formatLevelOf(document) >= neededLevel.hostKeys && !isEvicted(document, host);
   return isOpen && keyOfHost(document, host) === undefined ? setKey(document, host, key) : undefined;

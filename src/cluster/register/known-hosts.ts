@@ -1,6 +1,6 @@
 /**
- * What a host that missed an order of nodes to come or go has to make up for, by what the register says. Where the
- * others are never decides anything: a host with an old list reaches fewer of them, and that is all.
+ * Computes from the register what a host must update after it missed the addition or eviction of nodes. The list of
+ * hosts never affects a decision: a host with an old list only reaches fewer of them.
  */
 import { hostOf } from '../copy-name.ts';
 import { keyOfHost } from './host-keys.ts';
@@ -20,7 +20,7 @@ export interface KnownHost {
 export interface HostsToLearn {
   readonly add: readonly { readonly name: string; readonly place: HostPlace }[];
   readonly remove: readonly string[];
-  /** Of hosts that are listed, and are known by another key than the list says. */
+  /** The listed hosts whose key in the register differs from the one in the list. */
   readonly keys: readonly { readonly name: string; readonly key: string }[];
 }
 

@@ -1,8 +1,7 @@
 /**
- * The mark of a node in maintenance (Start-NodeMaintenance). Nothing is put onto such a node by plan: no active copy by
- * a move or a failback, no moving address, no new copy. It stays a node like any other where safety is concerned: it
- * votes, its copies follow, and they take over when no other one does. A mark that forbade that would turn the next
- * failure into an outage.
+ * The mark of a node in maintenance (Start-NodeMaintenance). No plan puts anything on such a node: no active copy by a
+ * move or a failback, no floating address, no new copy. It still votes, its copies follow, and they take over if no
+ * other copy does. Otherwise the next failure would be an outage.
  */
 import { hostOf } from '../copy-name.ts';
 import { next } from './changes.ts';
@@ -18,7 +17,7 @@ export function isInMaintenance(document: RegisterDocument, copy: string): boole
   return maintenanceOf(document, copy) !== undefined;
 }
 
-/** Of copies or hosts. Otherwise their order stays. */
+/** Puts the copies or hosts in maintenance last, and keeps the order otherwise. */
 export function maintenanceLast(document: RegisterDocument, copies: readonly string[]): readonly string[] {
   const isLate = (copy: string): number => Number(isInMaintenance(document, copy));
   return copies.toSorted((one, other) => isLate(one) - isLate(other));

@@ -7,12 +7,12 @@ export function organisationOf(document: RegisterDocument): OrganisationRecord {
   return document.organisation ?? { home: Object.keys(document.storageGroups)[0] ?? '', version: 0, stamp: '' };
 }
 
-/** A higher version is a change that the register has not heard of yet. */
+/** A higher version is a change that is not yet recorded in the register. */
 export function isCurrent(own: SettingsVersion, wanted: SettingsVersion): boolean {
   return own.version > wanted.version || own.stamp === wanted.stamp;
 }
 
-/** Those that somebody may serve, the home first. */
+/** The storage groups that may be served, the home first. */
 export function servedFromHome(document: RegisterDocument): readonly string[] {
   const { home } = organisationOf(document);
   const served = Object.entries(document.storageGroups).filter(([, { mounted, active }]) => mounted && active !== null);

@@ -1,9 +1,8 @@
 /**
- * The last takeovers, for people: what was noticed, what was decided, what was lost, for how long nobody was served.
- * Each rides on a change that is made anyway, and nothing is ever decided by them. So whatever goes into one is cut to
- * what the register takes: a takeover must not fail for its own story.
- *
- * An owner that begins again where it was is no takeover. Nor is a new epoch for another mode.
+ * The history of the last failovers, for display: the cause, the decision, the loss and the length of the outage. Each
+ * entry is part of a change that is made anyway, and no decision depends on it. Its values are clamped to what the
+ * register accepts, so that a failover never fails because of its entry. An owner's restart is not listed, nor is a new
+ * epoch for another mode.
  */
 import { MAX_COMMENT_LENGTH, MAX_PAST_FAILOVERS } from '../limits.ts';
 import type { LossyFailover, RegisterDocument } from './register-document.ts';
@@ -14,18 +13,18 @@ export type FailoverKind = (typeof failoverKinds)[number];
 export interface PastFailover {
   readonly storageGroup: string;
   readonly epoch: number;
-  /** The copy that had it; null: nobody knows. */
+  /** The previous owner; null if unknown. */
   readonly from: string | null;
   readonly to: string;
-  /** By an administrator's move, or as decisions/failover.ts has it. */
+  /** 'move' for a planned move; otherwise as in decisions/failover.ts. */
   readonly how: FailoverKind;
   /** Why the owner gave it up. Absent: its lease was no longer renewed. */
   readonly reason?: string;
-  /** By the clock of the host that made the change; milliseconds since 1970, for people. */
+  /** Milliseconds since 1970, by the clock of the host that made the change. */
   readonly atMs: number;
-  /** How long nobody had served by then. */
+  /** The length of the outage until the change. */
   readonly silentMs: number;
-  /** How long nobody served in all. Absent: the new owner has not said that it serves. */
+  /** The length of the whole outage. Absent until the new owner reports that it serves. */
   readonly unservedMs?: number;
   /** Closed log files that may be lost. Absent: nothing is. */
   readonly missingGenerations?: number;
@@ -53,11 +52,11 @@ export interface NowServed {
   readonly storageGroup: string;
   readonly copy: string;
   readonly epoch: number;
-  /** Since it decided to lead, or saw that it shall. */
+  /** The time since the copy decided to take over, or saw that it was the owner. */
   readonly sinceMs: number;
 }
 
-/** The end of a story; undefined when it is told, or there is none. */
+/** Completes the last entry with the length of the outage. Undefined if it is complete, or there is none. */
 export function recordServed(
   document: RegisterDocument,
   { storageGroup, copy, epoch, sinceMs }: NowServed,
@@ -65,7 +64,7 @@ export function recordServed(
   const { takeOvers = [] } = document;
   const last = takeOvers.findLast((each) => each.storageGroup === storageGroup);
   if (last === undefined || last.to !== copy || last.unservedMs !== undefined) return undefined;
-  // Whom it was moved to begins an epoch of its own. Whoever comes later has been away, and does not know for how long.
+  // The target of a move begins its own epoch. A later epoch means that the copy was away for an unknown time.
   if (epoch !== last.epoch + (last.how === 'move' ? 1 : 0)) return undefined;
   const told = { ...last, unservedMs: whole(last.silentMs + sinceMs) };
   return {

@@ -1,6 +1,6 @@
 /**
- * Hints on their way into the register. They ride on the renewals, which go out anyway: only the newest of a storage
- * group is kept, and everybody who asked learns what became of it.
+ * Hints that wait for the next renewal, which carries them into the register. Only the newest hint of a storage group
+ * is kept, and every caller gets its result.
  */
 import type { RequestResult } from '../copy-control.ts';
 import { isOn } from '../copy-name.ts';
@@ -31,7 +31,7 @@ export class PendingHints {
     return answer.promise;
   }
 
-  /** Takes everything off the board; `settle` the batch when its change has ended. */
+  /** Removes all pending hints. The caller must `settle` the batch when its change has ended. */
   take(): HintBatch {
     const batch = new HintBatch(this.#host, [...this.#pending.values()]);
     this.#pending = new Map();

@@ -1,9 +1,9 @@
 /**
- * What the cluster has decided: the one small document that all of it agrees on. It changes only by compare-and-set
- * (register.ts), by the functions of changes/, each of which raises `version` by one.
+ * The register's document, which holds everything that the cluster has decided. It changes only by compare-and-set
+ * (register.ts), through functions such as those of changes.ts, each of which raises `version` by one.
  *
- * `parseRegisterDocument` is the gateway: after it the invariants below hold and nobody checks them again. It keeps
- * fields that it does not know, so that an older host does not erase what a newer one wrote.
+ * `parseRegisterDocument` checks the invariants below, so no other code does. It keeps unknown fields, so that an older
+ * host does not erase what a newer one wrote. An absent list or map is empty unless its comment says otherwise.
  *
  *   inSync has at least one member, all of them in copies
  *   active is in copies and in inSync
@@ -44,30 +44,28 @@ export interface LogPosition {
 }
 
 export interface NodeRecord {
-  /** Raised by every start of the host's cluster service; the lower one of two that run at once must stop. */
+  /** Raised by every start of the host's cluster service. If two run at once, the lower one must stop. */
   readonly incarnation: number;
   /**
-   * Sequence of renewals. The holder draws every number from its own counter and never twice within an incarnation,
-   * so that a watcher which sees the same number twice has seen the same renewal twice.
+   * The number of the last renewal. The holder never uses a number twice within an incarnation, so a watcher that sees
+   * the same number twice has seen the same renewal.
    */
   readonly lease: number;
-  /** What the software of its present run reads; absent: it is older than levels. */
+  /** The format levels that its running software reads. Absent: the software predates format levels. */
   readonly formats?: SoftwareFormats;
-  /**
-   * Whether people reach its front ends, as it says itself. Absent: they do, or it has none. From format level 3 on.
-   */
+  /** The state of its front ends, as it reports it. Absent: open, or it has none. From format level 3 on. */
   readonly door?: FrontEndState;
-  /** What it obeys (takeover-times.ts). Absent: the usual times. From format level 3 on. */
+  /** The times that it uses (takeover-times.ts). Absent: the defaults. From format level 3 on. */
   readonly times?: TakeoverTimes;
 }
 
-/** `epoch` went on behind `lsn`, and left no gap of UIDs (switch-points.ts). */
+/** `epoch` continued after `lsn`, and left no gap of UIDs (switch-points.ts). */
 export interface SwitchPoint {
   readonly epoch: number;
   readonly lsn: number;
 }
 
-/** A takeover that may have lost records, kept for the loss report until the next one. */
+/** A failover that may have lost records, kept for the loss report until the next one. */
 export interface LossyFailover {
   readonly epoch: number;
   readonly from: string | null;
@@ -77,11 +75,11 @@ export interface LossyFailover {
   readonly lastKept: LogPosition;
   readonly hint: LogPosition;
   readonly cause: 'dial' | 'forced-after' | 'administrator';
-  /** The administrator went back to an earlier point: what came later is not wanted any more, unless somebody asks. */
+  /** The administrator went back to an earlier point, so later data is restored only on request. */
   readonly isSetBack?: boolean;
   /** The administrator forced the quorum (quorum/forced-register.ts). From format level 8 on. */
   readonly isQuorumForced?: boolean;
-  /** The successor has missed that epoch: it puts aside what its log holds behind the point (C14). */
+  /** The successor missed that epoch, so it sets aside the records of its log after the point (C14). */
   readonly switchPoint?: SwitchPoint;
   /** Oldest first (uid-gaps.ts). */
   readonly earlierGaps?: readonly UidGap[];
@@ -98,15 +96,15 @@ export interface StandbyLag {
   readonly truncationLagMs: number;
 }
 
-/** What sets a copy apart from one in its host's data folder that holds everything and may lead. */
+/** How a copy differs from the default: one in its host's data folder that holds everything and may take over. */
 export interface CopyTraits {
-  /** Where it lies; absolute. Absent: in its host's data folder. A further copy of a host (copy-name.ts) has one. */
+  /** An absolute path. Absent: in its host's data folder. A further copy on a host (copy-name.ts) always has one. */
   readonly folder?: string;
-  /** Its files are on their way there, and its process does not run. */
+  /** Its files are being moved to this folder, and its process does not run. */
   readonly movingTo?: string;
-  /** It leads only when an administrator says so. */
+  /** Only an administrator activates it. */
   readonly isManual?: boolean;
-  /** Of a standby copy: no commit waits for it, it is never in sync, and it leads by an administrator's word only. */
+  /** Set for a standby copy: no commit waits for it, it is never in sync, and only an administrator activates it. */
   readonly standby?: StandbyLag;
   /** The cluster has added it, and it has not caught up yet (placement/wanted-copies.ts). From format level 7 on. */
   readonly isFilling?: boolean;
@@ -114,55 +112,53 @@ export interface CopyTraits {
 
 /** Copies are named here as copy-name.ts says. */
 export interface StorageGroupRecord {
-  /** What administrators call it now. Folders, ports and queues of every host go by the name that it was made with. */
+  /** Its display name. Folders, ports and queues on every host keep the name that it was created with. */
   readonly renamedTo?: string;
   readonly epoch: number;
-  /** The copy that owns it; null after it was given up, until somebody takes it. */
+  /** The owning copy; null after it has given the group up, until a copy takes over. */
   readonly active: string | null;
   /** Copies that hold everything acknowledged. */
   readonly inSync: readonly string[];
   /** What administrators want (Mount-, Dismount-Database). Whether it serves now is in the copy's view. */
   readonly mounted: boolean;
-  /** A committed position that the active published: whoever is in sync must reach it (case 10, C10). */
+  /** A committed position that the active copy published. Every in-sync copy must reach it (case 10, C10). */
   readonly hint: LogPosition;
   readonly mode: ReplicationMode;
   /** In the order of preference. */
   readonly copies: readonly string[];
-  /** While it has fewer: the cluster adds the others (placement/wanted-copies.ts). From format level 7 on. */
+  /** The cluster adds copies while there are fewer (placement/wanted-copies.ts). From format level 7 on. */
   readonly wantedCopies?: number;
-  /** By copy. Absent: none has any. From format level 3 on. */
+  /** By copy. From format level 3 on. */
   readonly traits?: Readonly<Record<string, CopyTraits>>;
   /** By host: where its copy listens. Absent: as the hosts' files say. From format level 5 on. */
   readonly ports?: Readonly<Record<string, number>>;
-  /** One set of files that all `copies` reach (SCC): whoever owns it has everything. */
+  /** All `copies` share one set of files (SCC), so any owner has everything. */
   readonly sharedStorage: boolean;
-  /** Of shared storage: copies whose process may have the files open. Absent: none. From format level 3 on. */
+  /** On shared storage: the copies whose process may have the files open. From format level 3 on. */
   readonly openedBy?: readonly string[];
-  /**
-   * Of shared storage: what a host runs to cut another one off before it takes over from it. Absent: people do that.
-   */
+  /** On shared storage: the command that fences a host before a failover. Absent: an administrator does that. */
   readonly fenceCommand?: string;
-  /** Of shared storage that only its owner mounts. Absent: all have it mounted. From format level 5 on. */
+  /** For shared storage that only its owner mounts. Absent: all hosts mount it. From format level 5 on. */
   readonly attachment?: Attachment;
   readonly circularLogging: boolean;
-  /** A copy that was away for too long is reseeded by itself. Absent: yes. */
+  /** Whether a copy that was away for too long is reseeded automatically. Absent: yes. */
   readonly automaticSeeding?: boolean;
   /** Absent: the defaults. From format level 7 on. */
   readonly provisioning?: Provisioning;
-  /** Copy to the administrator's comment. */
+  /** The administrator's comment, by suspended copy. */
   readonly suspended: Readonly<Record<string, string>>;
   readonly lossy?: LossyFailover;
-  /** Those that some copy may not have passed, the oldest first. Absent: none. */
+  /** The points that some copy may not have passed, oldest first. */
   readonly switchPoints?: readonly SwitchPoint[];
   /** Until the copies that it names have followed again. From format level 8 on. */
   readonly unverified?: UnverifiedStart;
-  /** Oldest first. Absent: none. From format level 8 on. */
+  /** Oldest first. From format level 8 on. */
   readonly forks?: readonly Fork[];
-  /** The copy on the other disk, while a command makes it the active one. Given again, the command means the same. */
+  /** The copy on the other disk, while a command makes it active. A repeated command then means the same copy. */
   readonly replacedBy?: string;
-  /** Who gave it up, while `active` is null for that reason: others need not wait for that host. */
+  /** The copy that gave the group up, while `active` is null for that reason. Others need not wait for that host. */
   readonly givenUpBy?: string;
-  /** Why, and under which epoch: a host of an earlier version leaves an old one there. */
+  /** The epoch identifies a stale reason, which a host of an earlier version leaves in place. */
   readonly givenUpFor?: { readonly epoch: number; readonly reason: string };
 }
 
@@ -170,7 +166,6 @@ export interface LastMove {
   readonly from: string | null;
   readonly to: string;
   readonly comment: string;
-  /** Milliseconds since 1970, for people. */
   readonly atMs: number;
 }
 
@@ -179,13 +174,12 @@ export type FailbackPolicy =
   | { readonly policy: 'prevent' | 'immediate' }
   | { readonly policy: 'window'; readonly fromHour: number; readonly toHour: number };
 
-/** Addresses that lead people to the cluster, whichever host has them. From format level 3 on. */
+/** The addresses by which clients reach the cluster, whichever host holds them. From format level 3 on. */
 export interface FloatingAddresses {
   /** `192.0.2.20` or `192.0.2.20/24`. */
   readonly addresses?: readonly string[];
-  /** The program that moves them, where the hosts are not to do it. */
+  /** The program that moves them, if the hosts should not do that themselves. */
   readonly addressCommand?: string;
-  /** The host that has them. Absent: nobody yet. */
   readonly addressHolder?: string;
 }
 
@@ -198,7 +192,7 @@ export interface ClusteredMailboxServerRecord extends FloatingAddresses {
   readonly lastMove?: LastMove;
   /** Absent = prevent. */
   readonly failback?: FailbackPolicy;
-  /** The address of the mailbox that takes mail for postmaster. Absent: nobody was named. */
+  /** The address of the mailbox that receives mail for postmaster. Absent: none was chosen. */
   readonly postmaster?: string;
   /** From format level 8 on. With it, `postmaster` is only the address that the mailbox had when it was chosen. */
   readonly postmasterGuid?: string;
@@ -212,7 +206,7 @@ export interface DomainIdentity {
   readonly addedMs: number;
 }
 
-/** Where a host is, as its line in the others' list of hosts says. */
+/** How a host is reached: its entry in the other hosts' lists. */
 export interface HostPlace {
   readonly address: string;
   readonly clusterPort: number;
@@ -221,15 +215,15 @@ export interface HostPlace {
   readonly copyPorts: Readonly<Record<string, number>>;
   /** By network. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** Of its certificate: earlier ones of this name count no more. Written from format level 2 on. */
+  /** The key of its certificate, which invalidates earlier ones of this name. Written from format level 2 on. */
   readonly key?: string;
-  /** The host says so itself: it is elsewhere than before, and `addresses` count as well. */
+  /** The host itself has reported a new location, so `addresses` apply as well. */
   readonly isOwn?: boolean;
 }
 
 export type HubSettings = Partial<TransportSettings>;
 
-/** Of the settings that are too secret or too large for the register (service/organisation/organisation-sync.ts). */
+/** Refers to the settings that are too secret or large for the register (service/organisation/organisation-sync.ts). */
 export interface OrganisationRecord {
   /** The storage group in whose log they are changed. */
   readonly home: string;
@@ -239,7 +233,7 @@ export interface OrganisationRecord {
   readonly stamp: string;
 }
 
-/** Of a cluster that `restore-cluster` has made (restored-record.ts). */
+/** The origin of a cluster that `restore-cluster` has made (restored-record.ts). */
 export interface RestoredRecord {
   /** The id of the first cluster in its line. */
   readonly family: string;
@@ -249,22 +243,21 @@ export interface RestoredRecord {
   readonly archive?: ArchiveRecord;
 }
 
-/** Of a node that an administrator has emptied (node-maintenance.ts). */
+/** The mark of a node that an administrator has emptied (node-maintenance.ts). */
 export interface NodeMaintenance {
-  /** Milliseconds since 1970, for people. */
   readonly sinceMs: number;
   readonly comment: string;
   /** The storage groups that were active there, and go back at its end. */
   readonly served: readonly string[];
 }
 
-/** Where a host stands. A rack is one of its site: two sites may both have a rack `A`. */
+/** Rack names are per site: two sites may both have a rack `A`. */
 export interface HostLocation {
   readonly site?: string;
   readonly rack?: string;
 }
 
-/** How a storage group takes mailboxes for which nobody names one (placement/choose-storage-groups.ts). */
+/** How a storage group gets mailboxes that are placed automatically (placement/choose-storage-groups.ts). */
 export interface Provisioning {
   readonly isExcluded?: boolean;
   readonly targetMailboxes?: number;
@@ -274,36 +267,33 @@ export interface Provisioning {
 export interface RegisterDocument {
   readonly clusterId: string;
   readonly version: number;
-  /** At which the cluster writes (format-level.ts); absent: the first one. */
+  /** The level at which the cluster writes (format-level.ts). Absent: the first one. */
   readonly formatLevel?: number;
   readonly nodes: Readonly<Record<string, NodeRecord>>;
   readonly storageGroups: Readonly<Record<string, StorageGroupRecord>>;
   readonly clusteredMailboxServers: Readonly<Record<string, ClusteredMailboxServerRecord>>;
-  /** Nodes that an administrator has evicted and not added again; absent: none. Who comes back learns it here. */
+  /** Nodes that were evicted and not added again. A node that returns finds out here. */
   readonly evicted?: readonly string[];
-  /** By host. Absent: none names a rack or a site. From format level 7 on. */
+  /** By host. From format level 7 on. */
   readonly locations?: Readonly<Record<string, HostLocation>>;
-  /** By node. Absent: none is in maintenance. From format level 7 on. */
+  /** By node. From format level 7 on. */
   readonly maintenance?: Readonly<Record<string, NodeMaintenance>>;
-  /**
-   * Nodes that were added since the cluster was formed: who missed the order learns here where they are. Absent: none.
-   */
+  /** Nodes that were added since the cluster was formed, for hosts that missed the command. */
   readonly places?: Readonly<Record<string, HostPlace>>;
-  /** The same as `key` there, of hosts that have no place here (host-keys.ts). From format level 3 on. */
+  /** The certificate keys of hosts that are not in `places` (host-keys.ts). From format level 3 on. */
   readonly keys?: Readonly<Record<string, string>>;
   /** Absent: as the hosts' files say (description.ts). From format level 5 on. */
   readonly acceptedDomains?: readonly string[];
-  /** The same of the settings of networks. */
+  /** Absent: as the hosts' files say, like `acceptedDomains`. */
   readonly networks?: readonly Pick<ClusterNetwork, 'name' | 'role' | 'priority' | 'heartbeat'>[];
-  /** What administrators set for all hubs; what is not there is as by default. From format level 3 on. */
+  /** The settings of all hubs; missing ones have their defaults. From format level 3 on. */
   readonly transport?: HubSettings;
-  /** The same for the front ends of mail programs. */
   readonly imap?: Partial<ValuesOf<typeof imapSettings>>;
-  /** The same for POP3, ManageSieve and the self-service page. From format level 7 on. */
+  /** The settings of POP3, ManageSieve and the self-service page. From format level 7 on. */
   readonly pop?: NonNullable<SwitchedProtocols['pop']>;
   readonly manageSieve?: NonNullable<SwitchedProtocols['manageSieve']>;
   readonly selfService?: NonNullable<SwitchedProtocols['selfService']>;
-  /** The same for the public name and what goes with it. From format level 7 on. */
+  /** The public name and related settings. From format level 7 on. */
   readonly internet?: Partial<InternetSettings>;
   /** From format level 8 on. */
   readonly alerts?: AlertSettings;
@@ -311,29 +301,25 @@ export interface RegisterDocument {
   readonly organisation?: OrganisationRecord;
   /** Absent: none is enabled. From format level 7 on. */
   readonly archive?: ArchiveRecord;
-  /** Absent: it was formed. */
   readonly restored?: RestoredRecord;
-  /** The cluster's own. */
   readonly clusterAddresses?: FloatingAddresses;
-  /** By the name that they log in with. Absent: none. */
+  /** By login name. */
   readonly administrators?: Readonly<Record<string, AdministratorRecord>>;
-  /** Those who are bound to domains (administrators.ts). Absent: none. From format level 7 on. */
+  /** Administrators who are bound to domains (administrators.ts). From format level 7 on. */
   readonly domainAdministrators?: Readonly<Record<string, AdministratorRecord>>;
-  /** Absent: no domain has any. From format level 7 on. */
+  /** From format level 7 on. */
   readonly domainLimits?: LimitsByDomain;
   /** By canonical name (domain-ids.ts). From format level 8 on. */
   readonly domainIds?: Readonly<Record<string, DomainIdentity>>;
-  /** The last ones, the newest at the end. Absent: none. */
+  /** The last failovers, oldest first. */
   readonly takeOvers?: readonly PastFailover[];
-  /** The last tests of one, the newest at the end. Absent: none. */
+  /** The last runs of Test-Failover, oldest first. */
   readonly failoverTests?: readonly FailoverTest[];
-  /**
-   * For how long hosts watch a silent one before they take over. Absent: nobody has changed it. From format level 3 on.
-   */
+  /** The grace, as set by Set-Cluster -TakeoverTime. Absent: never changed. From format level 3 on. */
   readonly takeoverMs?: number;
-  /** Tokens by which machines may join, by the hash of their secret. Absent: none. */
+  /** Join tokens, by the hash of their secret. */
   readonly joining?: Readonly<Record<string, JoinRecord>>;
-  /** Once it was changed: the set of votes that was decided last. Absent while it is as the cluster was formed. */
+  /** The vote set that was decided last. Absent while it is the one that the cluster was formed with. */
   readonly votes?: VoteSet;
 }
 
@@ -351,7 +337,7 @@ export function member<T>(record: Readonly<Record<string, T>>, key: string): T |
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
-/** Whether `host` was evicted. One that still has a part in anything was not, whatever is noted. */
+/** A host that still has a copy or belongs to a server does not count as evicted, even if it is listed. */
 export function isEvicted(document: RegisterDocument, host: string): boolean {
   if (!(document.evicted ?? []).includes(host)) return false;
   const servers = Object.values(document.clusteredMailboxServers);
@@ -366,12 +352,12 @@ export function traitsOf(group: StorageGroupRecord, copy: string): CopyTraits {
   return member(group.traits ?? {}, copy) ?? {};
 }
 
-/** Of shared storage: others that may still write. */
+/** On shared storage: the other copies that may still write. */
 export function openElsewhere(group: StorageGroupRecord, copy: string): readonly string[] {
   return (group.openedBy ?? []).filter((other) => other !== copy);
 }
 
-/** Whether the copy may take the storage group over without an administrator's word. */
+/** Whether the copy may take the storage group over without manual activation. */
 export function activatesItself(group: StorageGroupRecord, copy: string): boolean {
   const { isManual = false, standby } = traitsOf(group, copy);
   return !isManual && standby === undefined;
@@ -380,9 +366,9 @@ export function activatesItself(group: StorageGroupRecord, copy: string): boolea
 /** All copies of a storage group, and what the others must know of them. */
 export interface KnownCopies {
   readonly copies: readonly string[];
-  /** Those that lead only when an administrator says so: nothing is given up for them. */
+  /** The copies that only an administrator activates. No owner gives up for their sake. */
   readonly reserve: readonly string[];
-  /** Those of the reserve that no commit waits for. */
+  /** The reserve copies that no commit waits for. */
   readonly standby: readonly string[];
 }
 
@@ -395,7 +381,7 @@ export function knownCopies(group: StorageGroupRecord): KnownCopies {
   };
 }
 
-/** Whether another copy holds everything acknowledged, and may lead by itself. */
+/** Whether another copy holds everything acknowledged, and may activate itself. */
 export function hasFailoverTarget(group: StorageGroupRecord, copy: string): boolean {
   return group.inSync.some(
     (other) => other !== copy && !Object.hasOwn(group.suspended, other) && activatesItself(group, other),
@@ -408,7 +394,6 @@ export function isWanted(document: RegisterDocument, storageGroup: string): bool
   return isMounted && serverOf(document, storageGroup)?.record.stopped === undefined;
 }
 
-/** The clustered mailbox server that serves `storageGroup`, with its name. */
 export function serverOf(
   document: RegisterDocument,
   storageGroup: string,

@@ -1,10 +1,9 @@
 /**
  * What the acceptors keep as text: the document, and for each proposer the id of its last write that is part of it.
  *
- * The ids settle a question that Paxos leaves open to a client. A proposer's accept got lost half-way; another one
- * may have picked the value up and built on it. Reading again, the proposer finds a newer document: with its own change
- * in it, or made from the one before? The id tells, so no change is made twice and no outcome stays unknown for
- * longer than a majority does.
+ * The ids settle a question that Paxos leaves to its client. If a proposer's accept is lost halfway, another proposer
+ * may pick the value up and build on it. The first one then reads a newer document, and the id shows whether its change
+ * is part of it. So no change is made twice, and an outcome stays unknown only while there is no majority.
  */
 import { assert } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
@@ -20,13 +19,13 @@ const MAX_PROPOSERS = 2 * MAX_NODES;
 export interface Branch {
   /** The counter of its first ballot. */
   readonly id: number;
-  /** Of the document from which it continued. */
+  /** The version of the document from which it continued. */
   readonly version: number;
 }
 
 export interface RegisterValue {
   readonly document: RegisterDocument;
-  /** Proposer to the id of its last write. */
+  /** The id of the last write, by proposer. */
   readonly writes: Readonly<Record<string, string>>;
   /** The last branches that led to this value, oldest first. From format level 8 on, like `absent`. */
   readonly branches?: readonly Branch[];

@@ -3,24 +3,26 @@
  * acceptors implements it (votes/caspaxos-register.ts), and so does etcd (etcd/etcd-register.ts).
  * testing/register.port-suite.ts holds both to these rules.
  *
- * Leases and hints change several times a second, and in a large cluster nobody can follow all of them. So they have
- * weaker rules than the rest. A change stands only if those that `decide` has read were still so. In a document that
- * is returned they may be older ones, except those that `decide` has read and those that a watcher depends on.
+ * Leases and hints change several times a second, and in a large cluster no host can follow all of them. So their rules
+ * are weaker. A change is conditional only on the leases and hints that `decide` has read. In a returned document the
+ * others may be stale, except those that a watcher depends on.
  */
 import type { RegisterDocument } from './register-document.ts';
 
 /**
- * Gets the document as it is (undefined before the cluster is formed) and returns what it shall become, or undefined to
- * leave it. Pure but for closures that note what they saw: it is called once for every attempt, and at most one of its
- * answers takes effect, not always the last one: tell them apart if they differ in more than the version.
+ * Gets the current document (undefined before the cluster is formed) and returns the next one, or undefined for no
+ * change. It is pure, except that it may record what it saw. It is called once per attempt. At most one result takes
+ * effect, not always the last: the caller must tell them apart if they differ in more than the version.
  */
 export type Decide = (document: RegisterDocument | undefined) => RegisterDocument | undefined;
 
 export type ChangeOutcome =
   /** The decided change is in the register. `document` contains it (and perhaps later changes of others). */
   | { readonly kind: 'changed'; readonly document: RegisterDocument }
-  /** `decide` left it alone. `document` was the register's at some moment within the call, and every earlier change of
-   *  this register whose outcome was unknown has by now either happened (and shows in it) or never will. */
+  /**
+   * `decide` made no change. `document` was current at some moment during the call. Every earlier change of this
+   * register object with an unknown outcome has either happened (and shows in it) or never will.
+   */
   | { readonly kind: 'unchanged'; readonly document: RegisterDocument | undefined }
   /** It may have happened, or happen later, until a call ends as 'changed' or 'unchanged'. */
   | { readonly kind: 'unknown'; readonly reason: string }
@@ -34,13 +36,13 @@ export interface PeekedDocument {
 export interface ChangeOptions {
   readonly timeoutMs: number;
   /**
-   * A failed request is not repeated after this time, so that a long timeout, meant for a slow register, does not hold
-   * up other changes while the register is down. Absent: `timeoutMs`. A renewal holds nobody up, and ignores it.
+   * A failed request is not repeated after this time, so that a long timeout, meant for a slow register, does not block
+   * other changes while the register is down. Absent: `timeoutMs`. A renewal blocks nothing, and ignores it.
    */
   readonly retryMs?: number;
   /**
-   * It need not wait for changes that were begun earlier. If it alters only leases and hints, it may have been decided
-   * on an older document, and the version may stay. The document that it returns is as new as any.
+   * A renewal need not wait for earlier changes. If it alters only leases and hints, it may be decided on an older
+   * document, and the version may stay. The returned document is current all the same.
    */
   readonly isRenewal?: boolean;
 }
@@ -48,19 +50,19 @@ export interface ChangeOptions {
 export interface PeekOptions {
   readonly timeoutMs: number;
   /**
-   * This host looks several times a second, and may be answered from what a watch has brought: up to a second old. It
-   * depends on the leases of those who own its storage groups and addresses.
+   * The host that polls several times a second. It may be served from a watch, up to a second old. It depends on the
+   * leases of the hosts that own its storage groups and addresses.
    */
   readonly watcher?: string;
 }
 
 export interface Register {
-  /** Never rejects for the world's faults; a bug in `decide` rejects. */
+  /** Never rejects for a failure of disk or network, only for a bug in `decide`. */
   change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome>;
   /**
-   * A read that takes no part in any decision, so that a watcher never duels with the renewals it watches. It may
-   * show a change that was never chosen: good for watching and for status, never a ground to act on.
-   * Undefined without a majority, or before the cluster is formed.
+   * A read without a ballot, so that a watcher never conflicts with the renewals that it watches. It may show a change
+   * that was never chosen: use it for watching and status, never to act. Undefined without a majority, or before the
+   * cluster is formed.
    */
   peek(options: PeekOptions): Promise<PeekedDocument | undefined>;
 }

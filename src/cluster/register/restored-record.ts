@@ -1,6 +1,6 @@
 /**
- * What a cluster that `restore-cluster` has made knows of where it comes from. Its folders name no history of the
- * archive: that is drawn when it first runs, so folders that are started at two sites do not write to one.
+ * The origin of a cluster that `restore-cluster` has made. Its folders name no history of the archive. A new history is
+ * drawn at the first run, so that folders which are started at two sites do not write to the same one.
  */
 import type { ArchiveRecord } from './archive-record.ts';
 import { next } from './changes.ts';

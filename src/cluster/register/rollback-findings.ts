@@ -18,7 +18,6 @@ export interface UnverifiedStart {
 
 /** Committed records that the served history lacks, although no loss is on record. */
 export interface ForkFinding {
-  /** Where the records were found. */
   readonly evidence: 'copy' | 'archive';
   /** The last record of both histories; 0 if the log no longer reaches back to it. */
   readonly commonLsn: number;
@@ -27,7 +26,6 @@ export interface ForkFinding {
 export interface Fork extends ForkFinding {
   /** The copy that has the records. */
   readonly holder: string;
-  /** Milliseconds since 1970, for display. */
   readonly foundMs: number;
   readonly isAcknowledged?: boolean;
 }
@@ -37,7 +35,7 @@ export function uncomparedCopies({ unverified, copies }: StorageGroupRecord): re
   return (unverified?.absent ?? []).filter((copy) => copies.includes(copy));
 }
 
-/** Part of the takeover that produced `taken`: the version is not raised again. */
+/** Part of the failover that produced `taken`: the version is not raised again. */
 export function withUnverifiedStart(
   taken: RegisterDocument,
   storageGroup: string,

@@ -1,7 +1,7 @@
 /**
- * Where epochs that began without a gap of UIDs went on from (C14). Another copy may hold records behind such a point.
- * Nobody was answered for them, and the later epoch has given their UIDs to other messages. A copy that follows learns
- * this from the active one. A copy that takes over with a loss has only the register to ask.
+ * Switch points: the positions from which epochs continued without a gap of UIDs (C14). Another copy may hold records
+ * after such a point. They were never acknowledged, and the later epoch has given their UIDs to other messages. A
+ * passive copy finds that out from the active one, but the successor in a lossy failover has only the register.
  */
 import type { CopyView } from '../copy-control.ts';
 import { MAX_SWITCH_POINTS } from '../limits.ts';
@@ -9,9 +9,7 @@ import { member, type RegisterDocument, type StorageGroupRecord, type SwitchPoin
 
 type LogEnd = Pick<CopyView, 'durableLsn' | 'logEpoch'>;
 
-/**
- * Part of the change from `before` to `taken`, by a copy whose log ends at `end`: the version is not raised again.
- */
+/** Part of the change from `before` to `taken`, by a copy whose log ends at `end`. The version is not raised again. */
 export function withSwitchPoint(
   before: RegisterDocument,
   taken: RegisterDocument,
@@ -27,19 +25,19 @@ export function withSwitchPoint(
   return { ...taken, storageGroups: { ...taken.storageGroups, [storageGroup]: { ...group, switchPoints } } };
 }
 
-/** The earliest one of the epochs that a log knows nothing of. */
+/** The earliest point among the epochs after `logEpoch`. */
 export function missedSwitchPoint(group: StorageGroupRecord, logEpoch = 0): SwitchPoint | undefined {
   const missed = (group.switchPoints ?? []).filter(({ epoch }) => epoch > logEpoch);
   return missed.toSorted((one, other) => one.lsn - other.lsn)[0];
 }
 
-/** Whoever is in sync has reached the hint, and so has passed every point before it. */
+/** Every in-sync copy has reached the hint, and so has passed every point before it. */
 function stillNeeded({ switchPoints = [], copies, inSync, hint }: StorageGroupRecord): readonly SwitchPoint[] {
   const areAllInSync = copies.every((copy) => inSync.includes(copy));
   return switchPoints.filter(({ lsn }) => !areAllInSync || lsn >= hint.lsn);
 }
 
-/** The two oldest become one. A copy that missed so many puts more aside than it had to, and never less. */
+/** Merges the two oldest points. A copy that missed so many sets aside more than necessary, but never less. */
 function bounded(points: readonly SwitchPoint[]): readonly SwitchPoint[] {
   const [first, second, ...rest] = points;
   if (points.length <= MAX_SWITCH_POINTS || first === undefined || second === undefined) return points;

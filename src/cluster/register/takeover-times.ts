@@ -1,23 +1,23 @@
 /**
- * The takeover time changes while everything runs, and no lease may ever outlast the patience of a host that watches
- * it. No host could see to that for the others, and one that is down would stop whoever tried. So each host says in the
- * register what it obeys itself, and goes only as far as what all others say allows:
+ * Changes the takeover time in a running cluster, so that no lease ever outlasts the grace of a host that watches it.
+ * No host could coordinate that for all, since one that is down would block it. So each host records the times that it
+ * uses, and moves only as far as the records of all others allow:
  *
- *   longer    everybody watches for longer at once, and says so. A lease grows when all have said it
- *   shorter   everybody takes shorter leases at once, and says so when the last long one is over. Then patience shrinks
+ *   longer    every host lengthens its grace at once and records that. Leases grow when all have done so
+ *   shorter   every host shortens its lease at once, and records that when the last long one ends. Then graces shrink
  *
- * A host that is down has said something too, and comes back with it: until then the others stay where it is safe. One
- * of a version that says nothing obeys the usual times.
+ * A host that is down comes back with its recorded times, so the others stay safe for those meanwhile. A host of a
+ * version that records nothing uses the defaults.
  */
 import { longestLeaseMs, shortestGraceMs, type TakeoverTimes, usualTimes } from '../timing.ts';
 import { isEvicted, member, type NodeRecord, type RegisterDocument } from './register-document.ts';
 
-/** Of leases: nothing longer than what its host has said. Of the grace: nothing shorter. */
+/** A host uses no longer lease and no shorter grace than these. */
 export function obeyedBy(node: NodeRecord | undefined): TakeoverTimes {
   return node?.times ?? usualTimes;
 }
 
-/** How far every host may go now. Undefined: nobody has changed anything yet. */
+/** The times that every host may use now. Undefined if the takeover time was never changed. */
 export function reachableTimes(document: RegisterDocument): TakeoverTimes | undefined {
   const { takeoverMs } = document;
   if (takeoverMs === undefined) return undefined;
@@ -28,13 +28,13 @@ export function reachableTimes(document: RegisterDocument): TakeoverTimes | unde
   };
 }
 
-/** By host: of all that may lead or take over. */
+/** By host, for all hosts that may be active or take over. */
 export function obeyedTimes(document: RegisterDocument): Readonly<Record<string, TakeoverTimes>> {
   const present = Object.entries(document.nodes).filter(([host]) => !isEvicted(document, host));
   return Object.fromEntries(present.map(([host, node]) => [host, obeyedBy(node)]));
 }
 
-/** Hosts that do not obey what was set last. */
+/** The hosts that do not use the configured time yet. */
 export function slowToObey(document: RegisterDocument): readonly string[] {
   const { takeoverMs = usualTimes.graceMs } = document;
   const leaseMs = longestLeaseMs(takeoverMs);
@@ -43,7 +43,6 @@ export function slowToObey(document: RegisterDocument): readonly string[] {
     .map(([host]) => host);
 }
 
-/** An administrator's word. */
 export function setTakeoverTime(document: RegisterDocument, takeoverMs: number): RegisterDocument | undefined {
   if ((document.takeoverMs ?? usualTimes.graceMs) === takeoverMs) return undefined;
   return { ...document, version: document.version + 1, takeoverMs };
@@ -65,8 +64,8 @@ export function obeyTimes(
 }
 
 /**
- * What a host that joins begins with: what it obeyed before, for a lease of its last run may still hold. A new one, and
- * one that was evicted meanwhile, begins where it fits to the others.
+ * A joining host keeps its earlier times, because a lease of its last run may still hold. A new host, or one that was
+ * evicted meanwhile, starts with times that fit the others.
  */
 export function timesToJoinWith(document: RegisterDocument, host: string): { readonly times?: TakeoverTimes } {
   const { [host]: node, ...nodes } = document.nodes;

@@ -1,13 +1,13 @@
 /**
- * How far a takeover with a loss moves UIDs on (C6), in steps: one for each epoch that the successor's log does not
- * know. A missed epoch may itself have begun with a gap of many steps, and its UIDs lie behind that. Only the register
- * can tell the successor of it, so each loss on record lists the gaps of those before it.
+ * Computes how far a lossy failover advances UIDs (C6): one step for each epoch that the successor's log lacks. A
+ * missed epoch may itself have begun with a gap of many steps, and its UIDs lie after that gap. Only the register knows
+ * this, so each recorded loss lists the gaps of the earlier ones.
  */
 import { epochOf } from '../../base/lsn.ts';
 import { MAX_UID_GAPS } from '../limits.ts';
 import type { LossyFailover, UidGap } from './register-document.ts';
 
-/** Further back than this no copy is made active in earnest; the bound keeps a folder's UIDs from being used up. */
+/** No copy that far behind is activated in practice. The limit keeps a folder's UIDs from being used up. */
 const MAX_STEPS = 1_000;
 
 /** For a log that ends under `logEpoch`, and goes on under `epoch` after `loss`. */
@@ -16,7 +16,7 @@ export function gapSteps({ earlierGaps = [] }: LossyFailover, epoch: number, log
   return Math.min(MAX_STEPS, epoch - logEpoch + missed.reduce((sum, { steps }) => sum + steps, 0));
 }
 
-/** What the loss after `last` lists. The two oldest become one: the gap of a copy that missed so many is too wide. */
+/** The gaps that the next loss lists. Beyond the limit the two oldest are merged, which only widens a gap. */
 export function gapsUpTo(last: LossyFailover): readonly UidGap[] {
   const { epoch, lastKept, earlierGaps = [] } = last;
   const gaps = [...earlierGaps, { epoch, steps: gapSteps(last, epoch, epochOf(lastKept.lsn)) }];

@@ -1,7 +1,6 @@
 /** Names are keys of objects in the register, so what every object inherits cannot be one. */
 import { MAX_NAME_LENGTH } from '../limits.ts';
 
-/** May this be the name of something in the register? */
 export function isValidRegisterName(value: unknown): value is string {
   return (
     typeof value === 'string' &&

@@ -1,18 +1,16 @@
 /**
- * The set of votes as it stands in the register and in every vote's own state, and the rules by which one set follows
- * another. The change itself is quorum/move-votes.ts.
+ * The vote set, as stored in the register and in every vote's state, and the rules by which one set follows another.
+ * quorum/move-votes.ts carries out the change.
  *
- * Each set has an incarnation, and which votes are in incarnation N + 1 is decided once, by a compare-and-set of
- * the register under incarnation N: so no two hosts can ever mean different sets by one number. The next set
- * must be so close to the present one that a majority of it without any newcomer has a vote in common with every
- * majority of the present one (`isCloseTo`): adding votes, replacing one, removing one always is. Then a
- * decision of the new set sees every decision of the old one, whichever votes are slow to follow; newcomers are
- * told what was decided before they may vote.
+ * Each set has an incarnation. Incarnation N + 1 is decided once, by a compare-and-set under incarnation N, so no two
+ * hosts can mean different sets by one number. A majority of the next set without any newcomer must share a vote with
+ * every majority of the present set (`isCloseTo`). That always holds for adding votes, or replacing or removing one.
+ * The new set then sees every decision of the old one, however slowly votes follow. Newcomers receive the decided value
+ * before they may vote.
  *
- * `awaited` are votes whose arrival is not noted yet. A vote that is not awaited and stands at an older
- * incarnation, or at none, is a disk that was lost or put back from a backup, and counts for nothing. A newcomer
- * is awaited under an invitation that stands on its disk, too, so that one which loses that disk after it has
- * voted is not taken for one that never has.
+ * `awaited` lists the votes whose arrival is not recorded yet. Any other vote with an older incarnation, or none, is a
+ * disk that was lost or restored from a backup, and does not count. A newcomer is awaited under an invitation that is
+ * also stored on its disk, so that one which loses its disk after voting is not mistaken for one that never voted.
  */
 import { assert } from '../../base/assert.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
@@ -24,9 +22,9 @@ import { isValidRegisterName } from './valid-name.ts';
 export interface VoteSet {
   readonly incarnation: number;
   readonly places: readonly AcceptorPlace[];
-  /** Of the incarnation before. */
+  /** The votes of the previous incarnation. */
   readonly previous: readonly AcceptorPlace[];
-  /** Name to invitation; '' for one that brings its own state along. */
+  /** The invitation, by name; '' for a vote that keeps its own state. */
   readonly awaited: Readonly<Record<string, string>>;
 }
 
@@ -34,7 +32,7 @@ export interface VoteChange {
   /** The incarnation under which it is decided, and its places. */
   readonly present: Pick<VoteSet, 'incarnation' | 'places'>;
   readonly places: readonly AcceptorPlace[];
-  /** Of each newcomer, by name: what is not in the present set, and a vote that was lost and is given back. */
+  /** By name, for each newcomer: a vote outside the present set, or a lost one that is admitted again. */
   readonly invitations: Readonly<Record<string, string>>;
 }
 
@@ -44,7 +42,7 @@ export function isSamePlace(left: AcceptorPlace, right: AcceptorPlace): boolean 
   return left.name === right.name && left.kind === right.kind && pathOf(left) === pathOf(right);
 }
 
-/** And they are reached in the same way. */
+/** Also compares the settings by which etcd is reached. */
 export function areSamePlaces(left: readonly AcceptorPlace[], right: readonly AcceptorPlace[]): boolean {
   const [[one], [other]] = [left, right];
   if (one?.kind === 'etcd' && other?.kind === 'etcd' && !areSameSettings(one.etcd, other.etcd)) return false;
@@ -56,10 +54,7 @@ export function isCloseTo(places: readonly AcceptorPlace[], present: readonly Ac
   return places[0]?.kind === 'etcd' || majorityOf(places.length) + majorityOf(present.length) > present.length;
 }
 
-/**
- * The first set on the way from `present` to `target`: all of it where that is close enough,
- * otherwise without one more of those that go.
- */
+/** The next set from `present` towards `target`: the target if it is close enough, or else one departing vote fewer. */
 export function stepTowards(
   target: readonly AcceptorPlace[],
   present: readonly AcceptorPlace[],
@@ -86,7 +81,7 @@ export function decideVotes(document: RegisterDocument, change: VoteChange): Reg
   return { ...document, version: document.version + 1, votes };
 }
 
-/** The register with the arrival of these votes noted; undefined when there is nothing to note. */
+/** Records the arrival of these votes; undefined if there is nothing to record. */
 export function noteArrivals(
   document: RegisterDocument,
   incarnation: number,
@@ -100,7 +95,6 @@ export function noteArrivals(
   return { ...document, version: document.version + 1, votes: { ...votes, awaited: Object.fromEntries(left) } };
 }
 
-/** Of a parsed JSON value. */
 export function isVoteSet(value: unknown): value is VoteSet {
   if (!isFields(value)) return false;
   const { incarnation, places, previous, awaited } = value;

@@ -1,7 +1,6 @@
 /**
- * The stored form of one vote: a line that names the format and the checksum of the rest, then JSON. A file that is
- * cut, empty, or half of an older one does not pass. What does not pass is damage and costs the vote until it is
- * admitted again: guessing here could take back a promise.
+ * The stored form of a vote: a line with the format and a checksum, then JSON. A truncated, empty or torn file counts
+ * as damaged, and the vote is lost until it is admitted again, because a guess could take back a promise.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';

@@ -1,7 +1,4 @@
-/**
- * Requests to an acceptor and its replies as they cross a wire (a witness process): the gateway that checks what came
- * in. The connection's framing and its TLS are the host's.
- */
+/** Validates an acceptor's requests and replies that arrive over the network. The host does framing and TLS. */
 import { Problem } from '../../base/problem.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
 import { isVoteSet } from '../register/vote-set.ts';

@@ -1,14 +1,14 @@
 /**
- * Who votes on the register, as data: the sets that make sense, and why others are refused. Whatever the set, a
- * decision needs a majority of it, so that any two decisions have a vote in common.
+ * Describes which votes a cluster has, and refuses sets that make no sense. A decision needs a majority of the set, so
+ * any two decisions have a vote in common.
  *
  *   majority of nodes    3, 5, ... nodes; each has a vote on its own disk
- *   nodes and witness    2, 4, ... nodes, and a third place that settles a cut between halves: a share or a process
- *   quorum disk          one vote on storage that all nodes reach; who cannot reach it decides nothing
- *   etcd                 one vote too, with a majority of its own behind it; for any number of nodes
+ *   nodes and witness    2, 4, ... nodes, and a share or a process that breaks the tie in a partition
+ *   quorum disk          one vote on storage that all nodes reach; a node that cannot reach it decides nothing
+ *   etcd                 one vote too, with a majority of its own behind it
  *
- * A witness beside an odd number of nodes would make the number even: it could be lost without anybody noticing, and
- * would help nobody. It is kept in the configuration and votes again when the number of nodes is even.
+ * A witness beside an odd number of nodes would make the number even: it would not help, and could be lost unnoticed.
+ * It stays in the configuration, and votes again when the number of nodes is even.
  */
 import { Problem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../etcd/etcd.ts';
@@ -17,7 +17,6 @@ import { settingsError } from '../register/etcd-settings.ts';
 
 export type Witness = { readonly share: string } | { readonly host: string } | { readonly etcd: EtcdSettings };
 
-/** What an administrator states. */
 export interface QuorumDescription {
   /** Hosts that may run copies. */
   readonly nodes: readonly string[];
@@ -43,7 +42,7 @@ export function etcdAmong(places: readonly AcceptorPlace[]): EtcdPlace | undefin
   return places.find((place) => place.kind === 'etcd');
 }
 
-/** Of a share or a quorum disk; of etcd, its URLs and the prefix. */
+/** The path of a share or a quorum disk, or the URLs and the prefix of etcd. */
 export function pathOf(place: AcceptorPlace): string | undefined {
   if (place.kind === 'etcd') return `${place.etcd.endpoints.join(',')} ${place.etcd.prefix}`;
   return 'path' in place ? place.path : undefined;

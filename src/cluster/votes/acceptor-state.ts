@@ -1,7 +1,7 @@
 /**
- * One vote as a pure function: (state, request) -> (state, reply). Every kind of acceptor runs this; what differs is
- * only where the state lies and how it is replaced atomically. Whoever calls it must make a changed state durable
- * before the reply leaves, and must not let two steps interleave.
+ * One vote as a pure function: (state, request) -> (state, reply). All kinds of acceptor run it, and differ only in how
+ * they store the state atomically. The caller must make a changed state durable before it sends the reply, and must not
+ * let two steps interleave.
  *
  * A prepare is granted only to a ballot above every promise, never twice for the same one: so two runs that should ever
  * share a proposer's name cannot both hold a majority of promises for one ballot.
@@ -24,13 +24,12 @@ export interface AcceptorState {
   readonly promised: Ballot;
   readonly accepted: Accepted | undefined;
   /**
-   * That of its incarnation, or the last one that an invited vote knew; a vote that is as the cluster was formed knows
-   * none. Told to hosts that know an older one.
+   * The set of its incarnation, or the last one that an invited vote knew. A vote of the cluster's first set has none.
+   * It is reported to hosts that know an older set.
    */
   readonly set?: VoteSet | undefined;
   /**
-   * By which it may come into a set: each of somebody who may have had it decided. Or the one by
-   * which it came. They are lost with the disk.
+   * The invitations of changes that may have been decided, or the one by which it joined. They are lost with the disk.
    */
   readonly invitations?: readonly string[] | undefined;
 }
@@ -80,8 +79,8 @@ function initialise(state: AcceptorState | undefined, request: Initialisation): 
 type Initialisation = Extract<AcceptorRequest, { kind: 'initialise' }>;
 
 /**
- * A newcomer begins with what it is told. One that has come by the same invitation already, into this set or one
- * before, has voted: it keeps what it knows and comes along.
+ * A newcomer starts with the state in the request. One that has already joined this set or an earlier one by the same
+ * invitation has voted, so it keeps its state and only advances.
  */
 function arrive(state: AcceptorState | undefined, request: Initialisation, set: VoteSet): AcceptorStep {
   const { identity, promised, accepted, invitation } = request;
@@ -100,7 +99,7 @@ function isInvitedBy(state: AcceptorState, invitation: string | undefined): bool
   return invitation !== undefined && (state.invitations?.includes(invitation) ?? false);
 }
 
-/** An invited vote stands at incarnation 0: it votes in no set. */
+/** An invited vote has incarnation 0, and votes in no set. */
 function invite(state: AcceptorState | undefined, identity: AcceptorIdentity, invitation: string): AcceptorStep {
   const why = state && identityMismatch(state.identity, identity);
   if (state !== undefined && why !== undefined && why !== 'older-incarnation') return notAdmitted(state, why);
@@ -124,7 +123,7 @@ function force(state: AcceptorState | undefined, request: Extract<AcceptorReques
   return { state: { identity, promised: ballot, accepted: { ballot, value }, set }, reply: { kind: 'initialised' } };
 }
 
-/** From an incarnation before to that of the request; repeated it is an ordinary prepare. */
+/** Moves an older vote to the request's incarnation. When repeated, it is an ordinary prepare. */
 function advance(state: AcceptorState, request: Extract<AcceptorRequest, { kind: 'advance' }>): AcceptorStep {
   const { identity, ballot, set, invitation } = request;
   const stranger = identityMismatch(state.identity, identity);

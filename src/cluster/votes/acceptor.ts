@@ -1,10 +1,10 @@
 /**
- * The port of one vote. An acceptor keeps three things durably: to which cluster it belongs, the highest ballot it has
- * promised, and the value it last accepted with its ballot. Whatever can keep a few KiB and change them atomically can
- * vote: a node's disk, a file share without any process behind it, a witness process, a quorum disk.
+ * The port of one vote. An acceptor durably stores its cluster, the highest ballot that it has promised, and the value
+ * that it last accepted with its ballot. Anything that can store a few KiB and replace them atomically can vote: a
+ * node's disk, a file share without a process, a witness process, a quorum disk.
  *
- * All of them answer the same few requests by the same pure function (acceptor-state.ts); an implementation is an
- * `ask` that loads, steps, stores and only then answers. `AskedAcceptor` dresses it as the port.
+ * All kinds handle the same requests with the same pure function (acceptor-state.ts). An implementation is an `ask`
+ * method that loads, steps, stores and only then responds. `AskedAcceptor` builds the port on it.
  *
  * Identity (C10). Requests name the cluster and the incarnation of its set of acceptors, which is raised whenever a
  * vote is admitted again. An acceptor without stored identity (a new disk, an emptied share), of another cluster, or of
@@ -21,10 +21,7 @@ export interface Ballot {
 
 export interface AcceptorIdentity {
   readonly clusterId: string;
-  /**
-   * Of the set of acceptors: 1 when the cluster is formed, raised by every change
-   * of it; 0 in a vote that is only invited.
-   */
+  /** The incarnation of the vote set: 1 at formation, raised by every change; 0 in a vote that is only invited. */
   readonly incarnation: number;
 }
 
@@ -34,7 +31,7 @@ export interface Accepted {
   readonly value: string;
 }
 
-/** Into an invited vote, as a member of `set`. */
+/** Makes an invited vote a member of `set`. */
 export interface Arrival {
   readonly set: VoteSet;
   readonly invitation: string;
@@ -43,18 +40,15 @@ export interface Arrival {
 export type AcceptorRequest = { readonly identity: AcceptorIdentity } & (
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: string }
-  /** With `writes` it first writes its state once more: a disk may be read that takes nothing any more. */
+  /** With `writes` the vote first rewrites its state, because a readable disk may refuse writes. */
   | { readonly kind: 'peek'; readonly writes?: boolean }
-  /** Writes the first state, with an administrator's word that this vote is new. */
+  /** Writes the first state of a vote that an administrator has declared new. */
   | ({
       readonly kind: 'initialise';
       readonly promised: Ballot;
       readonly accepted: Accepted | undefined;
     } & Partial<Arrival>)
-  /**
-   * Moves a vote from an incarnation before to `identity`, and promises `ballot`; with
-   * `invitation` only the vote that came by it.
-   */
+  /** Moves an older vote to `identity`, and promises `ballot`. With `invitation`, only the vote that holds it moves. */
   | {
       readonly kind: 'advance';
       readonly ballot: Ballot;
@@ -62,11 +56,13 @@ export type AcceptorRequest = { readonly identity: AcceptorIdentity } & (
       readonly invitation?: string | undefined;
     }
   /**
-   * Prepares a vote that is in no set up to `identity` for the next one, by an
-   * administrator's word; what it held is forgotten.
+   * On an administrator's command, prepares a vote that is in no set up to `identity` for the next set. It erases the
+   * vote's state.
    */
   | { readonly kind: 'invite'; readonly invitation: string }
-  /** Makes the vote the only one of `set` (quorum/forced-set.ts). Only its own host asks: no message parses to it. */
+  /**
+   * Makes the vote the only one of `set` (quorum/forced-set.ts). Only its own host can request this: it has no message.
+   */
   | { readonly kind: 'force'; readonly set: VoteSet; readonly value: string }
 );
 
@@ -76,7 +72,7 @@ export type AcceptorReply =
   | { readonly kind: 'refused'; readonly promised: Ballot }
   | { readonly kind: 'state'; readonly promised: Ballot; readonly accepted: Accepted | undefined }
   | { readonly kind: 'initialised' }
-  /** `incarnation`: at which its state stands, where it holds one of this cluster; `set`: what it knows of that set. */
+  /** `incarnation` and `set` are those of the vote's state, if that belongs to this cluster. */
   | {
       readonly kind: 'not-admitted';
       readonly why: NotAdmittedReason;
@@ -97,14 +93,12 @@ export interface Acceptor {
   accept(ballot: Ballot, value: string): Promise<AcceptReply>;
   peek(how?: { readonly writes: boolean }): Promise<PeekReply>;
   initialise(promised: Ballot, accepted: Accepted | undefined, arrival?: Arrival): Promise<void>;
-  /**
-   * `promised` when the vote now stands at the identity of this acceptor, which is `set`'s, and has promised `ballot`.
-   */
+  /** Returns `promised` if the vote now has this acceptor's identity, that of `set`, and has promised `ballot`. */
   advance(ballot: Ballot, set: VoteSet, invitation?: string): Promise<PrepareReply>;
   invite(invitation: string): Promise<void>;
 }
 
-/** Whether its state is to be written although it stays as it is. A version that knows no such question only looks. */
+/** Whether the unchanged state must be written. A version that does not know `writes` only reads. */
 export function asksToWrite(request: AcceptorRequest): boolean {
   return request.kind === 'peek' && request.writes === true;
 }
@@ -139,9 +133,7 @@ export abstract class AskedAcceptor implements Acceptor {
     this.#identity = identity;
   }
 
-  /**
-   * Loads, steps, stores, answers. Public for servers that pass requests of other hosts on; each names its identity.
-   */
+  /** Loads, steps, stores, responds. It is public for servers that forward requests, each with its own identity. */
   abstract ask(request: AcceptorRequest): Promise<AcceptorReply>;
 
   prepare(ballot: Ballot): Promise<PrepareReply> {
@@ -202,7 +194,7 @@ class FunctionAcceptor extends AskedAcceptor {
   }
 }
 
-/** For an `ask` that is no class of its own: another host's vote over a connection. */
+/** For an `ask` function, such as a connection to another host's vote. */
 export function acceptorFrom(name: string, identity: AcceptorIdentity, ask: AskAcceptor): Acceptor {
   return new FunctionAcceptor(name, identity, ask);
 }

@@ -7,12 +7,12 @@
  *                      read may so far lie with a minority, and a later reader could miss it)
  *   accept(b, next) -> majority accepted: chosen
  *
- * One register object makes its changes one after the other; several objects on several hosts duel by ballots, with
- * random pauses. The loser of a duel is the one whose lease is about to end, and a winner's ballots keep growing while
- * he pauses. So each lost round makes his next ballot leap further, and pauses grow with the time that a round takes.
+ * One register object makes its changes one after the other. Objects on different hosts compete by ballots, with random
+ * pauses. The loser's lease may be about to expire, and the winner's ballots keep growing during the pause. So each
+ * lost round makes the next ballot leap further, and the pauses grow with the duration of a round.
  *
- * Not taken: the paper's one-round-trip path (an accept that also promises the proposer's next ballot).
- * It would save one sync of three on every renewal, at the price of a second way into accept to prove right.
+ * The paper's one-round-trip path (an accept that also promises the proposer's next ballot) is not used. It would save
+ * one sync of three on every renewal, but add a second path into accept that must be proved correct.
  *
  * An accept that did not reach a majority leaves the change undecided, not undone. The next round of the same call
  * finds out by the ids in the value (register-value.ts) whether it has become part of the register; only when the call
@@ -50,22 +50,17 @@ import { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface CasPaxosOptions {
   readonly acceptors: readonly Acceptor[];
-  /**
-   * Unique in the cluster among proposers that may run at the same time: the host's name, or an administrator's tool.
-   */
+  /** Unique among the proposers that may run at the same time: a host's name, or an administrator's tool. */
   readonly proposer: string;
   readonly clock: Clock;
   /** Also names this run: must not repeat between runs of the same proposer. */
   readonly random: Random;
   readonly logger?: Logger;
-  /**
-   * Whether a vote has reported a newer set of votes. The votes that still accept this set may have been rolled back.
-   */
+  /** Whether a vote has reported a newer vote set. Votes that still accept this set may have been rolled back. */
   readonly isReplaced?: () => boolean;
   readonly rules?: ComparisonRules | undefined;
 }
 
-/** One call of change(). */
 interface Call {
   readonly decide: Decide;
   readonly deadlineMs: number;
@@ -94,7 +89,7 @@ export class CasPaxosRegister implements Register {
   #ballotCounter = 0;
   /** The ballots have skipped ahead, and nothing has been decided since. */
   #hasSkipped = false;
-  /** Since the last round that came through, and how long that one took. */
+  /** The rounds lost since the last successful one, and the duration of that one. */
   #lostRounds = 0;
   #roundMs = 0;
   #writeCounter = 0;
@@ -234,7 +229,7 @@ export class CasPaxosRegister implements Register {
     return this.#write(call, ballot, { ...current, document, writes }, 'changed', id);
   }
 
-  /** Asks for `value`; `newWrite` is the id that it carries for the first time. */
+  /** The accept phase. `newWrite` is the write id that `value` carries for the first time. */
   async #write(
     call: Call,
     ballot: Ballot,
@@ -262,7 +257,7 @@ export class CasPaxosRegister implements Register {
     return round.isContested ? undefined : undecided(call, round.failures.join('; '));
   }
 
-  /** What others wrote may be unreadable here (a newer format): the world's fault, so a value and not a throw. */
+  /** Another host may have written a newer format. That is no bug, so the Problem is returned and not thrown. */
   #read(accepted: Accepted): RegisterValue | Problem {
     try {
       return this.#parse(accepted.value);
@@ -272,7 +267,7 @@ export class CasPaxosRegister implements Register {
     }
   }
 
-  /** A watcher reads several times a second what has not changed since; the last reading is kept. */
+  /** Caches the last value, because a watcher reads the same text several times a second. */
   #parse(text: string): RegisterValue {
     if (this.#lastParsed?.text !== text) this.#lastParsed = { text, value: parseRegisterValue(text) };
     this.#guard.noteValue(this.#lastParsed.value);

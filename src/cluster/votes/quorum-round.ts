@@ -1,27 +1,26 @@
 /**
- * One round of one request to every acceptor at once: ends as soon as a majority said yes, or as soon as it no longer
- * can. Answers that come later change nothing.
- * After a no it ends soon, too. The others could still make a majority, but one of them may be dead: whoever waited for
- * that one at every conflict would lose his lease over it.
+ * Sends one request to all acceptors at once. The round ends as soon as a majority has agreed or no longer can, and
+ * later responses are ignored. It also ends soon after a refusal. The other votes could still form a majority, but one
+ * of them may be dead, and a proposer that waited for it at every conflict would lose its lease.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { majorityOf } from '../register/vote-set.ts';
 
-/** A vote that lives has answered by then. */
+/** A live vote responds within this time. */
 const AFTER_A_NO_MS = 100;
 
 export type Verdict<Y, N> = { readonly yes: Y } | { readonly no: N };
 
 export interface RoundResult<Y, N> {
   readonly hasMajority: boolean;
-  /** Another proposer was in the way: by a higher ballot, or faster on a share. The next round may go well. */
+  /** Another proposer interfered, with a higher ballot or by being faster on a share. The next round may succeed. */
   readonly isContested: boolean;
   readonly yes: readonly Y[];
   readonly no: readonly N[];
-  /** Neither yes nor no: failed, or not answered when the round ended. The request may have had its effect there. */
+  /** The votes that failed or had not responded when the round ended. The request may have taken effect there. */
   readonly silent: number;
-  /** Why acceptors failed, in words, with their names. */
+  /** Each failed acceptor's name and error message. */
   readonly failures: readonly string[];
 }
 

@@ -2,7 +2,7 @@
  * The pure rules by which the register survives rolled-back votes (V1 to V3 in docs/internals/failover-protocol.md).
  *
  * Paxos assumes that a vote never forgets. If one does, a decision may survive on a single vote, and a majority without
- * that vote misses it. So a proposer in doubt hears all votes. If one stays silent the proposer continues unverified,
+ * that vote misses it. So a proposer in doubt awaits all votes. If one stays silent the proposer continues unverified,
  * on a new *branch*: its ballots skip ahead, and the value names the absent votes. When these return, the branches in
  * their values show whether they hold decisions that were abandoned.
  */

@@ -1,10 +1,10 @@
 /**
- * An acceptor as one proposer sees it: bounded in time, and remembered. A vote that responds from a state older than
- * one it has confirmed to us was rolled back (C10, case 13). From format level 8 on it loses the proposer's trust until
- * it has been compared with the others. Below that level it counts for nothing until it is admitted again.
+ * One proposer's view of an acceptor: it adds timeouts, and remembers what the vote has confirmed. A vote that responds
+ * from an older state than that was rolled back (C10, case 13). From format level 8 on it loses the proposer's trust
+ * until it has been compared with the others. Below that level it does not count until it is admitted again.
  *
- * Only confirmed replies prove that; a vote may lag as far behind the others as it likes. And a reply is held
- * against what was confirmed before its request was *sent*, because replies may overtake each other.
+ * Only confirmed replies prove a rollback: a vote may lag behind the others by any amount. A reply is compared with
+ * what was confirmed before its request was *sent*, because replies may overtake each other.
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
