@@ -80,7 +80,6 @@ export class ClusterService implements CopyRequests {
     this.#onPeeked = options.onPeeked;
     this.#session = new NodeSession({
       ...options,
-      logger: this.#logger,
       timeoutMs: () => Math.min(this.#timing.registerTimeoutMs, this.#isStopped ? STOP_TIMEOUT_MS : Infinity),
       retryMs: options.timing.registerTimeoutMs,
       onJoinTimedOut: () => this.#obeyed.joinTimedOut(),

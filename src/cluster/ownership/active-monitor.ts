@@ -54,13 +54,8 @@ export class ActiveMonitor {
     const watches = this.#watchesOf(resource, resource.active.epoch, isInMaintenance(document, resource.copy));
     watches.inSync.observe(group.inSync, nowMs);
     const inSyncForMs = (other: string): number => watches.inSync.forMs(other, nowMs);
-    const facts = {
-      document,
-      storageGroup: resource.storageGroup,
-      copy: resource.copy,
-      inSyncForMs,
-      wallMs: clock.wallMs(),
-    };
+    const { storageGroup, copy } = resource;
+    const facts = { document, storageGroup, copy, inSyncForMs, wallMs: clock.wallMs() };
     const decision = decideFailback(facts, timing);
     return decision.kind === 'move' ? this.#failBack(resource, document, decision.target) : undefined;
   }

@@ -72,11 +72,8 @@ export class FailedCopies {
     const hasFailed =
       state === 'failed' || resource.isDetached || (state === 'starting' && resource.active === undefined);
     if (epoch === undefined || !hasFailed) return 'refused';
-    return await this.#options.steppingDown.giveUpFailed(
-      resource,
-      epoch,
-      failedMessage ?? 'its process does not start',
-    );
+    const reason = failedMessage ?? 'its process does not start';
+    return await this.#options.steppingDown.giveUpFailed(resource, epoch, reason);
   }
 
   /** The epoch under which the register names a copy that does not serve, such as one that dies at each start. */

@@ -391,12 +391,8 @@ export class AcceptorSet implements Register {
   #ask(place: AcceptorPlace, request: Parameters<AskAcceptor>[0]): Promise<AcceptorReply> {
     const { clock, timeoutScale = () => 1 } = this.#options;
     const response = this.#voteAt(place).ask(request);
-    return withDeadline(
-      clock,
-      clock.monotonicMs() + RESPONSE_TIMEOUT_MS * timeoutScale(),
-      `ask ${place.name}`,
-      response,
-    );
+    const deadlineMs = clock.monotonicMs() + RESPONSE_TIMEOUT_MS * timeoutScale();
+    return withDeadline(clock, deadlineMs, `ask ${place.name}`, response);
   }
 
   #peekRaw(place: AcceptorPlace): Promise<AcceptorReply> {

@@ -10,7 +10,7 @@
  * of the new set advances the late ones, because votes of the old set may be gone for good.
  */
 import type { Clock } from '../../base/clock.ts';
-import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import { isSamePlace, type VoteSet } from '../register/vote-set.ts';
 import { type Accepted, type Acceptor, type Ballot, compareBallots, type PrepareReply } from '../votes/acceptor.ts';
 import type { AcceptorPlace } from '../votes/acceptor-places.ts';
@@ -48,9 +48,7 @@ export async function moveVotes(move: VoteMove): Promise<readonly string[]> {
       }),
     ),
     ...late.map((place) =>
-      noting(arrived, place.name, async () => {
-        return (await move.open(place).advance(ballot, set)).kind === 'promised';
-      }),
+      noting(arrived, place.name, async () => (await move.open(place).advance(ballot, set)).kind === 'promised'),
     ),
   ]);
   return [...arrived].filter((name) => Object.hasOwn(set.awaited, name));
@@ -101,13 +99,8 @@ async function noting(arrived: Set<string>, name: string, arrive: () => Promise<
   try {
     if (await arrive()) arrived.add(name);
   } catch (error) {
-    if (!isExpected(error)) throw error;
+    if (!(error instanceof Error)) throw error; // a vote may fail with any error of its disk or connection
   }
-}
-
-/** A vote may fail with any error of its disk or connection. */
-function isExpected(error: unknown): boolean {
-  return isProblem(error) || error instanceof Error;
 }
 
 function newestOf(accepted: readonly (Accepted | undefined)[]): Accepted | undefined {

@@ -35,12 +35,11 @@ import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
 import { failoverTestEvents } from './failover-tests.ts';
 import { failoverKinds } from './past-failovers.ts';
 import { isValidRegisterName } from './valid-name.ts';
-import { isVoteSet } from './vote-set.ts';
+import { isFields, isVoteSet } from './vote-set.ts';
 
 const { optional, nullable } = v;
 
-const isObject = (value: unknown) => typeof value === 'object' && value !== null && !Array.isArray(value);
-const anObject = v.custom<Record<string, unknown>>(isObject, 'is not an object');
+const anObject = v.custom<Record<string, unknown>>(isFields, 'is not an object');
 const fields = <E extends v.ObjectEntries>(entries: E) => v.pipe(anObject, v.object(entries));
 const each = <S extends v.GenericSchema>(names: readonly string[], schema: S) => v.entriesFromList(names, schema);
 

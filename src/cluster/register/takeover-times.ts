@@ -56,11 +56,7 @@ export function obeyTimes(
   const node = member(document.nodes, host);
   const before = obeyedBy(node);
   if (node === undefined || (before.leaseMs === times.leaseMs && before.graceMs === times.graceMs)) return undefined;
-  return {
-    ...document,
-    version: document.version + 1,
-    nodes: { ...document.nodes, [host]: { ...node, times } },
-  };
+  return { ...document, version: document.version + 1, nodes: { ...document.nodes, [host]: { ...node, times } } };
 }
 
 /**

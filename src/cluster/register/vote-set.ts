@@ -131,7 +131,7 @@ function isPath(value: unknown): boolean {
 
 const MAX_PATH_LENGTH = 4_096;
 
-function isFields(value: unknown): value is Record<string, unknown> {
+export function isFields(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 

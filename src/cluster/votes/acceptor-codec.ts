@@ -6,7 +6,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { MAX_ACCEPTOR_STATE_BYTES, MAX_BALLOT_COUNTER, MAX_INVITATIONS, MAX_REGISTER_VALUE_BYTES } from '../limits.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
-import { isVoteSet } from '../register/vote-set.ts';
+import { isFields, isVoteSet } from '../register/vote-set.ts';
 import type { Accepted, AcceptorIdentity, Ballot } from './acceptor.ts';
 import type { AcceptorState } from './acceptor-state.ts';
 
@@ -75,8 +75,4 @@ export function isBallot(value: unknown): value is Ballot {
 /** UTF-16 units are at most as many as bytes, so this bounds what is stored, too. */
 export function isRegisterText(value: unknown): value is string {
   return typeof value === 'string' && value.length <= MAX_REGISTER_VALUE_BYTES;
-}
-
-function isFields(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,7 +1,7 @@
 /** Validates an acceptor's requests and replies that arrive over the network. The host does framing and TLS. */
 import { Problem } from '../../base/problem.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
-import { isVoteSet } from '../register/vote-set.ts';
+import { isFields, isVoteSet } from '../register/vote-set.ts';
 import type { AcceptorReply, AcceptorRequest, NotAdmittedReason } from './acceptor.ts';
 import { isAccepted, isBallot, isIdentity, isRegisterText } from './acceptor-codec.ts';
 
@@ -87,8 +87,4 @@ function invalid(what: string): Problem {
     'AcceptorMessageInvalid',
     `Cannot read an acceptor's ${what}: its format is unknown. Check the versions of the hosts.`,
   );
-}
-
-function isFields(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
