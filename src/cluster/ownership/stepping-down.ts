@@ -74,9 +74,8 @@ export class SteppingDown {
   }
 
   /**
-   * For a copy that may hang and so never finish stepping down. Its lease is no longer extended, and once that has
-   * expired the copy cannot respond to any client. The storage group is given up only after one of the two has
-   * happened.
+   * For a copy that may hang and so never finish stepping down. Its lease is no longer extended, and after that the
+   * copy cannot respond to any client. The group is given up once the copy has stepped down or its lease has expired.
    */
   async giveUpFailed(resource: CopyResource, epoch: number, reason: string): Promise<RequestResult> {
     const { clock, logger } = this.#options;

@@ -288,6 +288,7 @@ export interface RegisterDocument {
   readonly networks?: readonly Pick<ClusterNetwork, 'name' | 'role' | 'priority' | 'heartbeat'>[];
   /** The settings of all hubs; missing ones have their defaults. From format level 3 on. */
   readonly transport?: HubSettings;
+  /** The settings of IMAP. From format level 3 on. */
   readonly imap?: Partial<ValuesOf<typeof imapSettings>>;
   /** The settings of POP3, ManageSieve and the self-service page. From format level 7 on. */
   readonly pop?: NonNullable<SwitchedProtocols['pop']>;
